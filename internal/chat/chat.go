@@ -42,6 +42,8 @@ func (c *Chat) updatePhase() {
 		return c.roster.Departed(c.facts.Self()) || me != nil && c.roster.PendingDeparture(me.Account) != nil
 	}
 	switch {
+	case c.facts.Expelled():
+		c.owner.SetPhase(demes.PhaseRemoved)
 	case !c.roster.IsRevoked(c.facts.Self()) && (c.facts.Dismissed() || userHasLeft()):
 		c.owner.SetPhase(demes.PhaseLeft)
 	case me == nil && !c.facts.IsKeeper() || c.roster.IsRevoked(c.facts.Self()):

@@ -102,9 +102,9 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.recovery = recovery.New(c.facts, c.roster, c.peers, c.hosts, c.status, c.out, c.membership, c.outbox, c.keys, c.voting, c.snapshots.CanRollBackFor)
 	c.replication = replication.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, c.history, c.audit, c.keys, c.recovery, c.apply)
 	c.mailRaft = mailraft.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.keys, c.contents, c.membership, c.hosting, c.voting, c.replication)
-	c.mailbox = mailbox.New(s, mailbox.Components{
+	c.mailbox = mailbox.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.status, c.out, mailbox.Components{
 		Outbox: c.outbox, Keys: c.keys, Contents: c.contents, History: c.history, Membership: c.membership, Voting: c.voting,
-		Recovery: c.recovery, Audit: c.audit, Replication: c.replication, Council: c.mailRaft, StepEvents: c.stepEvents,
+		Recovery: c.recovery, Audit: c.audit, Replication: c.replication, Council: c.mailRaft, StepEvents: c.stepEvents, UpdatePhase: c.updatePhase,
 	})
 	c.fanout = fanout.New(c.facts, c.peers, c.hosts, func(host demes.DeviceID, f *wire.Frame) error { return c.Step(c.facts.Now(), host, f) })
 	c.links = &Links{

@@ -180,6 +180,7 @@ var frameKinds = map[reflect.Type]frameKind{
 	reflect.TypeFor[*wire.Frame_Hint]():        {},
 	reflect.TypeFor[*wire.Frame_Desk]():        {},
 	reflect.TypeFor[*wire.Frame_Offer]():       {},
+	reflect.TypeFor[*wire.Frame_Place]():       {},
 	reflect.TypeFor[*wire.Frame_Ways]():        {},
 	reflect.TypeFor[*wire.Frame_AccountSync](): {},
 	reflect.TypeFor[*wire.Frame_Call]():        {},

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -9,6 +10,18 @@ import (
 // HandleJoinRequest returns the response to a device that asks to join the chat. The device repeats the identical
 // request until it is refused or admitted (spec/members.md#joining).
 func (c *Chat) HandleJoinRequest(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
+	answer := c.answerJoin(now, from, address, ask)
+	c.stageCommit()
+	return answer
+}
+
+// HandleMailedJoin is like HandleJoinRequest, but leaves the commit to the next Output. So one commit takes all
+// requests that the caller has passed by then.
+func (c *Chat) HandleMailedJoin(from demes.DeviceID, ask *wire.JoinAsk) *wire.JoinAnswer {
+	return c.answerJoin(c.facts.Now(), from, membership.MailAddress, ask)
+}
+
+func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
 	c.At(now)
 	answer := &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
 	// If the request includes a card (a summary of the sender's chat state), the response includes this device's card.
@@ -28,7 +41,6 @@ func (c *Chat) HandleJoinRequest(now demes.Now, from demes.DeviceID, address str
 			base.Read = max(base.GetRead(), c.outbox.ReadMarks().Receipt()) // the rest follows in Marks
 		}
 	}
-	c.stageCommit()
 	return answer
 }
 

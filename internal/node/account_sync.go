@@ -54,11 +54,9 @@ func (a *announcer) mailSyncs(ctx context.Context) {
 
 // mailedChatsWithout returns the live chats that have a mailbox, and do not have the device as a member.
 func (cs *chats) mailedChatsWithout(device demes.DeviceID) (ids []demes.ChatID) {
-	name := device.String()
 	for _, r := range cs.runners() {
-		v := r.feed.Last()
-		isMember := slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Device == name })
-		if v.Phase == demes.PhaseLive && !isMember && len(cs.mail.Relays(r.id)) > 0 {
+		readers := r.mailReaders()
+		if _, isMember := readers[device]; len(readers) > 0 && !isMember {
 			ids = append(ids, r.id)
 		}
 	}

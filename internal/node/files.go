@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"io"
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -54,16 +55,10 @@ func (n driveNetwork) IsUp(device demes.DeviceID) bool { return n.links.IsUp(dev
 
 // Sleepers returns the set of a chat's devices that are in low-power sleep.
 func (n driveNetwork) Sleepers(id demes.ChatID) map[demes.DeviceID]bool {
-	out := map[demes.DeviceID]bool{}
-	if r := n.runner(id); r != nil {
-		for _, m := range r.feed.Last().Members {
-			if m.Asleep {
-				d, _ := demes.ParseDeviceID(m.Device) // this node wrote it
-				out[d] = true
-			}
-		}
+	if r := n.runner(id); r != nil && r.sleepers.Load() != nil {
+		return maps.Clone(*r.sleepers.Load())
 	}
-	return out
+	return map[demes.DeviceID]bool{}
 }
 
 // replicationInfo returns what file replication needs from a chat: its unrevoked peers and the wanted number of copies.

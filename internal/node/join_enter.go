@@ -40,6 +40,14 @@ func (e *joinChats) IsInTouchByMail(ctx context.Context, id demes.ChatID, invite
 	})
 }
 
+// FollowLink makes a chat look for its members at the relays of an invite link too.
+func (e *joinChats) FollowLink(ctx context.Context, id demes.ChatID, relays []string) error {
+	return e.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		c.At(now).Mailbox().FollowLink(relays)
+		return nil
+	})
+}
+
 // Leave removes the user from a chat.
 func (e *joinChats) Leave(ctx context.Context, id demes.ChatID) error {
 	return e.mutate(ctx, id, (*chat.Chat).Leave)
@@ -76,6 +84,7 @@ func (e *joinChats) Enter(ctx context.Context, id demes.ChatID, from demes.Devic
 		enters := false // only the chat's goroutine writes it
 		moves, err := submitToRunner(ctx, e.runner(id), func(old *chat.Chat, now demes.Now) (err error) {
 			enters, err = old.HandleInviteState(now, from, c)
+			old.Mailbox().FollowWelcome(from, base.GetMailboxes())
 			return err
 		}, func(*chat.Chat) (bool, error) { return enters, nil })
 		if !moves {

@@ -32,10 +32,6 @@ func (r *runner) heldSeq(author demes.DeviceID) uint64 {
 // step handles one frame from a peer. It passes the frame to the chat's state machine, and records the arrival
 // time of each new message in it.
 func (r *runner) step(now demes.Now, f peerFrame) error {
-	// A frame that syncs preferences between the user's own devices bypasses the state machine.
-	if desk := f.frame.GetDesk(); desk != nil {
-		return r.handlePrefs(f.from, desk)
-	}
 	if r.chat.Facts().Knows(f.from) {
 		if err := r.envelopes.Open(f.from, f.frame); err != nil {
 			return err

@@ -1,14 +1,18 @@
 package node
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/node/devices"
 )
 
 // memberList is an immutable snapshot of the devices in a chat. Any goroutine may read it.
 type memberList struct {
 	devices devices.Members
-	vacant  []demes.AccountID // members whose revoked device is or was in the chat
+	vacant  []demes.AccountID                  // members whose revoked device is or was in the chat
+	active  map[demes.DeviceID]demes.AccountID // the members that are not revoked; nil unless the chat is live
 }
 
 // cacheMembers stores a snapshot of the chat's members for other goroutines to read. It then wakes two of those
@@ -29,12 +33,46 @@ func (r *runner) cacheMembers() {
 	if !c.Facts().Gone() && !c.Facts().IsKeeper() {
 		next.vacant = c.Roster().PeopleWhoRevoked()
 	}
+	if c.Facts().Phase() == demes.PhaseLive {
+		next.active = activeMembers(c)
+	}
 	r.members.Store(next)
 	r.deviceUpdates.Wake()
 	if r.drive != nil {
 		r.inDrive.Store(replicationInfo(c, r.me.Device))
 		r.drive.Wake()
 	}
+}
+
+func activeMembers(c *chat.Chat) map[demes.DeviceID]demes.AccountID {
+	active := map[demes.DeviceID]demes.AccountID{}
+	for d, m := range c.Facts().State().Members {
+		if !m.Leaving && !c.Roster().IsRevoked(d) {
+			active[d] = m.Account
+		}
+	}
+	return active
+}
+
+// mailReaders returns the devices that can get a dispatch through this chat's mailbox, with their accounts. Any
+// goroutine may call it.
+func (r *runner) mailReaders() map[demes.DeviceID]demes.AccountID {
+	in := r.members.Load()
+	if in == nil || len(r.mail.Relays(r.id)) == 0 {
+		return nil
+	}
+	return in.active
+}
+
+// cacheSleepers stores which members and keepers save power, for other goroutines to read.
+func (r *runner) cacheSleepers(c *chat.Chat) {
+	state, asleep := c.Facts().State(), map[demes.DeviceID]bool{}
+	for _, d := range slices.Concat(demes.SortedDevices(state.Members), demes.SortedDevices(state.Keepers)) {
+		if c.Hosts().IsAsleep(d) {
+			asleep[d] = true
+		}
+	}
+	r.sleepers.Store(&asleep)
 }
 
 // applyRevocations tells the chat which devices have been removed from their accounts. It does nothing if that set
@@ -45,6 +83,7 @@ func (r *runner) applyRevocations(now demes.Now) {
 		return
 	}
 	r.revoked, r.contacts.stale = len(all), true
+	r.chat.Mailbox().SetRevocations(r.revocations.All())
 	if r.chat.SetRevoked(now, all) {
 		r.feed.Build(r.chat) // offers rely on the last view
 	}

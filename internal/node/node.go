@@ -125,7 +125,8 @@ type Config struct {
 	Now    func() demes.Now // nil: the real clock
 	Timing session.Timing   // of all chats; zero: the defaults
 
-	Planted planted.Bugs // of all chats, for tests
+	Planted       planted.Bugs // of all chats, for tests
+	MailPartBytes int          // see session.Config
 }
 
 // Node is a running node. Many of its methods are promoted from embedded components, such as the operations on
@@ -158,6 +159,7 @@ type services struct {
 	export         Exporter // nil: none
 	timing         session.Timing
 	planted        planted.Bugs
+	mailPartBytes  int
 	store          Store
 	writer         *writer
 	transport      Transport
@@ -185,6 +187,7 @@ type services struct {
 	hiding         *journey.Hiding  // whether this device hides its message timings from other members
 	traceLimiter   *journey.Limiter // rate limits trace requests
 	mailedOffers   mailedQueue[*wire.Link]
+	mailedPlaces   mailedQueue[*wire.AddedChat]
 	mailedSyncs    mailedQueue[*wire.AccountSync]
 	visits         visits
 	reopener       reopener
@@ -203,7 +206,7 @@ func New(cfg Config) (*Node, error) {
 		cfg.Now = Clock(0)
 	}
 	cfg.Phone = cfg.Phone || cfg.Browser
-	s := &services{log: cfg.Log, now: cfg.Now, export: cfg.Export, timing: cfg.Timing, planted: cfg.Planted, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
+	s := &services{log: cfg.Log, now: cfg.Now, export: cfg.Export, timing: cfg.Timing, planted: cfg.Planted, mailPartBytes: cfg.MailPartBytes, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
 	s.clock = journey.NewClock()
 	s.traceLimiter = journey.NewLimiter(s.clock)
 	s.power.state = demes.Power{Mode: demes.PowerAwake, Phone: cfg.Phone, Battery: cfg.OnBattery != nil && cfg.OnBattery()}
@@ -356,6 +359,7 @@ func Clock(skew time.Duration) func() demes.Now {
 func (s *services) chatConfig() session.Config {
 	return session.Config{
 		Key: s.me.Key, Cert: s.me.Cert, Log: s.store, Rand: rand.Uint64, Timing: s.timing, Parallel: onAllCores, Consent: s.consent, Planted: s.planted,
+		MailPartBytes: s.mailPartBytes,
 		Salt: func() (salt [16]byte) {
 			_, _ = crand.Read(salt[:]) // never fails
 			return salt

@@ -15,7 +15,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature/mailbox"
-	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/envelopes"
@@ -64,7 +63,8 @@ type runner struct {
 	inDrive atomic.Pointer[replicate.Chat] // the chat's peers, for file replication; nil: it is not open yet
 	members atomic.Pointer[memberList]     // the chat's devices; nil: it is not open yet
 
-	followers atomic.Pointer[[]follower] // as of the last view; nil: none was built
+	followers atomic.Pointer[[]follower]              // as of the last view; nil: none was built
+	sleepers  atomic.Pointer[map[demes.DeviceID]bool] // likewise
 
 	// Only the chat's goroutine uses these fields.
 	chat          *chat.Chat // nil if it could not be opened
@@ -110,7 +110,10 @@ func newRunner(n *services, id demes.ChatID, c *chat.Chat) *runner {
 		chat: c, flights: flights{services: n}, keys: newIdempotencyKeys(), files: newSentFiles(n, id), traces: journey.NewRecorder(n.clock),
 	}
 	r.courier = n.mail.Courier(id, r.submit, n.drive)
-	r.feed = n.feeds.New(id, r.cacheFollowers)
+	r.feed = n.feeds.New(id, func(c *chat.Chat) {
+		r.cacheFollowers(c)
+		r.cacheSleepers(c)
+	})
 	if c != nil {
 		r.feed.Resume(c)
 	}
@@ -325,13 +328,7 @@ func (r *runner) apply(now demes.Now, beats []links.Beat) {
 		if r.links.IsNewSince(f.from, f.moment) {
 			continue // drop frames of an earlier connection: the chat would attribute a goodbye, say, to the new one
 		}
-		if msg := f.frame.GetRealtime(); msg != nil {
-			miniapp.HandleRealtime(&r.realtime, r.chat, f.from, msg)
-		} else if hint := f.frame.GetHint(); hint != nil {
-			r.hints.Handle(r.chat, now, f.from, hint, multihop.Node{Send: r.sendLossy, Want: r.links.Want, Typing: r.feed.ShowTyping, Realtime: &r.realtime})
-		} else if msg := f.frame.GetCall(); msg != nil {
-			r.calls.HandlePresence(r.id, r.callRoom, f.from, msg)
-		} else if err := r.step(now, f); err != nil {
+		if err := r.handleLinked(now, f); err != nil {
 			r.log.Debug("a frame was refused", "chat", r.id.Short(), "from", f.from.Short(), "err", err)
 		}
 	}

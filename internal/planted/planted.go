@@ -67,4 +67,5 @@ const (
 const (
 	Backdated = SameCallKey + 1 + iota // T1: a guest gives receipts for messages from before the join
 	Stateless                          // T3: a prologue has its messages without their amends
+	Untold                             // M1: nobody tells a straggler of the newest box, or of its removal
 )

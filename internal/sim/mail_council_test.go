@@ -9,7 +9,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // parted is a chat with a mailbox whose members have met once, and are offline.
@@ -296,15 +295,24 @@ func TestAVoterByMailDoesNotDeposeAConnectedHost(t *testing.T) {
 	}
 }
 
-func TestTextsAloneBeginNoTermByMail(t *testing.T) {
+func TestTextsSettleByMailAndThenNothingIsPosted(t *testing.T) {
 	p := partedChat(t, 1, 3, lan.Planted)
 	for _, n := range slices.Concat(p.Nodes, p.Nodes) {
 		p.visit(n, func() { _ = n.Say("hello") })
 	}
-	for _, l := range p.relay.letters {
-		if s := l.body.GetCouncil().GetState(); s.GetRounds() > 0 || s.GetRole() != wire.VoterState_FOLLOWER {
-			t.Errorf("%s has posted %v", l.from.Name, s)
-		}
+	for _, n := range slices.Repeat(p.Nodes, 3) {
+		p.visit(n)
+	}
+	before := len(p.relay.letters)
+	for _, n := range p.Nodes {
+		p.visit(n, func() {
+			if settled := n.chat.Facts().State().Position; settled != 6 {
+				t.Errorf("%d of 6 texts have settled on %s", settled, n.Name)
+			}
+		})
+	}
+	if more := len(p.relay.letters) - before; more > 0 {
+		t.Errorf("%d more letters were posted", more)
 	}
 }
 

@@ -295,6 +295,55 @@ func (Cells_Column) EnumDescriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{108, 0}
 }
 
+type Slip_Farewell int32
+
+const (
+	Slip_NONE Slip_Farewell = 0
+	Slip_OFF  Slip_Farewell = 1 // the sender's user has turned mailboxes off
+	Slip_OUT  Slip_Farewell = 2 // the sender knows that it is out of the chat
+)
+
+// Enum value maps for Slip_Farewell.
+var (
+	Slip_Farewell_name = map[int32]string{
+		0: "NONE",
+		1: "OFF",
+		2: "OUT",
+	}
+	Slip_Farewell_value = map[string]int32{
+		"NONE": 0,
+		"OFF":  1,
+		"OUT":  2,
+	}
+)
+
+func (x Slip_Farewell) Enum() *Slip_Farewell {
+	p := new(Slip_Farewell)
+	*p = x
+	return p
+}
+
+func (x Slip_Farewell) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Slip_Farewell) Descriptor() protoreflect.EnumDescriptor {
+	return file_demes_proto_enumTypes[5].Descriptor()
+}
+
+func (Slip_Farewell) Type() protoreflect.EnumType {
+	return &file_demes_proto_enumTypes[5]
+}
+
+func (x Slip_Farewell) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Slip_Farewell.Descriptor instead.
+func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{127, 0}
+}
+
 type VoterState_Role int32
 
 const (
@@ -331,11 +380,11 @@ func (x VoterState_Role) String() string {
 }
 
 func (VoterState_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[5].Descriptor()
+	return file_demes_proto_enumTypes[6].Descriptor()
 }
 
 func (VoterState_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[5]
+	return &file_demes_proto_enumTypes[6]
 }
 
 func (x VoterState_Role) Number() protoreflect.EnumNumber {
@@ -344,7 +393,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129, 0}
+	return file_demes_proto_rawDescGZIP(), []int{132, 0}
 }
 
 type JoinAnswer_State int32
@@ -389,11 +438,11 @@ func (x JoinAnswer_State) String() string {
 }
 
 func (JoinAnswer_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[6].Descriptor()
+	return file_demes_proto_enumTypes[7].Descriptor()
 }
 
 func (JoinAnswer_State) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[6]
+	return &file_demes_proto_enumTypes[7]
 }
 
 func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
@@ -402,7 +451,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144, 0}
+	return file_demes_proto_rawDescGZIP(), []int{148, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -439,11 +488,11 @@ func (x Ways_NAT) String() string {
 }
 
 func (Ways_NAT) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[7].Descriptor()
+	return file_demes_proto_enumTypes[8].Descriptor()
 }
 
 func (Ways_NAT) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[7]
+	return &file_demes_proto_enumTypes[8]
 }
 
 func (x Ways_NAT) Number() protoreflect.EnumNumber {
@@ -452,7 +501,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148, 0}
+	return file_demes_proto_rawDescGZIP(), []int{152, 0}
 }
 
 type Sleep_Minder int32
@@ -488,11 +537,11 @@ func (x Sleep_Minder) String() string {
 }
 
 func (Sleep_Minder) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[8].Descriptor()
+	return file_demes_proto_enumTypes[9].Descriptor()
 }
 
 func (Sleep_Minder) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[8]
+	return &file_demes_proto_enumTypes[9]
 }
 
 func (x Sleep_Minder) Number() protoreflect.EnumNumber {
@@ -501,7 +550,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149, 0}
+	return file_demes_proto_rawDescGZIP(), []int{153, 0}
 }
 
 // Why there are no notes, or not all.
@@ -553,11 +602,11 @@ func (x JourneyAnswer_Lack) String() string {
 }
 
 func (JourneyAnswer_Lack) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[9].Descriptor()
+	return file_demes_proto_enumTypes[10].Descriptor()
 }
 
 func (JourneyAnswer_Lack) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[9]
+	return &file_demes_proto_enumTypes[10]
 }
 
 func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
@@ -566,7 +615,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160, 0}
+	return file_demes_proto_rawDescGZIP(), []int{164, 0}
 }
 
 type Event struct {
@@ -6230,6 +6279,7 @@ type Frame struct {
 	//	*Frame_Offer
 	//	*Frame_Ways
 	//	*Frame_AccountSync
+	//	*Frame_Place
 	//	*Frame_Forward
 	//	*Frame_Forwarded
 	//	*Frame_Hint
@@ -6605,6 +6655,15 @@ func (x *Frame) GetAccountSync() *AccountSync {
 	return nil
 }
 
+func (x *Frame) GetPlace() *AddedChat {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_Place); ok {
+			return x.Place
+		}
+	}
+	return nil
+}
+
 func (x *Frame) GetForward() *Forward {
 	if x != nil {
 		if x, ok := x.Kind.(*Frame_Forward); ok {
@@ -6783,6 +6842,10 @@ type Frame_AccountSync struct {
 	AccountSync *AccountSync `protobuf:"bytes,83,opt,name=account_sync,json=accountSync,proto3,oneof"` // only in a Dispatch, between the devices of one account
 }
 
+type Frame_Place struct {
+	Place *AddedChat `protobuf:"bytes,84,opt,name=place,proto3,oneof"` // only in a Dispatch: a chat of a revoked device of the receiver's account
+}
+
 type Frame_Forward struct {
 	Forward *Forward `protobuf:"bytes,90,opt,name=forward,proto3,oneof"`
 }
@@ -6864,6 +6927,8 @@ func (*Frame_Offer) isFrame_Kind() {}
 func (*Frame_Ways) isFrame_Kind() {}
 
 func (*Frame_AccountSync) isFrame_Kind() {}
+
+func (*Frame_Place) isFrame_Kind() {}
 
 func (*Frame_Forward) isFrame_Kind() {}
 
@@ -10184,6 +10249,7 @@ type Mailbox struct {
 	Index         uint64                 `protobuf:"varint,5,opt,name=index,proto3" json:"index,omitempty"`   // not in an amend: where it settled,
 	Seen          uint64                 `protobuf:"varint,6,opt,name=seen,proto3" json:"seen,omitempty"`     // and the index of its author's head
 	Spares        []string               `protobuf:"bytes,7,rep,name=spares,proto3" json:"spares,omitempty"`  // relays for the letters that no other takes
+	Unread        bool                   `protobuf:"varint,8,opt,name=unread,proto3" json:"unread,omitempty"` // only in a frame: the sender's user does not allow mailboxes
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10265,6 +10331,13 @@ func (x *Mailbox) GetSpares() []string {
 		return x.Spares
 	}
 	return nil
+}
+
+func (x *Mailbox) GetUnread() bool {
+	if x != nil {
+		return x.Unread
+	}
+	return false
 }
 
 // Letter is what a device leaves in a box.
@@ -10351,6 +10424,12 @@ type LetterBody struct {
 	Believes      [][]byte               `protobuf:"bytes,19,rep,name=believes,proto3" json:"believes,omitempty"`         // with join: the devices whose answer the joiner accepts
 	Subscription  []byte                 `protobuf:"bytes,20,opt,name=subscription,proto3" json:"subscription,omitempty"` // only from a browser: a Subscription
 	Lacks         *Positions             `protobuf:"bytes,21,opt,name=lacks,proto3" json:"lacks,omitempty"`               // as in Marks
+	Box           uint64                 `protobuf:"varint,22,opt,name=box,proto3" json:"box,omitempty"`                  // the index of the sender's newest box; 0: an earlier release
+	Revoked       []byte                 `protobuf:"bytes,23,opt,name=revoked,proto3" json:"revoked,omitempty"`           // hash of the revoked devices of the members' accounts; empty: none
+	Revocations   []*Revocation          `protobuf:"bytes,24,rep,name=revocations,proto3" json:"revocations,omitempty"`   // those, while a reader has named another hash
+	Farewells     [][]byte               `protobuf:"bytes,25,rep,name=farewells,proto3" json:"farewells,omitempty"`       // Letters of members who use no mailbox any more
+	Accepted      []*Acceptance          `protobuf:"bytes,26,rep,name=accepted,proto3" json:"accepted,omitempty"`
+	Slip          *Slip                  `protobuf:"bytes,27,opt,name=slip,proto3" json:"slip,omitempty"` // the letter then has no number
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10532,6 +10611,333 @@ func (x *LetterBody) GetLacks() *Positions {
 	return nil
 }
 
+func (x *LetterBody) GetBox() uint64 {
+	if x != nil {
+		return x.Box
+	}
+	return 0
+}
+
+func (x *LetterBody) GetRevoked() []byte {
+	if x != nil {
+		return x.Revoked
+	}
+	return nil
+}
+
+func (x *LetterBody) GetRevocations() []*Revocation {
+	if x != nil {
+		return x.Revocations
+	}
+	return nil
+}
+
+func (x *LetterBody) GetFarewells() [][]byte {
+	if x != nil {
+		return x.Farewells
+	}
+	return nil
+}
+
+func (x *LetterBody) GetAccepted() []*Acceptance {
+	if x != nil {
+		return x.Accepted
+	}
+	return nil
+}
+
+func (x *LetterBody) GetSlip() *Slip {
+	if x != nil {
+		return x.Slip
+	}
+	return nil
+}
+
+// A join request that a member has seen before its invite expired.
+type Acceptance struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	InviteKey     []byte                 `protobuf:"bytes,2,opt,name=invite_key,json=inviteKey,proto3" json:"invite_key,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Acceptance) Reset() {
+	*x = Acceptance{}
+	mi := &file_demes_proto_msgTypes[126]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Acceptance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Acceptance) ProtoMessage() {}
+
+func (x *Acceptance) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[126]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
+func (*Acceptance) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{126}
+}
+
+func (x *Acceptance) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *Acceptance) GetInviteKey() []byte {
+	if x != nil {
+		return x.InviteKey
+	}
+	return nil
+}
+
+// A letter that says nothing of what its sender has (spec/members.md#slips).
+type Slip struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	WrittenMs int64                  `protobuf:"varint,1,opt,name=written_ms,json=writtenMs,proto3" json:"written_ms,omitempty"`
+	Head      *Head                  `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"` // of the sender, with a pointer or a hail
+	// Types that are valid to be assigned to Kind:
+	//
+	//	*Slip_Sealed
+	//	*Slip_Pointer
+	//	*Slip_Expulsion
+	//	*Slip_Hail
+	//	*Slip_Farewell_
+	//	*Slip_Part
+	Kind          isSlip_Kind `protobuf_oneof:"kind"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Slip) Reset() {
+	*x = Slip{}
+	mi := &file_demes_proto_msgTypes[127]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Slip) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Slip) ProtoMessage() {}
+
+func (x *Slip) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[127]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Slip.ProtoReflect.Descriptor instead.
+func (*Slip) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{127}
+}
+
+func (x *Slip) GetWrittenMs() int64 {
+	if x != nil {
+		return x.WrittenMs
+	}
+	return 0
+}
+
+func (x *Slip) GetHead() *Head {
+	if x != nil {
+		return x.Head
+	}
+	return nil
+}
+
+func (x *Slip) GetKind() isSlip_Kind {
+	if x != nil {
+		return x.Kind
+	}
+	return nil
+}
+
+func (x *Slip) GetSealed() *Enclosure {
+	if x != nil {
+		if x, ok := x.Kind.(*Slip_Sealed); ok {
+			return x.Sealed
+		}
+	}
+	return nil
+}
+
+func (x *Slip) GetPointer() *Mailbox {
+	if x != nil {
+		if x, ok := x.Kind.(*Slip_Pointer); ok {
+			return x.Pointer
+		}
+	}
+	return nil
+}
+
+func (x *Slip) GetExpulsion() *Expulsion {
+	if x != nil {
+		if x, ok := x.Kind.(*Slip_Expulsion); ok {
+			return x.Expulsion
+		}
+	}
+	return nil
+}
+
+func (x *Slip) GetHail() bool {
+	if x != nil {
+		if x, ok := x.Kind.(*Slip_Hail); ok {
+			return x.Hail
+		}
+	}
+	return false
+}
+
+func (x *Slip) GetFarewell() Slip_Farewell {
+	if x != nil {
+		if x, ok := x.Kind.(*Slip_Farewell_); ok {
+			return x.Farewell
+		}
+	}
+	return Slip_NONE
+}
+
+func (x *Slip) GetPart() *Enclosure {
+	if x != nil {
+		if x, ok := x.Kind.(*Slip_Part); ok {
+			return x.Part
+		}
+	}
+	return nil
+}
+
+type isSlip_Kind interface {
+	isSlip_Kind()
+}
+
+type Slip_Sealed struct {
+	Sealed *Enclosure `protobuf:"bytes,3,opt,name=sealed,proto3,oneof"` // in a personal box: a Letter with a pointer or an expulsion
+}
+
+type Slip_Pointer struct {
+	Pointer *Mailbox `protobuf:"bytes,4,opt,name=pointer,proto3,oneof"` // the sender's newest box
+}
+
+type Slip_Expulsion struct {
+	Expulsion *Expulsion `protobuf:"bytes,5,opt,name=expulsion,proto3,oneof"`
+}
+
+type Slip_Hail struct {
+	Hail bool `protobuf:"varint,6,opt,name=hail,proto3,oneof"` // asks for all that is beyond head
+}
+
+type Slip_Farewell_ struct {
+	Farewell Slip_Farewell `protobuf:"varint,7,opt,name=farewell,proto3,enum=demes.v1.Slip_Farewell,oneof"`
+}
+
+type Slip_Part struct {
+	Part *Enclosure `protobuf:"bytes,8,opt,name=part,proto3,oneof"` // of a history
+}
+
+func (*Slip_Sealed) isSlip_Kind() {}
+
+func (*Slip_Pointer) isSlip_Kind() {}
+
+func (*Slip_Expulsion) isSlip_Kind() {}
+
+func (*Slip_Hail) isSlip_Kind() {}
+
+func (*Slip_Farewell_) isSlip_Kind() {}
+
+func (*Slip_Part) isSlip_Kind() {}
+
+// Tells a device that it is no member any more.
+type Expulsion struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	Index         uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"` // where it went out
+	Left          bool                   `protobuf:"varint,3,opt,name=left,proto3" json:"left,omitempty"`   // its person has left
+	Note          *RemovalNote           `protobuf:"bytes,4,opt,name=note,proto3" json:"note,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Expulsion) Reset() {
+	*x = Expulsion{}
+	mi := &file_demes_proto_msgTypes[128]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Expulsion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Expulsion) ProtoMessage() {}
+
+func (x *Expulsion) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[128]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
+func (*Expulsion) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{128}
+}
+
+func (x *Expulsion) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *Expulsion) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *Expulsion) GetLeft() bool {
+	if x != nil {
+		return x.Left
+	}
+	return false
+}
+
+func (x *Expulsion) GetNote() *RemovalNote {
+	if x != nil {
+		return x.Note
+	}
+	return nil
+}
+
 // Subscription lets the members wake a browser by Web Push (spec/members.md#waking).
 type Subscription struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -10543,7 +10949,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10555,7 +10961,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10568,7 +10974,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -10599,7 +11005,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10611,7 +11017,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10624,7 +11030,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -10676,7 +11082,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10688,7 +11094,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10701,7 +11107,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -10753,7 +11159,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10765,7 +11171,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10778,7 +11184,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -10869,7 +11275,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10881,7 +11287,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10894,7 +11300,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -10922,7 +11328,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10934,7 +11340,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10947,7 +11353,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -10980,7 +11386,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10992,7 +11398,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11005,7 +11411,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -11070,7 +11476,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11082,7 +11488,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11095,7 +11501,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -11133,13 +11539,15 @@ type EnclosureAsk struct {
 	Contents      []*EventRef            `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"`  // that the sender has no keys for
 	History       uint64                 `protobuf:"varint,3,opt,name=history,proto3" json:"history,omitempty"`   // the index up to which it needs the log from before it joined; 0: it does not
 	Prologue      bool                   `protobuf:"varint,4,opt,name=prologue,proto3" json:"prologue,omitempty"` // it needs the prologue
+	Cursor        *HistoryCursor         `protobuf:"bytes,5,opt,name=cursor,proto3" json:"cursor,omitempty"`      // where to go on; absent: the sender takes only a whole history
+	Deletions     *DeletionsAsk          `protobuf:"bytes,6,opt,name=deletions,proto3" json:"deletions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11151,7 +11559,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11164,7 +11572,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -11195,19 +11603,88 @@ func (x *EnclosureAsk) GetPrologue() bool {
 	return false
 }
 
+func (x *EnclosureAsk) GetCursor() *HistoryCursor {
+	if x != nil {
+		return x.Cursor
+	}
+	return nil
+}
+
+func (x *EnclosureAsk) GetDeletions() *DeletionsAsk {
+	if x != nil {
+		return x.Deletions
+	}
+	return nil
+}
+
+// What is left of a history that travels in parts.
+type HistoryCursor struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Entry         uint64                 `protobuf:"varint,1,opt,name=entry,proto3" json:"entry,omitempty"`     // the next index of the log, upwards; 0: no entries are left
+	Content       uint64                 `protobuf:"varint,2,opt,name=content,proto3" json:"content,omitempty"` // the next index of the contents, downwards; 0: none are left
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HistoryCursor) Reset() {
+	*x = HistoryCursor{}
+	mi := &file_demes_proto_msgTypes[138]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HistoryCursor) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HistoryCursor) ProtoMessage() {}
+
+func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[138]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
+func (*HistoryCursor) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{138}
+}
+
+func (x *HistoryCursor) GetEntry() uint64 {
+	if x != nil {
+		return x.Entry
+	}
+	return 0
+}
+
+func (x *HistoryCursor) GetContent() uint64 {
+	if x != nil {
+		return x.Content
+	}
+	return 0
+}
+
 // Enclosure is a part of a letter that is encrypted to the key of an ask.
 type Enclosure struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	KeyHash       []byte                 `protobuf:"bytes,1,opt,name=key_hash,json=keyHash,proto3" json:"key_hash,omitempty"`
 	Sealed        []byte                 `protobuf:"bytes,2,opt,name=sealed,proto3" json:"sealed,omitempty"` // Enclosed; in the box of an invite, JoinAnswer
 	Seed          []byte                 `protobuf:"bytes,3,opt,name=seed,proto3" json:"seed,omitempty"`     // if nobody has asked for it: the seed of its key, encrypted to the members who remain
+	From          *HistoryCursor         `protobuf:"bytes,4,opt,name=from,proto3" json:"from,omitempty"`     // where this part of a history begins,
+	Rest          *HistoryCursor         `protobuf:"bytes,5,opt,name=rest,proto3" json:"rest,omitempty"`     // and the next one
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11219,7 +11696,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11232,7 +11709,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -11256,18 +11733,34 @@ func (x *Enclosure) GetSeed() []byte {
 	return nil
 }
 
+func (x *Enclosure) GetFrom() *HistoryCursor {
+	if x != nil {
+		return x.From
+	}
+	return nil
+}
+
+func (x *Enclosure) GetRest() *HistoryCursor {
+	if x != nil {
+		return x.Rest
+	}
+	return nil
+}
+
 type Enclosed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	History       []*SettledEntry        `protobuf:"bytes,1,rep,name=history,proto3" json:"history,omitempty"` // from index 1 on
+	History       []*SettledEntry        `protobuf:"bytes,1,rep,name=history,proto3" json:"history,omitempty"` // from index 1 on, or from the cursor
 	Contents      []*Content             `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"`
 	Prologue      *Prologue              `protobuf:"bytes,3,opt,name=prologue,proto3" json:"prologue,omitempty"`
+	Deletions     *Deletions             `protobuf:"bytes,4,opt,name=deletions,proto3" json:"deletions,omitempty"`
+	Newest        []*PrologueEvent       `protobuf:"bytes,5,rep,name=newest,proto3" json:"newest,omitempty"` // with the first of several parts: the last messages, and their last edits
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11279,7 +11772,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11292,7 +11785,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -11316,6 +11809,20 @@ func (x *Enclosed) GetPrologue() *Prologue {
 	return nil
 }
 
+func (x *Enclosed) GetDeletions() *Deletions {
+	if x != nil {
+		return x.Deletions
+	}
+	return nil
+}
+
+func (x *Enclosed) GetNewest() []*PrologueEvent {
+	if x != nil {
+		return x.Newest
+	}
+	return nil
+}
+
 // Beat is a heartbeat between two connected devices, on a stream of its own. It
 // says which host the sender follows in each chat.
 type Beat struct {
@@ -11332,7 +11839,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11344,7 +11851,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11357,7 +11864,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -11416,7 +11923,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11428,7 +11935,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11441,7 +11948,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -11507,7 +12014,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11519,7 +12026,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11532,7 +12039,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -11636,7 +12143,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11648,7 +12155,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11661,7 +12168,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Card) GetChat() []byte {
@@ -11774,7 +12281,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11786,7 +12293,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11799,7 +12306,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -11837,7 +12344,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11849,7 +12356,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11862,7 +12369,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -11920,7 +12427,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11932,7 +12439,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11945,7 +12452,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -11990,7 +12497,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12002,7 +12509,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12015,7 +12522,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -12116,7 +12623,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12128,7 +12635,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12141,7 +12648,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -12194,7 +12701,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12206,7 +12713,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12219,7 +12726,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -12286,7 +12793,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12298,7 +12805,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12311,7 +12818,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -12381,7 +12888,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12393,7 +12900,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12406,7 +12913,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -12488,7 +12995,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12500,7 +13007,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12513,7 +13020,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -12625,7 +13132,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12637,7 +13144,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12650,7 +13157,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -12727,7 +13234,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12739,7 +13246,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12752,7 +13259,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -12779,7 +13286,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12791,7 +13298,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12804,7 +13311,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -12832,7 +13339,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12844,7 +13351,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12857,7 +13364,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -12887,7 +13394,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12899,7 +13406,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12912,7 +13419,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -12954,7 +13461,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12966,7 +13473,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12979,7 +13486,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -13008,7 +13515,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13020,7 +13527,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13033,7 +13540,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -13069,7 +13576,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13081,7 +13588,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13094,7 +13601,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -13133,7 +13640,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13145,7 +13652,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13158,7 +13665,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -13222,7 +13729,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13234,7 +13741,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13247,7 +13754,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -13277,7 +13784,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13289,7 +13796,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13302,7 +13809,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -13351,7 +13858,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13363,7 +13870,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13376,7 +13883,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -13411,7 +13918,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13423,7 +13930,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13436,7 +13943,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -13464,7 +13971,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13476,7 +13983,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13489,7 +13996,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -13509,7 +14016,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13521,7 +14028,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13534,7 +14041,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -13562,7 +14069,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13574,7 +14081,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13587,7 +14094,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -13617,7 +14124,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13629,7 +14136,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13642,7 +14149,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -13695,7 +14202,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13707,7 +14214,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13720,7 +14227,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Link) GetChat() []byte {
@@ -13778,7 +14285,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13790,7 +14297,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13803,7 +14310,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -14297,7 +14804,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\xdf\x0e\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\x8c\x0f\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -14338,7 +14845,8 @@ const file_demes_proto_rawDesc = "" +
 	"\amailbox\x18P \x01(\v2\x11.demes.v1.MailboxH\x00R\amailbox\x12&\n" +
 	"\x05offer\x18Q \x01(\v2\x0e.demes.v1.LinkH\x00R\x05offer\x12$\n" +
 	"\x04ways\x18R \x01(\v2\x0e.demes.v1.WaysH\x00R\x04ways\x12:\n" +
-	"\faccount_sync\x18S \x01(\v2\x15.demes.v1.AccountSyncH\x00R\vaccountSync\x12-\n" +
+	"\faccount_sync\x18S \x01(\v2\x15.demes.v1.AccountSyncH\x00R\vaccountSync\x12+\n" +
+	"\x05place\x18T \x01(\v2\x13.demes.v1.AddedChatH\x00R\x05place\x12-\n" +
 	"\aforward\x18Z \x01(\v2\x11.demes.v1.ForwardH\x00R\aforward\x123\n" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
@@ -14603,7 +15111,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\v2\x12.demes.v1.EventRefR\x03app\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\"\x1d\n" +
 	"\vHandoverAsk\x12\x0e\n" +
-	"\x02to\x18\x01 \x01(\fR\x02to\"\xa7\x01\n" +
+	"\x02to\x18\x01 \x01(\fR\x02to\"\xbf\x01\n" +
 	"\aMailbox\x12\x16\n" +
 	"\x06relays\x18\x01 \x03(\tR\x06relays\x12\x16\n" +
 	"\x06secret\x18\x02 \x01(\fR\x06secret\x12\x12\n" +
@@ -14611,11 +15119,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x06renews\x18\x04 \x01(\bR\x06renews\x12\x14\n" +
 	"\x05index\x18\x05 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04seen\x18\x06 \x01(\x04R\x04seen\x12\x16\n" +
-	"\x06spares\x18\a \x03(\tR\x06spares\"R\n" +
+	"\x06spares\x18\a \x03(\tR\x06spares\x12\x16\n" +
+	"\x06unread\x18\b \x01(\bR\x06unread\"R\n" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xbf\x05\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x97\a\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -14643,7 +15152,38 @@ const file_demes_proto_rawDesc = "" +
 	"\x04keys\x18\x12 \x01(\v2\x0f.demes.v1.FrameR\x04keys\x12\x1a\n" +
 	"\bbelieves\x18\x13 \x03(\fR\bbelieves\x12\"\n" +
 	"\fsubscription\x18\x14 \x01(\fR\fsubscription\x12)\n" +
-	"\x05lacks\x18\x15 \x01(\v2\x13.demes.v1.PositionsR\x05lacks\"<\n" +
+	"\x05lacks\x18\x15 \x01(\v2\x13.demes.v1.PositionsR\x05lacks\x12\x10\n" +
+	"\x03box\x18\x16 \x01(\x04R\x03box\x12\x18\n" +
+	"\arevoked\x18\x17 \x01(\fR\arevoked\x126\n" +
+	"\vrevocations\x18\x18 \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x12\x1c\n" +
+	"\tfarewells\x18\x19 \x03(\fR\tfarewells\x120\n" +
+	"\baccepted\x18\x1a \x03(\v2\x14.demes.v1.AcceptanceR\baccepted\x12\"\n" +
+	"\x04slip\x18\x1b \x01(\v2\x0e.demes.v1.SlipR\x04slip\"C\n" +
+	"\n" +
+	"Acceptance\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
+	"\n" +
+	"invite_key\x18\x02 \x01(\fR\tinviteKey\"\x84\x03\n" +
+	"\x04Slip\x12\x1d\n" +
+	"\n" +
+	"written_ms\x18\x01 \x01(\x03R\twrittenMs\x12\"\n" +
+	"\x04head\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12-\n" +
+	"\x06sealed\x18\x03 \x01(\v2\x13.demes.v1.EnclosureH\x00R\x06sealed\x12-\n" +
+	"\apointer\x18\x04 \x01(\v2\x11.demes.v1.MailboxH\x00R\apointer\x123\n" +
+	"\texpulsion\x18\x05 \x01(\v2\x13.demes.v1.ExpulsionH\x00R\texpulsion\x12\x14\n" +
+	"\x04hail\x18\x06 \x01(\bH\x00R\x04hail\x125\n" +
+	"\bfarewell\x18\a \x01(\x0e2\x17.demes.v1.Slip.FarewellH\x00R\bfarewell\x12)\n" +
+	"\x04part\x18\b \x01(\v2\x13.demes.v1.EnclosureH\x00R\x04part\"&\n" +
+	"\bFarewell\x12\b\n" +
+	"\x04NONE\x10\x00\x12\a\n" +
+	"\x03OFF\x10\x01\x12\a\n" +
+	"\x03OUT\x10\x02B\x06\n" +
+	"\x04kind\"x\n" +
+	"\tExpulsion\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\fR\x06device\x12\x14\n" +
+	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
+	"\x04left\x18\x03 \x01(\bR\x04left\x12)\n" +
+	"\x04note\x18\x04 \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\"<\n" +
 	"\fSubscription\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\"\x8b\x01\n" +
@@ -14700,20 +15240,29 @@ const file_demes_proto_rawDesc = "" +
 	"\x04list\x18\x01 \x01(\fR\x04list\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\rR\x04size\x12\x14\n" +
 	"\x05index\x18\x03 \x01(\rR\x05index\x12\x16\n" +
-	"\x06sealed\x18\x04 \x01(\fR\x06sealed\"\x86\x01\n" +
+	"\x06sealed\x18\x04 \x01(\fR\x06sealed\"\xed\x01\n" +
 	"\fEnclosureAsk\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12.\n" +
 	"\bcontents\x18\x02 \x03(\v2\x12.demes.v1.EventRefR\bcontents\x12\x18\n" +
 	"\ahistory\x18\x03 \x01(\x04R\ahistory\x12\x1a\n" +
-	"\bprologue\x18\x04 \x01(\bR\bprologue\"R\n" +
+	"\bprologue\x18\x04 \x01(\bR\bprologue\x12/\n" +
+	"\x06cursor\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x06cursor\x124\n" +
+	"\tdeletions\x18\x06 \x01(\v2\x16.demes.v1.DeletionsAskR\tdeletions\"?\n" +
+	"\rHistoryCursor\x12\x14\n" +
+	"\x05entry\x18\x01 \x01(\x04R\x05entry\x12\x18\n" +
+	"\acontent\x18\x02 \x01(\x04R\acontent\"\xac\x01\n" +
 	"\tEnclosure\x12\x19\n" +
 	"\bkey_hash\x18\x01 \x01(\fR\akeyHash\x12\x16\n" +
 	"\x06sealed\x18\x02 \x01(\fR\x06sealed\x12\x12\n" +
-	"\x04seed\x18\x03 \x01(\fR\x04seed\"\x9b\x01\n" +
+	"\x04seed\x18\x03 \x01(\fR\x04seed\x12+\n" +
+	"\x04from\x18\x04 \x01(\v2\x17.demes.v1.HistoryCursorR\x04from\x12+\n" +
+	"\x04rest\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x04rest\"\xff\x01\n" +
 	"\bEnclosed\x120\n" +
 	"\ahistory\x18\x01 \x03(\v2\x16.demes.v1.SettledEntryR\ahistory\x12-\n" +
 	"\bcontents\x18\x02 \x03(\v2\x11.demes.v1.ContentR\bcontents\x12.\n" +
-	"\bprologue\x18\x03 \x01(\v2\x12.demes.v1.PrologueR\bprologue\"\xc7\x01\n" +
+	"\bprologue\x18\x03 \x01(\v2\x12.demes.v1.PrologueR\bprologue\x121\n" +
+	"\tdeletions\x18\x04 \x01(\v2\x13.demes.v1.DeletionsR\tdeletions\x12/\n" +
+	"\x06newest\x18\x05 \x03(\v2\x17.demes.v1.PrologueEventR\x06newest\"\xc7\x01\n" +
 	"\x04Beat\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x1f\n" +
 	"\vinterval_ms\x18\x02 \x01(\rR\n" +
@@ -14975,421 +15524,443 @@ func file_demes_proto_rawDescGZIP() []byte {
 	return file_demes_proto_rawDescData
 }
 
-var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 10)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 169)
+var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 11)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 173)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
 	(CallPresence_Role)(0),    // 2: demes.v1.CallPresence.Role
 	(CallPresence_Picture)(0), // 3: demes.v1.CallPresence.Picture
 	(Cells_Column)(0),         // 4: demes.v1.Cells.Column
-	(VoterState_Role)(0),      // 5: demes.v1.VoterState.Role
-	(JoinAnswer_State)(0),     // 6: demes.v1.JoinAnswer.State
-	(Ways_NAT)(0),             // 7: demes.v1.Ways.NAT
-	(Sleep_Minder)(0),         // 8: demes.v1.Sleep.Minder
-	(JourneyAnswer_Lack)(0),   // 9: demes.v1.JourneyAnswer.Lack
-	(*Event)(nil),             // 10: demes.v1.Event
-	(*EventBody)(nil),         // 11: demes.v1.EventBody
-	(*Mark)(nil),              // 12: demes.v1.Mark
-	(*Head)(nil),              // 13: demes.v1.Head
-	(*DeviceCert)(nil),        // 14: demes.v1.DeviceCert
-	(*Revocation)(nil),        // 15: demes.v1.Revocation
-	(*AccountNews)(nil),       // 16: demes.v1.AccountNews
-	(*DeviceName)(nil),        // 17: demes.v1.DeviceName
-	(*Record)(nil),            // 18: demes.v1.Record
-	(*RecordBody)(nil),        // 19: demes.v1.RecordBody
-	(*HostRecord)(nil),        // 20: demes.v1.HostRecord
-	(*PlanRecord)(nil),        // 21: demes.v1.PlanRecord
-	(*RulesRecord)(nil),       // 22: demes.v1.RulesRecord
-	(*Rank)(nil),              // 23: demes.v1.Rank
-	(*Found)(nil),             // 24: demes.v1.Found
-	(*Start)(nil),             // 25: demes.v1.Start
-	(*Commit)(nil),            // 26: demes.v1.Commit
-	(*Change)(nil),            // 27: demes.v1.Change
-	(*Leave)(nil),             // 28: demes.v1.Leave
-	(*KeeperChange)(nil),      // 29: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),       // 30: demes.v1.KeeperPlace
-	(*Invite)(nil),            // 31: demes.v1.Invite
-	(*Revoke)(nil),            // 32: demes.v1.Revoke
-	(*Exclusions)(nil),        // 33: demes.v1.Exclusions
-	(*Removal)(nil),           // 34: demes.v1.Removal
-	(*RemovalNote)(nil),       // 35: demes.v1.RemovalNote
-	(*RemovalBody)(nil),       // 36: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),   // 37: demes.v1.CancelledInvite
-	(*Profile)(nil),           // 38: demes.v1.Profile
-	(*Role)(nil),              // 39: demes.v1.Role
-	(*Settings)(nil),          // 40: demes.v1.Settings
-	(*Credential)(nil),        // 41: demes.v1.Credential
-	(*Voucher)(nil),           // 42: demes.v1.Voucher
-	(*JoinRequest)(nil),       // 43: demes.v1.JoinRequest
-	(*JoinBody)(nil),          // 44: demes.v1.JoinBody
-	(*Message)(nil),           // 45: demes.v1.Message
-	(*MessageContent)(nil),    // 46: demes.v1.MessageContent
-	(*LinkPreview)(nil),       // 47: demes.v1.LinkPreview
-	(*Activity)(nil),          // 48: demes.v1.Activity
-	(*Call)(nil),              // 49: demes.v1.Call
-	(*CallStep)(nil),          // 50: demes.v1.CallStep
-	(*App)(nil),               // 51: demes.v1.App
-	(*Poll)(nil),              // 52: demes.v1.Poll
-	(*Action)(nil),            // 53: demes.v1.Action
-	(*AppUpdate)(nil),         // 54: demes.v1.AppUpdate
-	(*AppPart)(nil),           // 55: demes.v1.AppPart
-	(*AppNotice)(nil),         // 56: demes.v1.AppNotice
-	(*Choice)(nil),            // 57: demes.v1.Choice
-	(*File)(nil),              // 58: demes.v1.File
-	(*Amend)(nil),             // 59: demes.v1.Amend
-	(*BoardChange)(nil),       // 60: demes.v1.BoardChange
-	(*Portrait)(nil),          // 61: demes.v1.Portrait
-	(*EventRef)(nil),          // 62: demes.v1.EventRef
-	(*Entry)(nil),             // 63: demes.v1.Entry
-	(*Continuation)(nil),      // 64: demes.v1.Continuation
-	(*Stand)(nil),             // 65: demes.v1.Stand
-	(*StandBody)(nil),         // 66: demes.v1.StandBody
-	(*Lines)(nil),             // 67: demes.v1.Lines
-	(*State)(nil),             // 68: demes.v1.State
-	(*Instant)(nil),           // 69: demes.v1.Instant
-	(*MemberState)(nil),       // 70: demes.v1.MemberState
-	(*KeeperState)(nil),       // 71: demes.v1.KeeperState
-	(*GoneState)(nil),         // 72: demes.v1.GoneState
-	(*InviteState)(nil),       // 73: demes.v1.InviteState
-	(*KnownDevice)(nil),       // 74: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),        // 75: demes.v1.HistoryEnd
-	(*Base)(nil),              // 76: demes.v1.Base
-	(*PrologueGrants)(nil),    // 77: demes.v1.PrologueGrants
-	(*Prologue)(nil),          // 78: demes.v1.Prologue
-	(*PrologueState)(nil),     // 79: demes.v1.PrologueState
-	(*PrologueEvent)(nil),     // 80: demes.v1.PrologueEvent
-	(*Retitled)(nil),          // 81: demes.v1.Retitled
-	(*Frame)(nil),             // 82: demes.v1.Frame
-	(*CallPresence)(nil),      // 83: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 84: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 85: demes.v1.CallFeedback
-	(*Desk)(nil),              // 86: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 87: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 88: demes.v1.Deletions
-	(*Deletion)(nil),          // 89: demes.v1.Deletion
-	(*Knock)(nil),             // 90: demes.v1.Knock
-	(*SignedHead)(nil),        // 91: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 92: demes.v1.HeadBody
-	(*ContinueAsk)(nil),       // 93: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 94: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 95: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 96: demes.v1.Rejoin
-	(*Judge)(nil),             // 97: demes.v1.Judge
-	(*RevealAsk)(nil),         // 98: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 99: demes.v1.Revealed
-	(*Content)(nil),           // 100: demes.v1.Content
-	(*Raft)(nil),              // 101: demes.v1.Raft
-	(*Events)(nil),            // 102: demes.v1.Events
-	(*Appended)(nil),          // 103: demes.v1.Appended
-	(*Settled)(nil),           // 104: demes.v1.Settled
-	(*SettledEntry)(nil),      // 105: demes.v1.SettledEntry
-	(*Have)(nil),              // 106: demes.v1.Have
-	(*Power)(nil),             // 107: demes.v1.Power
-	(*PowerHeard)(nil),        // 108: demes.v1.PowerHeard
-	(*Version)(nil),           // 109: demes.v1.Version
-	(*Versions)(nil),          // 110: demes.v1.Versions
-	(*VersionKnown)(nil),      // 111: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 112: demes.v1.Fetch
-	(*Suspicion)(nil),         // 113: demes.v1.Suspicion
-	(*Latency)(nil),           // 114: demes.v1.Latency
-	(*Report)(nil),            // 115: demes.v1.Report
-	(*Status)(nil),            // 116: demes.v1.Status
-	(*StatusDelta)(nil),       // 117: demes.v1.StatusDelta
-	(*Cells)(nil),             // 118: demes.v1.Cells
-	(*Forward)(nil),           // 119: demes.v1.Forward
-	(*Forwarded)(nil),         // 120: demes.v1.Forwarded
-	(*Held)(nil),              // 121: demes.v1.Held
-	(*KnownMarks)(nil),        // 122: demes.v1.KnownMarks
-	(*Delivered)(nil),         // 123: demes.v1.Delivered
-	(*Marks)(nil),             // 124: demes.v1.Marks
-	(*Positions)(nil),         // 125: demes.v1.Positions
-	(*Goodbye)(nil),           // 126: demes.v1.Goodbye
-	(*Handover)(nil),          // 127: demes.v1.Handover
-	(*HandoverBody)(nil),      // 128: demes.v1.HandoverBody
-	(*Typing)(nil),            // 129: demes.v1.Typing
-	(*Hint)(nil),              // 130: demes.v1.Hint
-	(*Realtime)(nil),          // 131: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 132: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 133: demes.v1.Mailbox
-	(*Letter)(nil),            // 134: demes.v1.Letter
-	(*LetterBody)(nil),        // 135: demes.v1.LetterBody
-	(*Subscription)(nil),      // 136: demes.v1.Subscription
-	(*Side)(nil),              // 137: demes.v1.Side
-	(*CouncilLetter)(nil),     // 138: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 139: demes.v1.VoterState
-	(*Dispatch)(nil),          // 140: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 141: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 142: demes.v1.FileLetter
-	(*FilePart)(nil),          // 143: demes.v1.FilePart
-	(*EnclosureAsk)(nil),      // 144: demes.v1.EnclosureAsk
-	(*Enclosure)(nil),         // 145: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 146: demes.v1.Enclosed
-	(*Beat)(nil),              // 147: demes.v1.Beat
-	(*Hosting)(nil),           // 148: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 149: demes.v1.JoinAsk
-	(*Card)(nil),              // 150: demes.v1.Card
-	(*Admission)(nil),         // 151: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 152: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 153: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 154: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 155: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 156: demes.v1.AddedChat
-	(*Contact)(nil),           // 157: demes.v1.Contact
-	(*Ways)(nil),              // 158: demes.v1.Ways
-	(*Sleep)(nil),             // 159: demes.v1.Sleep
-	(*FileAsk)(nil),           // 160: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 161: demes.v1.ListChanges
-	(*ListRow)(nil),           // 162: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 163: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 164: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 165: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 166: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 167: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 168: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 169: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 170: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 171: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 172: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 173: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 174: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 175: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 176: demes.v1.FileKnown
-	(*Link)(nil),              // 177: demes.v1.Link
-	(*DeviceLink)(nil),        // 178: demes.v1.DeviceLink
+	(Slip_Farewell)(0),        // 5: demes.v1.Slip.Farewell
+	(VoterState_Role)(0),      // 6: demes.v1.VoterState.Role
+	(JoinAnswer_State)(0),     // 7: demes.v1.JoinAnswer.State
+	(Ways_NAT)(0),             // 8: demes.v1.Ways.NAT
+	(Sleep_Minder)(0),         // 9: demes.v1.Sleep.Minder
+	(JourneyAnswer_Lack)(0),   // 10: demes.v1.JourneyAnswer.Lack
+	(*Event)(nil),             // 11: demes.v1.Event
+	(*EventBody)(nil),         // 12: demes.v1.EventBody
+	(*Mark)(nil),              // 13: demes.v1.Mark
+	(*Head)(nil),              // 14: demes.v1.Head
+	(*DeviceCert)(nil),        // 15: demes.v1.DeviceCert
+	(*Revocation)(nil),        // 16: demes.v1.Revocation
+	(*AccountNews)(nil),       // 17: demes.v1.AccountNews
+	(*DeviceName)(nil),        // 18: demes.v1.DeviceName
+	(*Record)(nil),            // 19: demes.v1.Record
+	(*RecordBody)(nil),        // 20: demes.v1.RecordBody
+	(*HostRecord)(nil),        // 21: demes.v1.HostRecord
+	(*PlanRecord)(nil),        // 22: demes.v1.PlanRecord
+	(*RulesRecord)(nil),       // 23: demes.v1.RulesRecord
+	(*Rank)(nil),              // 24: demes.v1.Rank
+	(*Found)(nil),             // 25: demes.v1.Found
+	(*Start)(nil),             // 26: demes.v1.Start
+	(*Commit)(nil),            // 27: demes.v1.Commit
+	(*Change)(nil),            // 28: demes.v1.Change
+	(*Leave)(nil),             // 29: demes.v1.Leave
+	(*KeeperChange)(nil),      // 30: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),       // 31: demes.v1.KeeperPlace
+	(*Invite)(nil),            // 32: demes.v1.Invite
+	(*Revoke)(nil),            // 33: demes.v1.Revoke
+	(*Exclusions)(nil),        // 34: demes.v1.Exclusions
+	(*Removal)(nil),           // 35: demes.v1.Removal
+	(*RemovalNote)(nil),       // 36: demes.v1.RemovalNote
+	(*RemovalBody)(nil),       // 37: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),   // 38: demes.v1.CancelledInvite
+	(*Profile)(nil),           // 39: demes.v1.Profile
+	(*Role)(nil),              // 40: demes.v1.Role
+	(*Settings)(nil),          // 41: demes.v1.Settings
+	(*Credential)(nil),        // 42: demes.v1.Credential
+	(*Voucher)(nil),           // 43: demes.v1.Voucher
+	(*JoinRequest)(nil),       // 44: demes.v1.JoinRequest
+	(*JoinBody)(nil),          // 45: demes.v1.JoinBody
+	(*Message)(nil),           // 46: demes.v1.Message
+	(*MessageContent)(nil),    // 47: demes.v1.MessageContent
+	(*LinkPreview)(nil),       // 48: demes.v1.LinkPreview
+	(*Activity)(nil),          // 49: demes.v1.Activity
+	(*Call)(nil),              // 50: demes.v1.Call
+	(*CallStep)(nil),          // 51: demes.v1.CallStep
+	(*App)(nil),               // 52: demes.v1.App
+	(*Poll)(nil),              // 53: demes.v1.Poll
+	(*Action)(nil),            // 54: demes.v1.Action
+	(*AppUpdate)(nil),         // 55: demes.v1.AppUpdate
+	(*AppPart)(nil),           // 56: demes.v1.AppPart
+	(*AppNotice)(nil),         // 57: demes.v1.AppNotice
+	(*Choice)(nil),            // 58: demes.v1.Choice
+	(*File)(nil),              // 59: demes.v1.File
+	(*Amend)(nil),             // 60: demes.v1.Amend
+	(*BoardChange)(nil),       // 61: demes.v1.BoardChange
+	(*Portrait)(nil),          // 62: demes.v1.Portrait
+	(*EventRef)(nil),          // 63: demes.v1.EventRef
+	(*Entry)(nil),             // 64: demes.v1.Entry
+	(*Continuation)(nil),      // 65: demes.v1.Continuation
+	(*Stand)(nil),             // 66: demes.v1.Stand
+	(*StandBody)(nil),         // 67: demes.v1.StandBody
+	(*Lines)(nil),             // 68: demes.v1.Lines
+	(*State)(nil),             // 69: demes.v1.State
+	(*Instant)(nil),           // 70: demes.v1.Instant
+	(*MemberState)(nil),       // 71: demes.v1.MemberState
+	(*KeeperState)(nil),       // 72: demes.v1.KeeperState
+	(*GoneState)(nil),         // 73: demes.v1.GoneState
+	(*InviteState)(nil),       // 74: demes.v1.InviteState
+	(*KnownDevice)(nil),       // 75: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),        // 76: demes.v1.HistoryEnd
+	(*Base)(nil),              // 77: demes.v1.Base
+	(*PrologueGrants)(nil),    // 78: demes.v1.PrologueGrants
+	(*Prologue)(nil),          // 79: demes.v1.Prologue
+	(*PrologueState)(nil),     // 80: demes.v1.PrologueState
+	(*PrologueEvent)(nil),     // 81: demes.v1.PrologueEvent
+	(*Retitled)(nil),          // 82: demes.v1.Retitled
+	(*Frame)(nil),             // 83: demes.v1.Frame
+	(*CallPresence)(nil),      // 84: demes.v1.CallPresence
+	(*CallBeat)(nil),          // 85: demes.v1.CallBeat
+	(*CallFeedback)(nil),      // 86: demes.v1.CallFeedback
+	(*Desk)(nil),              // 87: demes.v1.Desk
+	(*DeletionsAsk)(nil),      // 88: demes.v1.DeletionsAsk
+	(*Deletions)(nil),         // 89: demes.v1.Deletions
+	(*Deletion)(nil),          // 90: demes.v1.Deletion
+	(*Knock)(nil),             // 91: demes.v1.Knock
+	(*SignedHead)(nil),        // 92: demes.v1.SignedHead
+	(*HeadBody)(nil),          // 93: demes.v1.HeadBody
+	(*ContinueAsk)(nil),       // 94: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 95: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 96: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 97: demes.v1.Rejoin
+	(*Judge)(nil),             // 98: demes.v1.Judge
+	(*RevealAsk)(nil),         // 99: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 100: demes.v1.Revealed
+	(*Content)(nil),           // 101: demes.v1.Content
+	(*Raft)(nil),              // 102: demes.v1.Raft
+	(*Events)(nil),            // 103: demes.v1.Events
+	(*Appended)(nil),          // 104: demes.v1.Appended
+	(*Settled)(nil),           // 105: demes.v1.Settled
+	(*SettledEntry)(nil),      // 106: demes.v1.SettledEntry
+	(*Have)(nil),              // 107: demes.v1.Have
+	(*Power)(nil),             // 108: demes.v1.Power
+	(*PowerHeard)(nil),        // 109: demes.v1.PowerHeard
+	(*Version)(nil),           // 110: demes.v1.Version
+	(*Versions)(nil),          // 111: demes.v1.Versions
+	(*VersionKnown)(nil),      // 112: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 113: demes.v1.Fetch
+	(*Suspicion)(nil),         // 114: demes.v1.Suspicion
+	(*Latency)(nil),           // 115: demes.v1.Latency
+	(*Report)(nil),            // 116: demes.v1.Report
+	(*Status)(nil),            // 117: demes.v1.Status
+	(*StatusDelta)(nil),       // 118: demes.v1.StatusDelta
+	(*Cells)(nil),             // 119: demes.v1.Cells
+	(*Forward)(nil),           // 120: demes.v1.Forward
+	(*Forwarded)(nil),         // 121: demes.v1.Forwarded
+	(*Held)(nil),              // 122: demes.v1.Held
+	(*KnownMarks)(nil),        // 123: demes.v1.KnownMarks
+	(*Delivered)(nil),         // 124: demes.v1.Delivered
+	(*Marks)(nil),             // 125: demes.v1.Marks
+	(*Positions)(nil),         // 126: demes.v1.Positions
+	(*Goodbye)(nil),           // 127: demes.v1.Goodbye
+	(*Handover)(nil),          // 128: demes.v1.Handover
+	(*HandoverBody)(nil),      // 129: demes.v1.HandoverBody
+	(*Typing)(nil),            // 130: demes.v1.Typing
+	(*Hint)(nil),              // 131: demes.v1.Hint
+	(*Realtime)(nil),          // 132: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 133: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 134: demes.v1.Mailbox
+	(*Letter)(nil),            // 135: demes.v1.Letter
+	(*LetterBody)(nil),        // 136: demes.v1.LetterBody
+	(*Acceptance)(nil),        // 137: demes.v1.Acceptance
+	(*Slip)(nil),              // 138: demes.v1.Slip
+	(*Expulsion)(nil),         // 139: demes.v1.Expulsion
+	(*Subscription)(nil),      // 140: demes.v1.Subscription
+	(*Side)(nil),              // 141: demes.v1.Side
+	(*CouncilLetter)(nil),     // 142: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 143: demes.v1.VoterState
+	(*Dispatch)(nil),          // 144: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 145: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 146: demes.v1.FileLetter
+	(*FilePart)(nil),          // 147: demes.v1.FilePart
+	(*EnclosureAsk)(nil),      // 148: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),     // 149: demes.v1.HistoryCursor
+	(*Enclosure)(nil),         // 150: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 151: demes.v1.Enclosed
+	(*Beat)(nil),              // 152: demes.v1.Beat
+	(*Hosting)(nil),           // 153: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 154: demes.v1.JoinAsk
+	(*Card)(nil),              // 155: demes.v1.Card
+	(*Admission)(nil),         // 156: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 157: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 158: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 159: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 160: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 161: demes.v1.AddedChat
+	(*Contact)(nil),           // 162: demes.v1.Contact
+	(*Ways)(nil),              // 163: demes.v1.Ways
+	(*Sleep)(nil),             // 164: demes.v1.Sleep
+	(*FileAsk)(nil),           // 165: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 166: demes.v1.ListChanges
+	(*ListRow)(nil),           // 167: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 168: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 169: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 170: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 171: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 172: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 173: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 174: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 175: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 176: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 177: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 178: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 179: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 180: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 181: demes.v1.FileKnown
+	(*Link)(nil),              // 182: demes.v1.Link
+	(*DeviceLink)(nil),        // 183: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
-	12,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
-	13,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
-	14,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
-	14,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
-	15,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
-	14,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
-	17,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
-	14,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	20,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	21,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	22,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	13,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
+	14,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
+	15,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
+	15,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
+	16,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
+	15,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
+	18,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	15,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	21,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	22,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	23,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
 	0,   // 11: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
-	23,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	14,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	27,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	35,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	43,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	43,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	30,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	34,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	37,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	35,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	14,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	14,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	62,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	59,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	58,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	48,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	58,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	47,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	52,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	51,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
-	49,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
+	24,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	15,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	28,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	36,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	44,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	44,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	31,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	35,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	38,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	36,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	15,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	15,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	63,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	60,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	59,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	49,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	59,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	48,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	53,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	52,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
+	50,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
 	1,   // 33: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	14,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	57,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	54,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	55,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	50,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	56,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	54,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	62,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	53,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
-	60,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	61,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	133, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	14,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	10,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
-	18,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
-	13,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	24,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	65,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	70,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
-	72,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	73,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	23,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
-	40,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
-	69,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	71,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	14,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	69,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	14,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	14,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	13,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	68,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
-	67,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	10,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
-	81,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	151, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	34,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	81,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	133, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	77,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	80,  // 73: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	79,  // 74: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	14,  // 75: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	62,  // 76: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	80,  // 77: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	10,  // 78: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	10,  // 79: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	101, // 80: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	102, // 81: demes.v1.Frame.events:type_name -> demes.v1.Events
-	104, // 82: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	106, // 83: demes.v1.Frame.have:type_name -> demes.v1.Have
-	112, // 84: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	113, // 85: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	67,  // 86: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	93,  // 87: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	114, // 88: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	116, // 89: demes.v1.Frame.status:type_name -> demes.v1.Status
-	126, // 90: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	127, // 91: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	132, // 92: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	129, // 93: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	124, // 94: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	103, // 95: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	94,  // 96: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	95,  // 97: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	96,  // 98: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	97,  // 99: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	98,  // 100: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	99,  // 101: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	91,  // 102: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	90,  // 103: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	87,  // 104: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	88,  // 105: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	131, // 106: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	107, // 107: demes.v1.Frame.power:type_name -> demes.v1.Power
-	108, // 108: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	86,  // 109: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	83,  // 110: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	133, // 111: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	177, // 112: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	158, // 113: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	141, // 114: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	119, // 115: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	120, // 116: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	130, // 117: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	16,  // 118: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 119: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	62,  // 120: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	3,   // 121: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	13,  // 122: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	89,  // 123: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	10,  // 124: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	149, // 125: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	13,  // 126: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	62,  // 127: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	100, // 128: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	35,  // 129: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	127, // 130: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	10,  // 131: demes.v1.Events.events:type_name -> demes.v1.Event
-	12,  // 132: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	105, // 133: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	13,  // 134: demes.v1.Settled.head:type_name -> demes.v1.Head
-	91,  // 135: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	10,  // 136: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	18,  // 137: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	12,  // 138: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	13,  // 139: demes.v1.Have.head:type_name -> demes.v1.Head
-	12,  // 140: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	13,  // 141: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	109, // 142: demes.v1.Have.version:type_name -> demes.v1.Version
-	35,  // 143: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	107, // 144: demes.v1.Have.power:type_name -> demes.v1.Power
-	111, // 145: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	109, // 146: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	115, // 147: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	121, // 148: demes.v1.Status.held:type_name -> demes.v1.Held
-	115, // 149: demes.v1.Status.reports:type_name -> demes.v1.Report
-	91,  // 150: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	117, // 151: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	118, // 152: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	4,   // 153: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	125, // 154: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	121, // 155: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	123, // 156: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	125, // 157: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	13,  // 158: demes.v1.Marks.head:type_name -> demes.v1.Head
-	12,  // 159: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	125, // 160: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	0,   // 161: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	62,  // 162: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	62,  // 163: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	106, // 164: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	10,  // 165: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	104, // 166: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	144, // 167: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	145, // 168: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	149, // 169: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	138, // 170: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	137, // 171: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	82,  // 172: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	125, // 173: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	67,  // 174: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	139, // 175: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	104, // 176: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	5,   // 177: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	82,  // 178: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	156, // 179: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	143, // 180: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	62,  // 181: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	105, // 182: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	100, // 183: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	78,  // 184: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	148, // 185: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	13,  // 186: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	43,  // 187: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	153, // 188: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	177, // 189: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	156, // 190: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	156, // 191: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	150, // 192: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	15,  // 193: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	13,  // 194: demes.v1.Card.head:type_name -> demes.v1.Head
-	151, // 195: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	35,  // 196: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	6,   // 197: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	76,  // 198: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	157, // 199: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	155, // 200: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	150, // 201: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	14,  // 202: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	156, // 203: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	157, // 204: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	7,   // 205: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	8,   // 206: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	165, // 207: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	173, // 208: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	166, // 209: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	169, // 210: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	161, // 211: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	161, // 212: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	162, // 213: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	13,  // 214: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	13,  // 215: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	13,  // 216: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	13,  // 217: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	62,  // 218: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	172, // 219: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	9,   // 220: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	171, // 221: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	174, // 222: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	176, // 223: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	157, // 224: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	157, // 225: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	226, // [226:226] is the sub-list for method output_type
-	226, // [226:226] is the sub-list for method input_type
-	226, // [226:226] is the sub-list for extension type_name
-	226, // [226:226] is the sub-list for extension extendee
-	0,   // [0:226] is the sub-list for field type_name
+	15,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	58,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	55,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	56,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	51,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	57,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	55,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	63,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	54,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
+	61,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	62,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	134, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	15,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	11,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
+	19,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
+	14,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	25,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	66,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	71,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
+	73,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	74,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	24,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
+	41,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
+	70,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	72,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	15,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	70,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	15,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	15,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	14,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	69,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
+	68,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	11,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
+	82,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	156, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	35,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	82,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	134, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	78,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
+	81,  // 73: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	80,  // 74: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	15,  // 75: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	63,  // 76: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	81,  // 77: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	11,  // 78: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	11,  // 79: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	102, // 80: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	103, // 81: demes.v1.Frame.events:type_name -> demes.v1.Events
+	105, // 82: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	107, // 83: demes.v1.Frame.have:type_name -> demes.v1.Have
+	113, // 84: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	114, // 85: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	68,  // 86: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	94,  // 87: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	115, // 88: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	117, // 89: demes.v1.Frame.status:type_name -> demes.v1.Status
+	127, // 90: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	128, // 91: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	133, // 92: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	130, // 93: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	125, // 94: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	104, // 95: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	95,  // 96: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	96,  // 97: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	97,  // 98: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	98,  // 99: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	99,  // 100: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	100, // 101: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	92,  // 102: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	91,  // 103: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	88,  // 104: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	89,  // 105: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	132, // 106: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	108, // 107: demes.v1.Frame.power:type_name -> demes.v1.Power
+	109, // 108: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	87,  // 109: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	84,  // 110: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	134, // 111: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	182, // 112: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	163, // 113: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	145, // 114: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	161, // 115: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	120, // 116: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	121, // 117: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	131, // 118: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	17,  // 119: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 120: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	63,  // 121: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	3,   // 122: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	14,  // 123: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	90,  // 124: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	11,  // 125: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	154, // 126: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	14,  // 127: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	63,  // 128: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	101, // 129: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	36,  // 130: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	128, // 131: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	11,  // 132: demes.v1.Events.events:type_name -> demes.v1.Event
+	13,  // 133: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	106, // 134: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	14,  // 135: demes.v1.Settled.head:type_name -> demes.v1.Head
+	92,  // 136: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	11,  // 137: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	19,  // 138: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	13,  // 139: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	14,  // 140: demes.v1.Have.head:type_name -> demes.v1.Head
+	13,  // 141: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	14,  // 142: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	110, // 143: demes.v1.Have.version:type_name -> demes.v1.Version
+	36,  // 144: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	108, // 145: demes.v1.Have.power:type_name -> demes.v1.Power
+	112, // 146: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	110, // 147: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	116, // 148: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	122, // 149: demes.v1.Status.held:type_name -> demes.v1.Held
+	116, // 150: demes.v1.Status.reports:type_name -> demes.v1.Report
+	92,  // 151: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	118, // 152: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	119, // 153: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	4,   // 154: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	126, // 155: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	122, // 156: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	124, // 157: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	126, // 158: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	14,  // 159: demes.v1.Marks.head:type_name -> demes.v1.Head
+	13,  // 160: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	126, // 161: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	0,   // 162: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	63,  // 163: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	63,  // 164: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	107, // 165: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	11,  // 166: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	105, // 167: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	148, // 168: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	150, // 169: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	154, // 170: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	142, // 171: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	141, // 172: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	83,  // 173: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	126, // 174: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	16,  // 175: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	137, // 176: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	138, // 177: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	14,  // 178: demes.v1.Slip.head:type_name -> demes.v1.Head
+	150, // 179: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	134, // 180: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	139, // 181: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	5,   // 182: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	150, // 183: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	36,  // 184: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	68,  // 185: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	143, // 186: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	105, // 187: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	6,   // 188: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	83,  // 189: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	161, // 190: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	147, // 191: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	63,  // 192: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	149, // 193: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	88,  // 194: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	149, // 195: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	149, // 196: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	106, // 197: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	101, // 198: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	79,  // 199: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	89,  // 200: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	81,  // 201: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	153, // 202: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	14,  // 203: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	44,  // 204: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	158, // 205: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	182, // 206: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	161, // 207: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	161, // 208: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	155, // 209: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	16,  // 210: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	14,  // 211: demes.v1.Card.head:type_name -> demes.v1.Head
+	156, // 212: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	36,  // 213: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	7,   // 214: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	77,  // 215: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	162, // 216: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	160, // 217: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	155, // 218: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	15,  // 219: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	161, // 220: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	162, // 221: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 222: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 223: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	170, // 224: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	178, // 225: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	171, // 226: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	174, // 227: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	166, // 228: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	166, // 229: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	167, // 230: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 231: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 232: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 233: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 234: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 235: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	177, // 236: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 237: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	176, // 238: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	179, // 239: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	181, // 240: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	162, // 241: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	162, // 242: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	243, // [243:243] is the sub-list for method output_type
+	243, // [243:243] is the sub-list for method input_type
+	243, // [243:243] is the sub-list for extension type_name
+	243, // [243:243] is the sub-list for extension extendee
+	0,   // [0:243] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -15480,6 +16051,7 @@ func file_demes_proto_init() {
 		(*Frame_Offer)(nil),
 		(*Frame_Ways)(nil),
 		(*Frame_AccountSync)(nil),
+		(*Frame_Place)(nil),
 		(*Frame_Forward)(nil),
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
@@ -15489,13 +16061,21 @@ func file_demes_proto_init() {
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
+	file_demes_proto_msgTypes[127].OneofWrappers = []any{
+		(*Slip_Sealed)(nil),
+		(*Slip_Pointer)(nil),
+		(*Slip_Expulsion)(nil),
+		(*Slip_Hail)(nil),
+		(*Slip_Farewell_)(nil),
+		(*Slip_Part)(nil),
+	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
-			NumEnums:      10,
-			NumMessages:   169,
+			NumEnums:      11,
+			NumMessages:   173,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

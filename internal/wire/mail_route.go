@@ -85,3 +85,10 @@ func ReturnSecrets(key []byte, nowMs int64) (secrets []demes.Hash) {
 	}
 	return secrets
 }
+
+// PersonalSecrets is like ReturnSecrets for the personal box of one device, in which the members leave what it needs
+// when it has lost track of the chat's box (spec/members.md#the-way-back).
+func PersonalSecrets(returnKey []byte, device demes.DeviceID, nowMs int64) []demes.Hash {
+	key := demes.Sum([]byte("DeMes 1 personal box\x00"), returnKey, device[:])
+	return ReturnSecrets(key[:], nowMs)
+}

@@ -20,6 +20,9 @@ const missedValue = "missed"
 // maxMissed limits the deletions in one response.
 const maxMissed = 256
 
+// maxMailedBatches limits the log that is scanned for one enclosure, because the chat is blocked meanwhile.
+const maxMailedBatches = 64
+
 // missed is the state of the request for the deletions that this device missed between two memberships.
 type missed struct {
 	request     *wire.DeletionsAsk       // nil: there is none
@@ -70,6 +73,44 @@ func (fr *Fetcher) RequestMissedDeletions(d demes.DeviceID) {
 
 // StepDeletionsAsk answers a rejoined member that asks which messages were deleted while it was away.
 func (fr *Fetcher) StepDeletionsAsk(from demes.DeviceID, m *wire.DeletionsAsk) error {
+	answer, err := fr.listDeletions(from, m)
+	if err == nil {
+		fr.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Deletions{Deletions: answer}})
+	}
+	return err
+}
+
+// DeletionsRequest returns this device's outstanding request, or nil.
+func (fr *Fetcher) DeletionsRequest() *wire.DeletionsAsk { return fr.missed.request }
+
+// SupplyDeletions answers such a request for an enclosure, or returns nil if this device cannot. A further request
+// would cost two visits, so it reads as many batches as fit.
+func (fr *Fetcher) SupplyDeletions(to demes.DeviceID, ask *wire.DeletionsAsk) *wire.Deletions {
+	all, next := &wire.Deletions{From: ask.GetFrom()}, ask.GetFrom()
+	for range maxMailedBatches {
+		part, err := fr.listDeletions(to, &wire.DeletionsAsk{Held: ask.GetHeld(), From: next})
+		if err != nil || part.To == 0 || len(all.Deletions)+len(part.Deletions) > maxMissed {
+			break
+		}
+		all.To, all.Deletions = part.To, append(all.Deletions, part.Deletions...)
+		next = part.To + 1
+	}
+	if all.To == 0 {
+		return nil
+	}
+	return all
+}
+
+// StoreDeletions applies the deletions in an enclosure, which may be nil.
+func (fr *Fetcher) StoreDeletions(from demes.DeviceID, m *wire.Deletions) {
+	if m != nil && fr.missed.request != nil {
+		fr.missed.requestedAt[from] = fr.facts.Now().Mono
+		_ = fr.StepDeletions(from, m) // invalid ones are requested again
+	}
+}
+
+// listDeletions returns the next batch of the deletions that a member asks for.
+func (fr *Fetcher) listDeletions(from demes.DeviceID, m *wire.DeletionsAsk) (*wire.Deletions, error) {
 	held, end := wire.GetHead(m.GetHeld()), fr.facts.State().MayReadFrom(from)
 	answer := &wire.Deletions{From: m.GetFrom()}
 	// The request must carry the correct hash of the log up to the point where the member left.
@@ -78,7 +119,7 @@ func (fr *Fetcher) StepDeletionsAsk(from demes.DeviceID, m *wire.DeletionsAsk) e
 	if sharesLog && m.GetFrom() > held.Index && !fr.roster.IsOut(from) {
 		entries, err := fr.facts.Store().Settled(fr.facts.ChatID(), m.GetFrom(), wire.MaxBatch)
 		if err != nil {
-			return fmt.Errorf("read missed deletions: %w", err)
+			return nil, fmt.Errorf("read missed deletions: %w", err)
 		}
 		for _, entry := range entries {
 			if entry.Index >= end || len(answer.Deletions) == maxMissed {
@@ -91,8 +132,7 @@ func (fr *Fetcher) StepDeletionsAsk(from demes.DeviceID, m *wire.DeletionsAsk) e
 			}
 		}
 	}
-	fr.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Deletions{Deletions: answer}})
-	return nil
+	return answer, nil
 }
 
 // deletionTarget returns the message that event e deletes. ok is true only if e is an authorized deletion and the

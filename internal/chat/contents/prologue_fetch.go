@@ -172,13 +172,21 @@ func (p *Prologue) lacks(e *demes.Event) bool {
 // setAside stores a verified event of the prologue, and notifies the UI. An event that is set aside already only
 // moves to the anchor.
 func (p *Prologue) setAside(e *demes.Event, at anchor, expiresMs int64) {
-	c, b := p.contents, p.out.Batch()
+	c := p.contents
 	if c.aside.events.has(e.ID) {
 		c.aside.events.add(e.ID, at, nil)
 		c.aside.events.changed = true
 	}
+	if p.storeAside(e, at, expiresMs) {
+		p.stored.Received = append(p.stored.Received, e.ID)
+	}
+}
+
+// storeAside stores a verified event outside the log, and reports whether it is a new message.
+func (p *Prologue) storeAside(e *demes.Event, at anchor, expiresMs int64) bool {
+	c, b := p.contents, p.out.Batch()
 	if !p.lacks(e) {
-		return
+		return false
 	}
 	if c.findEvent(e.ID).Event == nil {
 		b.Events = append(b.Events, e)
@@ -191,11 +199,11 @@ func (p *Prologue) setAside(e *demes.Event, at anchor, expiresMs int64) {
 		c.unindexReplacedText(*target, version{e.ID, at.index})
 	}
 	if e.Kind != demes.KindMessage {
-		return
+		return false
 	}
 	if c.currentText(e.ID).event != e.ID { // it was edited after this device joined
 		b.Outdated = append(b.Outdated, e.ID)
 	}
-	p.stored.Received = append(p.stored.Received, e.ID)
 	p.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
+	return true
 }

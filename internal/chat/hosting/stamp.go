@@ -3,7 +3,10 @@ package hosting
 import (
 	"slices"
 
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // clockReportTimeout is how long a host waits for a member to report its clock, in ms.
@@ -29,7 +32,28 @@ func (sq *Sequencer) Stamp() int64 {
 	slices.Sort(clocks)
 	median := clocks[(len(clocks)-1)/2]
 	stamp := min(max(sq.facts.Now().Wall, median-MaxAheadMs), median+MaxAheadMs)
-	return ledger.NextLogMs(sq.facts.State().LogMs, stamp)
+	return ledger.NextLogMs(sq.facts.State().LogMs, sq.holdForGuests(stamp))
+}
+
+// holdForGuests lowers a stamp to the expiry of an invite whose guest was accepted in time. Timers run from the log
+// time, so it does not if that would take more than half of one (spec/members.md#joining-by-mail).
+func (sq *Sequencer) holdForGuests(stamp int64) int64 {
+	hold, state := sq.facts.Mail().HoldMs, sq.facts.State()
+	if hold < max(state.LogMs, 1) || hold >= stamp {
+		return stamp
+	}
+	shortest := session.Earlier(2*wire.InviteBoxMs, state.Settings.DisappearAfter)
+	for _, log := range sq.facts.Pending().Logs {
+		for _, e := range log {
+			if after, _ := wire.TimerIn(e.Plain); after > 0 && e.Kind == demes.KindMessage {
+				shortest = min(shortest, after)
+			}
+		}
+	}
+	if stamp-hold > shortest/2 {
+		return stamp
+	}
+	return hold
 }
 
 // clockWaitLeft returns how many more ms the Raft leader waits for a connected member to report its wall clock. It

@@ -58,38 +58,48 @@ func weekOf(unixMs int64) uint32 { return uint32(min(max(unixMs/wire.WeekMs, 0),
 // Plan lists the boxes that the caller has to read from the relays.
 type Plan struct {
 	Version uint64
-	Boxes   []Box // of the chat, oldest first
+	Boxes   []Box // leads, and then those of the chat, oldest first
 	Invites Box   // where guests and further devices of members post join requests
 }
 
 // Box describes one box to read: its relays, and its secret for each week.
 type Box struct {
-	ID      uint64
-	Relays  []string
-	Spares  []string // read too, and posted to only if no other relay takes a letter
-	Secrets []demes.Hash
-	Cursor  map[string]int64 // as it was passed to Compose
+	ID       uint64
+	Relays   []string
+	Spares   []string // read too, and posted to only if no other relay takes a letter
+	Secrets  []demes.Hash
+	Personal []demes.Hash     // further secrets to read there; their letters go to StepPersonal
+	Cursor   map[string]int64 // as it was passed to Compose
 }
 
 // Plan returns the store-and-forward queues that the caller has to read from the relays, with their secrets. It
-// lists none while the mailbox is inactive.
+// lists none unless this device is listening.
 func (m *Mailbox) Plan() Plan {
 	p := Plan{Version: m.version}
-	if !m.isActive() {
+	if !m.isListening() {
 		return p
 	}
-	for _, b := range m.stored.Boxes {
-		if len(b.Relays) == 0 {
-			continue
-		}
+	week := weekOf(m.wall())
+	add := func(b *box) {
 		one := Box{ID: b.ID, Relays: b.Relays, Spares: m.sparesFor(b), Secrets: []demes.Hash{wire.HashOf(b.Secret)}, Cursor: b.Cursor}
-		for w := b.Week; w <= weekOf(m.wall()) && len(one.Secrets) <= wire.SecretWeeks; w++ { // another clock may be a week ahead
+		for w := b.Week; w <= week && len(one.Secrets) <= wire.SecretWeeks; w++ { // another clock may be a week ahead
 			one.Secrets = append(one.Secrets, wire.NextSecret(one.Secrets[len(one.Secrets)-1]))
 		}
 		p.Boxes = append(p.Boxes, one)
-		p.Invites.Relays = slices.Concat(b.Relays, slices.DeleteFunc(p.Invites.Relays, func(url string) bool { return slices.Contains(b.Relays, url) }))
 	}
-	p.Invites.Secrets = m.joinBoxes.Secrets()
+	for _, l := range m.stored.distinctLeads(week) {
+		add(&l.box)
+	}
+	for _, b := range m.stored.Boxes {
+		if len(b.Relays) > 0 {
+			add(b)
+			p.Invites.Relays = union(b.Relays, p.Invites.Relays)
+		}
+	}
+	p.Boxes[len(p.Boxes)-1].Personal = m.personalSecrets(m.facts.Self())
+	if m.isActive() {
+		p.Invites.Relays, p.Invites.Secrets = union(p.Invites.Relays, m.choice.relays), m.joinBoxes.Secrets()
+	}
 	return p
 }
 
@@ -199,15 +209,22 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	case last.secretIn(week) == b.secretIn(last.Week): // the log was rolled back, and its amend has settled again
 		last.Index, last.Unsettled, m.changed = b.Index, false, true
 		return
-	case len(last.Relays) == 0 && len(k.Boxes) > 1 && m.minRecipientIndex(everybody) < last.Index: // a member that does not know that it was off still reads the previous box
+	case len(last.Relays) == 0 && len(k.Boxes) > 1: // the members still read the previous box
+		m.updateRecipients()
 		k.Boxes, k.Unheard = k.Boxes[:len(k.Boxes)-1], b.Index
-		k.Order, k.Settled, k.Vouches = min(k.Order, last.Index-1), min(k.Settled, last.Index-1), false
+		acknowledged := max(m.acknowledgedIndex()+1, m.facts.Log().First()) - 1
+		k.Order, k.Settled = min(k.Order, acknowledged), min(k.Settled, acknowledged)
 	case len(last.Relays) == 0: // what was written while it was off stays out of it
 		k.Boxes, k.Order, k.Settled, k.Posted, k.Vouches, k.Unheard = nil, b.Index, b.Index, nil, false, b.Index
 	}
 	k.recordRelayChange(k.newest(), b)
 	k.Boxes = append(k.Boxes[max(0, len(k.Boxes)+1-maxBoxes):], b)
-	m.week, m.changed = 0, true
+	m.week, m.skipsOldBoxes, m.changed = 0, false, true
+	k.LookedAt, k.ListensUntil = m.wall(), 0
+	k.OwesLetter = k.OwesLetter || len(m.peers.ConnectedMembers()) == 0 // it confirms the box
+	for _, r := range k.Recipients {
+		r.ToldAt = 0
+	}
 	m.planChanged()
 	m.publishStatus()
 	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
@@ -222,26 +239,50 @@ func (m *Mailbox) expireWeekly() {
 	}
 	m.week = now
 	for len(m.stored.Boxes) > 1 {
-		if next := m.stored.Boxes[1]; m.wall()-next.Since < 2*wire.WeekMs || m.minRecipientIndex(everybody) < next.Index && len(next.Relays) > 0 {
+		next := m.stored.Boxes[1]
+		if m.wall()-next.Since < 2*wire.WeekMs || len(next.Relays) == 0 || m.stored.hasReadersBefore(next) {
 			break
 		}
 		m.stored.Boxes, m.changed = m.stored.Boxes[1:], true
 	}
 	for _, b := range m.stored.Boxes {
-		if b.Week < now && now-b.Week >= wire.SecretWeeks {
-			secret := b.secretIn(now + 1 - wire.SecretWeeks)
-			b.Secret, b.Week, m.changed = secret[:], now+1-wire.SecretWeeks, true
-		}
+		m.changed = b.deleteOldSecrets(now) || m.changed
+	}
+	for _, l := range m.stored.Leads {
+		m.changed = l.deleteOldSecrets(now) || m.changed
+	}
+	if m.wall()-m.stored.LinkAt > linkRelaysTTL {
+		m.stored.LinkRelays = nil
 	}
 	m.planChanged()
 	m.publishStatus()
+}
+
+// hasReadersBefore reports whether some device may still post to a box before b.
+func (k *storedState) hasReadersBefore(b *box) bool {
+	for _, r := range k.everybody() {
+		if !r.reads(b) && !r.KnowsOut {
+			return true
+		}
+	}
+	return false
+}
+
+// deleteOldSecrets advances the stored secret to the oldest week that is still read, and reports whether it did.
+func (b *box) deleteOldSecrets(now uint32) bool {
+	if b.Week >= now || now-b.Week < wire.SecretWeeks {
+		return false
+	}
+	secret := b.secretIn(now + 1 - wire.SecretWeeks)
+	b.Secret, b.Week = secret[:], now+1-wire.SecretWeeks
+	return true
 }
 
 // rotateSecret proposes a new secret for the chat's message queue at the relays, if a former member may know the
 // current secret. The Raft leader proposes at once, other members after a random delay.
 func (m *Mailbox) rotateSecret() {
 	mustRotate := m.stored.newest().isStale(m.facts.State()) && m.outbox.CheckWritable() == nil && !m.roster.IsSilent()
-	if !mustRotate || m.facts.Config().Planted.Has(planted.Unrenewed) {
+	if !mustRotate || m.isLeftBehind() || m.facts.Config().Planted.Has(planted.Unrenewed) {
 		m.renewAt = 0
 		return
 	}
@@ -281,7 +322,7 @@ func (m *Mailbox) Unsettle(to uint64) {
 		b.Index, b.Seen, b.Proof = min(b.Index, to), min(b.Seen, to), signedHead{}
 	}
 	for _, r := range k.Recipients {
-		r.Index = min(r.Index, to)
+		r.Index, r.Box = min(r.Index, to), min(r.Box, to)
 	}
 	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)
 	k.Order, k.Settled, k.Signed = min(k.Order, to), min(k.Settled, to), signedHead{}
@@ -299,7 +340,7 @@ func (b *box) wireAt(now int64) *wire.Mailbox {
 // starts at the given index.
 func (m *Mailbox) ForBase(index uint64) (out []*wire.Mailbox) {
 	for _, b := range m.stored.Boxes {
-		if b.Index <= index {
+		if b.Index <= index && len(b.Relays) > 0 {
 			out = nil
 		}
 		out = append(out, b.wireAt(m.wall()))
@@ -335,7 +376,9 @@ func (m *Mailbox) SendBox(to demes.DeviceID) {
 	}
 	if v, known := peers.VersionOf(to); known && v.Release >= firstRelease {
 		*m.boxSent.Of(to) = peers.Peer(to).Since()
-		peers.Send(to, &wire.Frame{Kind: &wire.Frame_Mailbox{Mailbox: b.wireAt(m.wall())}})
+		info := b.wireAt(m.wall())
+		info.Unread = !m.enabled
+		peers.Send(to, &wire.Frame{Kind: &wire.Frame_Mailbox{Mailbox: info}})
 	}
 }
 
@@ -345,9 +388,18 @@ const firstRelease = 4
 // StepMailbox handles a member's direct announcement of the chat's current store-and-forward queue. If the
 // announcement is acceptable, this device switches to that queue.
 func (m *Mailbox) StepMailbox(from demes.DeviceID, info *wire.Mailbox) {
+	m.acceptBox(from, info, false)
+	if len(m.stored.Boxes) > 0 && m.facts.State().IsMember(from) {
+		m.recordUnread(m.recipient(from), info.GetUnread())
+	}
+}
+
+// acceptBox switches to a box that a member has named, if that is acceptable. With anyRelays, it is even if the
+// member may not choose relays.
+func (m *Mailbox) acceptBox(from demes.DeviceID, info *wire.Mailbox, anyRelays bool) {
 	isPossible := info.GetSeen() <= info.GetIndex() && info.GetIndex() <= m.facts.State().Head.Index
 	// The announcement cannot be verified against the log, so only a member who may choose relays can change them.
-	keepsRelays, mayChoose := slices.Equal(info.GetRelays(), m.Relays()), m.roster.MayChooseRelays(from, 0)
+	keepsRelays, mayChoose := slices.Equal(info.GetRelays(), m.Relays()), anyRelays || m.roster.MayChooseRelays(from, 0)
 	mayTell := m.stored.newest() == nil || keepsRelays || mayChoose
 	if keepsRelays && (!mayChoose || len(info.GetSpares()) == 0) { // an earlier release passes on no spares
 		info = &wire.Mailbox{Relays: m.Relays(), Spares: m.Spares(), Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen()}

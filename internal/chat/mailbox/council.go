@@ -1,6 +1,7 @@
 package mailbox
 
 import (
+	"github.com/demes-chat/demes/internal/chat/mailraft"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -24,9 +25,14 @@ func (m *Mailbox) scheduleCouncil() {
 		s.councilAt = 0
 		return
 	}
-	if s.councilAt == 0 {
-		s.councilAt = m.now() + batchDelay
+	at := m.now() + batchDelay
+	if m.council.CanWait() { // for a letter that goes anyway
+		at = m.now() + minReceiptDelay/2
+		if s.postedAt != 0 {
+			at = m.now() + mailraft.TextInterval
+		}
 	}
+	s.councilAt = session.Earlier(s.councilAt, at)
 	if s.postedAt != 0 {
 		s.councilAt = max(s.councilAt, s.postedAt+postBackoff.Delay(s.failures))
 	}

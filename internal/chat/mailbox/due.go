@@ -21,9 +21,11 @@ const (
 	gapDelay          = 2_000  // from the last letter received to requesting what no letter has brought
 
 	// Letters that only acknowledge what this device holds are spaced with exponential backoff.
-	minReceiptDelay = 2_000
-	maxReceiptDelay = 600_000
-	maxMarkDelay    = 60_000 // if it names a new event of this device
+	minReceiptDelay    = 2_000
+	maxReceiptDelay    = 600_000
+	maxMarkDelay       = 60_000 // if it names a new event of this device
+	maxTickDelay       = 4_000  // if it acknowledges an event or says that the user has read one,
+	tickDelayPerMember = 500    // or this much for each member, because all of them answer
 
 	allEvents = math.MaxUint64
 )
@@ -40,13 +42,17 @@ type schedule struct {
 	seen   progress
 	own    uint64 // this device's last sequence number then
 
-	received     bool   // a letter has brought data since this device last posted
-	lastHave     []byte // the encoded version vector in this device's last letter
-	receiptAt    int64
-	receiptedAt  int64
-	receiptDelay int64
+	measured uint64 // its last sequence number when the backlog was last measured
+
+	received      bool   // a letter has brought data since this device last posted
+	hasNewMessage bool   // that includes an event, whose author waits for a tick
+	lastHave      []byte // the encoded version vector in this device's last letter
+	receiptAt     int64
+	receiptedAt   int64
+	receiptDelay  int64
 
 	dispatchAt int64 // when a frame for one device has to be posted
+	partAt     int64 // until when no part of a history is posted
 	councilAt  int64 // when this device's Raft state has to be posted
 
 	gapCheckAt        int64 // when to check for data that this device lacks
@@ -57,7 +63,7 @@ type schedule struct {
 // earliest returns the monotonic time of the next timer, or 0 if none is set. The timers are for posting events,
 // posting an acknowledgement, and checking for missing data.
 func (s *schedule) earliest() int64 {
-	postAt := session.Earlier(s.scanAt, session.Earlier(s.dispatchAt, s.councilAt))
+	postAt := session.Earlier(session.Earlier(s.scanAt, s.partAt), session.Earlier(s.dispatchAt, s.councilAt))
 	return session.Earlier(postAt, session.Earlier(s.receiptAt, s.gapCheckAt))
 }
 
@@ -91,7 +97,7 @@ func (s *schedule) scheduleScan(now, waitMs int64, upTo uint64) {
 }
 
 // IsDue reports whether the caller should compose a letter (store-and-forward message) and post it to the relays.
-func (m *Mailbox) IsDue() bool { return m.read && m.schedule.due }
+func (m *Mailbox) IsDue() bool { return m.read && m.schedule.due && !m.isParting() }
 
 // Flush makes everything that waits to be posted to the relays due at once. Call it before this device goes
 // offline.
@@ -124,14 +130,15 @@ func (m *Mailbox) scheduleLetter() {
 	if !m.facts.IsDurable() {
 		return // the next output follows at once
 	}
-	if since := m.wall() - m.stored.Reposted; since >= wire.WeekMs || since < -day {
-		m.repostUnacknowledged()
-	}
+	m.repeatIfDue()
+	m.tellStragglers()
+	m.queuePart()
 	if s.scanAt != 0 && s.scanAt <= now {
 		m.scan()
 	}
 	if s.gapCheckAt != 0 && s.gapCheckAt <= now {
 		s.gapCheckAt, s.due = 0, s.due || m.wantsResend() || m.wantsEnclosure()
+		m.hailLeads()
 		if s.resendRequestedAt != 0 && m.hasGap() {
 			s.gapCheckAt = max(s.resendRequestedAt+s.resendDelay, now+gapDelay)
 		}
@@ -177,6 +184,8 @@ func (m *Mailbox) scan() {
 	case p.box == nil:
 	case hasOverdueEvent || m.stored.hasOpenRequests() || len(m.copyCheck.proofs) > 0:
 		s.due, s.urgent = true, true
+	case m.stored.OwesLetter && len(m.stored.Recipients) > 0:
+		s.due, s.urgent = true, true
 	case p.oldest != 0:
 		s.own = min(s.own, p.firstOwn-1) // one of these is new
 		m.scheduleScanForNew()
@@ -197,6 +206,9 @@ func (m *Mailbox) needsReceipt() bool {
 	hasRecords := m.schedule.scanAt == 0 && m.isLastHost() && orderUnposted
 	neverPosted := m.stored.Last == 0
 	if neverPosted || m.hasUnannouncedEvent() || hasRecords {
+		return true
+	}
+	if m.stored.OwesLetter {
 		return true
 	}
 	if m.stored.OnSpares && m.schedule.postedAt == 0 { // each run tries whether the other relays work again
@@ -221,16 +233,21 @@ var receiptBackoff = timing.Backoff[int64]{Min: minReceiptDelay, Max: maxReceipt
 // The post becomes due once its backoff has passed.
 func (m *Mailbox) scheduleReceipt() {
 	s, now := &m.schedule, m.now()
-	if s.due || s.receiptAt > now && !m.hasUnannouncedEvent() {
+	isAwaited := s.hasNewMessage || m.hasUnpostedRead()
+	mayHurry := isAwaited || m.hasUnannouncedEvent()
+	if s.due || s.receiptAt > now && !mayHurry {
 		return
 	}
 	if !m.needsReceipt() {
-		s.receiptAt, s.received = 0, false
+		s.receiptAt, s.received, s.hasNewMessage = 0, false, false
 		return
 	}
 	pause := s.receiptDelay
 	if m.hasUnannouncedEvent() {
 		pause = min(pause, maxMarkDelay)
+	}
+	if isAwaited {
+		pause = min(pause, max(maxTickDelay, int64(len(m.facts.State().Members))*tickDelayPerMember))
 	}
 	s.receiptAt = session.Earlier(s.receiptAt, max(now+minReceiptDelay/2, s.receiptedAt+pause, s.postedAt+postBackoff.Delay(s.failures)))
 	if s.receiptAt > now {

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
@@ -19,31 +21,27 @@ const (
 	maxRequested = 1024
 )
 
-// enclosures holds the contents of an enclosure that this device has decrypted but could not apply yet.
-type enclosures struct {
-	from     demes.DeviceID
-	contents []*wire.Content
-	prologue *wire.Prologue
-}
-
 // missingContents returns a request for the message contents and chat history that this device lacks, and the
 // request's hash. It returns nil if nothing is missing or an earlier response is still being applied.
 func (m *Mailbox) missingContents() (*wire.EnclosureAsk, []byte) {
 	history := m.history
-	if m.facts.FatalError() != nil || m.enclosures.contents != nil {
-		return nil, nil
-	}
-	isAdopting := history.Progress() != nil && history.MissingUpTo() == 0
-	if isAdopting {
+	if m.facts.FatalError() != nil || m.isApplying() {
 		return nil, nil
 	}
 	ask := &wire.EnclosureAsk{Contents: m.contents.Fetcher().MissingRefs(), History: history.MissingUpTo(), Prologue: m.contents.Prologue().IsWanted()}
 	ask.Contents = append(ask.Contents, m.contents.Fetcher().AwaitingKeys(maxRequested-len(ask.Contents))...)
-	if len(ask.Contents) == 0 && ask.History == 0 && !ask.Prologue {
+	ask.Cursor, ask.Deletions = m.ownCursor(), m.contents.Fetcher().DeletionsRequest()
+	lacksMessages := len(ask.Contents) > 0 || ask.History != 0 || ask.Prologue
+	if !lacksMessages && ask.Deletions == nil {
 		return nil, nil
 	}
 	sum := demes.Sum(wire.Marshal(ask))
 	return ask, sum[:]
+}
+
+// isApplying reports whether a response is still being stored.
+func (m *Mailbox) isApplying() bool {
+	return m.history.IsAdopting() || slices.ContainsFunc(m.inbox.responses, m.isApplicable)
 }
 
 // wantsEnclosure reports whether this device should now request an enclosure: missing message contents or chat
@@ -51,12 +49,19 @@ func (m *Mailbox) missingContents() (*wire.EnclosureAsk, []byte) {
 func (m *Mailbox) wantsEnclosure() bool {
 	k := &m.stored
 	ask, sum := m.missingContents()
-	complete := ask == nil && m.history.Progress() == nil
-	expired := m.wall()-k.AskedAt > 2*letterTTL
+	complete := ask == nil && !m.isApplying()
+	if complete && k.ContentsUpTo != 0 {
+		k.ContentsUpTo, m.changed = 0, true
+	}
+	expired := m.wall()-max(k.AskedAt, k.PartAt) > 2*letterTTL
 	if k.Seed != nil && (complete || expired) {
 		k.Seed, k.Asked, m.changed = nil, nil, true
 	}
 	if ask == nil || len(m.facts.State().Members) == 1 || m.nextRange().isOld {
+		return false
+	}
+	if wait := m.partWait(); wait > 0 {
+		m.schedule.gapCheckAt = session.Earlier(m.schedule.gapCheckAt, m.now()+wait)
 		return false
 	}
 	// Connected members first get time to supply the data directly.
@@ -89,7 +94,7 @@ func (m *Mailbox) enclosureRequest() (*wire.EnclosureAsk, []byte) {
 func (m *Mailbox) queueEnclosureRequest(l *letter, r *recipient) {
 	ask := l.GetAsk()
 	if len(ask.GetKey()) == wire.EnvelopeKeyBytes && len(ask.GetContents()) <= maxRequested && l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line {
-		r.Ask = wire.Marshal(ask)
+		r.Ask, r.Rest = wire.Marshal(ask), nil
 		m.schedule.scheduleScan(m.now(), batchDelay+m.jitter(authorDelay), allEvents)
 	}
 }
@@ -97,13 +102,24 @@ func (m *Mailbox) queueEnclosureRequest(l *letter, r *recipient) {
 // Welcomed helps a newly admitted member catch up, by scheduling an immediate post of events and chat history to
 // the store-and-forward relays.
 //
-// Pass the public key for encrypting the history, and the log index at which the member's log starts.
-func (m *Mailbox) Welcomed(guest demes.DeviceID, key []byte, index uint64) {
+// Pass the ask in its join request, and the log index at which the member's log starts.
+func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, index uint64) {
 	if !m.isActive() || !m.facts.State().IsMember(guest) {
 		return
 	}
-	m.recipient(guest).Welcomed = true
-	m.recipient(guest).Ask = wire.Marshal(&wire.EnclosureAsk{Key: key, History: index, Prologue: m.contents.Prologue().IsOwedTo(guest)})
+	r := m.recipient(guest)
+	ask := &wire.EnclosureAsk{Key: request.GetKey(), History: index, Prologue: m.contents.Prologue().IsOwedTo(guest)}
+	if request.GetCursor() != nil {
+		ask.Cursor = &wire.HistoryCursor{Entry: 1, Content: index}
+	}
+	r.Welcomed, r.NamesBox = true, ask.Cursor != nil
+	r.OffAt, r.Farewell, r.KnowsOut = 0, nil, false
+	if r.Number == 0 || m.facts.State().Members[guest].SinceIndex == index { // otherwise it has the history
+		r.Ask, r.OwnBefore = wire.Marshal(ask), m.facts.State().Members[m.facts.Self()].LastSeq
+	}
+	if m.hasArrived(guest) || index > m.facts.State().Members[guest].SinceIndex { // a member that has lost track of the box
+		m.markUntold(guest)
+	}
 	m.repostAfter(index)
 	m.Flush()
 }
@@ -114,38 +130,69 @@ func (m *Mailbox) Welcomed(guest demes.DeviceID, key []byte, index uint64) {
 func (m *Mailbox) sealEnclosures() (out []*wire.Enclosure) {
 	room := maxLetterBytes
 	for _, d := range demes.SortedDevices(m.stored.Recipients) {
-		r, ask := m.stored.Recipients[d], &wire.EnclosureAsk{}
+		r := m.stored.Recipients[d]
 		if r.Ask == nil || room < 0 {
 			continue
 		}
-		var one *wire.Enclosure
-		err := wire.Unmarshal(r.Ask, ask)
-		if enclosed := m.buildEnclosure(d, ask); err == nil && enclosed != nil {
-			one, err = wire.Enclose(ask.GetKey(), enclosed)
-		}
-		if err != nil || one == nil {
+		one := m.answer(d, r.Ask)
+		if one == nil {
 			r.Ask = nil
 			continue
 		}
 		out, room = append(out, one), room-len(one.GetSealed())
-		if room < 0 {
-			r.Ask = nil
+		if len(one.GetSealed()) > 2*maxLetterBytes {
+			m.recordAnswer(demes.DeviceID{}, one)
 		}
 	}
 	return out
 }
 
-// buildEnclosure collects the history and message contents that a member has requested, or returns nil if this
-// device can supply none. Within the history, the newest contents come first.
-func (m *Mailbox) buildEnclosure(to demes.DeviceID, ask *wire.EnclosureAsk) *wire.Enclosed {
-	if m.roster.IsOut(to) {
+// answer returns the response to a member's encoded request, or nil if this device can supply nothing.
+func (m *Mailbox) answer(to demes.DeviceID, request []byte) *wire.Enclosure {
+	ask, out := &wire.EnclosureAsk{}, &wire.Enclosed{}
+	if m.roster.IsOut(to) || wire.Unmarshal(request, ask) != nil {
 		return nil
 	}
-	out, refs := &wire.Enclosed{}, ask.GetContents()
 	if ask.GetPrologue() {
 		out.Prologue = m.contents.Prologue().ForMail(to)
 	}
-	entries, room := m.history.ReadWhole(to, ask.GetHistory(), MaxEnclosed-len(wire.Marshal(out)))
+	if ask.GetDeletions() != nil {
+		out.Deletions = m.contents.Fetcher().SupplyDeletions(to, ask.GetDeletions())
+	}
+	var at, rest *wire.HistoryCursor
+	refs := ask.GetContents()
+	switch {
+	case ask.GetCursor() == nil:
+		refs = append(refs, m.addWholeHistory(out, to, ask.GetHistory())...)
+	case m.canServePart(to, ask):
+		at, rest = ask.GetCursor(), m.addPart(out, to, ask)
+		if at.GetEntry() == 1 && rest.GetEntry() != 0 {
+			out.Newest = m.contents.Prologue().Newest(to, ask.GetHistory(), m.partBytes()/2)
+		}
+		refs = slices.DeleteFunc(refs, func(ref *wire.EventRef) bool { return m.hasSettledBy(wire.GetRef(ref), at.GetContent()) })
+	}
+	out.Contents = append(out.Contents, m.contents.Fetcher().Supply(to, refs, MaxEnclosed-proto.Size(out))...)
+	if at == nil && proto.Size(out) == 0 {
+		return nil
+	}
+	one, err := wire.Enclose(ask.GetKey(), out)
+	if err != nil {
+		return nil
+	}
+	one.From, one.Rest = at, rest
+	return one
+}
+
+// hasSettledBy reports whether an event has settled at an index or before it.
+func (m *Mailbox) hasSettledBy(id demes.EventID, index uint64) bool {
+	entry, _, _ := m.facts.Store().Event(m.facts.ChatID(), id) // an error ends the chat
+	return entry.Index != 0 && entry.Index <= index
+}
+
+// addWholeHistory adds the log up to an index to the response for an earlier release, if it fits. It returns the events
+// there that have contents, newest first.
+func (m *Mailbox) addWholeHistory(out *wire.Enclosed, to demes.DeviceID, last uint64) (refs []*wire.EventRef) {
+	entries, _ := m.history.ReadWhole(to, last, MaxEnclosed-proto.Size(out))
 	for _, entry := range entries {
 		out.History = append(out.History, session.PutEntry(entry, false))
 	}
@@ -154,53 +201,5 @@ func (m *Mailbox) buildEnclosure(to demes.DeviceID, ask *wire.EnclosureAsk) *wir
 			refs = append(refs, wire.PutRef(entry.Event.ID))
 		}
 	}
-	out.Contents = m.contents.Fetcher().Supply(to, refs, room)
-	if len(out.Contents)+len(out.History) == 0 && out.Prologue == nil {
-		return nil
-	}
-	return out
-}
-
-// clearAnsweredRequests discards the queued requests for message contents or history that mailbox message l
-// answers. A member that still lacks something repeats its request.
-func (m *Mailbox) clearAnsweredRequests(l *wire.LetterBody) {
-	for _, one := range l.GetEnclosures() {
-		for _, r := range m.stored.Recipients {
-			if ask := (&wire.EnclosureAsk{}); r.Ask != nil && wire.Unmarshal(r.Ask, ask) == nil && one.IsFor(ask.GetKey()) {
-				r.Ask, m.changed = nil, true
-			}
-		}
-	}
-}
-
-// readEnclosures processes the enclosures in a letter (store-and-forward message). An enclosure is an encrypted
-// response to a member's request for chat history and message contents.
-func (m *Mailbox) readEnclosures(l *letter) {
-	// Other members' requests that l answers need no response from this device.
-	m.clearAnsweredRequests(l.LetterBody)
-	if m.stored.Seed == nil || len(l.GetEnclosures()) == 0 || m.enclosures.contents != nil {
-		return
-	}
-	// Decrypt the response to this device's own request, import the history and buffer the contents.
-	key := wire.EnvelopeKey(m.stored.Seed)
-	for _, one := range l.GetEnclosures() {
-		if enclosed := (&wire.Enclosed{}); one.IsFor(key.PublicKey().Bytes()) && one.Open(key, enclosed) == nil {
-			_ = m.history.ApplyWhole(l.from, enclosed.GetHistory()) // an invalid history is dropped, and requested again
-			m.enclosures = enclosures{l.from, append([]*wire.Content{}, enclosed.GetContents()...), enclosed.GetPrologue()}
-			return
-		}
-	}
-}
-
-// applyEnclosure imports the requested message contents that arrived through the relays, once their events are
-// stored. It then deletes the key that decrypted them.
-func (m *Mailbox) applyEnclosure() {
-	isAdopting := m.history.Progress() != nil && m.history.MissingUpTo() == 0
-	if m.enclosures.contents == nil || isAdopting || !m.facts.IsDurable() {
-		return
-	}
-	m.contents.Fetcher().StoreSupplied(m.enclosures.from, m.enclosures.contents)
-	m.contents.Prologue().Receive(m.enclosures.prologue)
-	m.enclosures, m.stored.Seed, m.changed = enclosures{}, nil, true
-	m.schedule.scheduleGapCheck(m.now())
+	return refs
 }

@@ -9,10 +9,15 @@
 //	read.go        applying received letters
 //	write.go       composing the next letter; due.go schedules it
 //	recipients.go  the progress of the other devices
+//	repeat.go      posting again what is not confirmed
+//	slips.go       letters outside the numbering; farewell.go has a device's last one
+//	stragglers.go  telling a device of the newest box, or of its removal; leads.go has its side
+//	detours.go     changing a mailbox that is off, or whose relays are dead
+//	revocations.go passing on revocations
 //	copies.go      detecting that this device is an old copy
 //	receipts.go    delivery and read receipts
 //	dispatch/      frames for one device
-//	enclosures.go  contents and history for one device
+//	enclosures.go  contents for one device; history_parts.go adds its history, enclosures_apply.go stores both
 //	council.go     the part of a letter with which voters run Raft
 //	remaining.go   contents for the members who remain, while a removal waits
 //	sides.go       following members into another line
@@ -21,7 +26,8 @@
 //	joinbox/       the boxes in which guests ask to join
 //
 // The caller reads the boxes of the Plan, and passes their letters to Step. When it has read them to the end, it
-// calls SetRead. While IsDue, it posts what Compose returns, and calls Posted or Failed.
+// calls SetRead. While IsDue, it posts what Compose returns, and calls Posted or Failed. Beside that it posts the
+// Slips.
 package mailbox
 
 import (
@@ -76,25 +82,31 @@ type Mailbox struct {
 	replication *replication.Replication
 	council     *mailraft.Raft
 	stepEvents  func(from demes.DeviceID, m *wire.Events) error // handles events as if they had arrived in a frame
+	updatePhase func()
 
 	stored  storedState
 	changed bool // the state has changed since it was last persisted
 
-	enabled bool   // the user allows contacting relays
-	active  bool   // the result of isActive for the current Plan
-	read    bool   // the boxes were read to their end
-	version uint64 // counts the changes of the Plan
-	week    uint32 // for which the Plan was made
-	renewAt int64  // Mono ms when this device rotates the secret; 0: no rotation is needed
-	boxSent session.PerPeer[int64]
+	enabled   bool   // the user allows contacting relays
+	active    bool   // the result of isActive for the current Plan
+	listening bool   // and that of isListening
+	read      bool   // the boxes were read to their end
+	version   uint64 // counts the changes of the Plan
+	week      uint32 // for which the Plan was made
+	renewAt   int64  // Mono ms when this device rotates the secret; 0: no rotation is needed
+	boxSent   session.PerPeer[int64]
 
-	restored bool // restoreDelivered has run
+	restored      bool  // restoreDelivered has run
+	partingUntil  int64 // Mono ms; see SayFarewell
+	skipsOldBoxes bool  // entries from before the newest box go there too
 
-	inbox      inbox
-	schedule   schedule
-	copyCheck  copyCheck
-	enclosures enclosures
-	recent     recentMessages
+	inbox       inbox
+	schedule    schedule
+	copyCheck   copyCheck
+	recent      recentMessages
+	revocations revocations
+	choice      choice
+	slips       [Lanes]SlipQueue
 
 	dispatches *dispatch.Queue
 	joinBoxes  *joinbox.Boxes
@@ -127,6 +139,18 @@ type storedState struct {
 	SparesAt   uint64 `json:",omitempty"` // the same for the spare relays
 	OnSpares   bool   `json:",omitempty"` // only a spare relay has taken this device's last letter
 
+	Expelled     map[demes.DeviceID]*recipient `json:",omitempty"` // former members that may not know it
+	Untold       map[demes.DeviceID]bool       `json:",omitempty"` // stragglers for which a slip is due
+	FormerRelays []string                      `json:",omitempty"` // newest first
+	Leads        []*lead                       `json:",omitempty"`
+	LinkRelays   []string                      `json:",omitempty"` // of the last invite link that the user opened
+	LookedAt     int64                         `json:",omitempty"` // Unix ms when a mailbox that is off was last read
+	ListensUntil int64                         `json:",omitempty"` // Unix ms until which it is read all the time
+	LinkAt       int64                         `json:",omitempty"` // Unix ms
+
+	Revoked    []byte `json:",omitempty"` // the hash of the revocations for which a letter was last scheduled
+	OwesLetter bool   `json:",omitempty"` // the others lack this device's word on its box, revocations or consent
+
 	Began   uint64 // no letter of this membership has a lower number
 	Number  uint64 // of this device's last letter
 	Last    uint64 // the number of the last letter that a relay has accepted
@@ -141,6 +165,11 @@ type storedState struct {
 	Seed    []byte // of the key in this device's enclosure request; nil: no response is awaited
 	Asked   []byte // hash of what it requested
 	AskedAt int64  // Unix ms
+
+	ContentsUpTo uint64     `json:",omitempty"` // the contents of its history up to this index have not arrived
+	PartAt       int64      `json:",omitempty"` // Unix ms when the last part of that arrived
+	Parts        partBudget `json:",omitzero"`
+	Enclosed     uint64     `json:",omitempty"` // the relays have this device's events up to here in a guest's history
 
 	ReadPosted  uint64            `json:",omitempty"` // the read receipt in this device's last letter
 	LacksPosted session.Positions `json:",omitzero"`  // the missing contents in this device's last letter
@@ -163,16 +192,21 @@ type Components struct {
 	Council     *mailraft.Raft
 	// StepEvents applies the events of a letter, as if its sender had sent them in a frame.
 	StepEvents func(from demes.DeviceID, m *wire.Events) error
+	// UpdatePhase is called when this device may have learned that it is out.
+	UpdatePhase func()
 }
 
 // New returns a chat's Mailbox, which exchanges messages with offline members through store-and-forward relays. No
 // relays are set yet.
-func New(s *session.Session, c Components) *Mailbox {
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, reads *session.Reads, status *session.Status, out *session.Turn,
+	c Components,
+) *Mailbox {
 	m := &Mailbox{
-		boxSent: session.NewPerPeer[int64](s.Peers),
-		facts:   s.Facts, roster: s.Roster, peers: s.Peers, hosts: s.Hosts, reads: s.Reads, status: s.Status, out: s.Turn,
+		boxSent: session.NewPerPeer[int64](peers),
+		facts:   facts, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
 		outbox: c.Outbox, keys: c.Keys, contents: c.Contents, history: c.History, membership: c.Membership, voting: c.Voting,
-		audit: c.Audit, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents,
+		audit: c.Audit, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents, updatePhase: c.UpdatePhase,
 	}
 	m.initParts()
 	c.Contents.Metadata().OnMailboxChange(m.boxSettled)
@@ -183,12 +217,18 @@ func New(s *session.Session, c Components) *Mailbox {
 func (m *Mailbox) initParts() {
 	k := &m.stored
 	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.storedDispatches, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.isCutOff})
-	m.joinBoxes = joinbox.New(m.facts, m.peers, m.membership, &k.storedJoinBoxes, joinbox.Owner{Persist: m.persist, Replan: m.planChanged, HasArrived: m.hasArrived})
+	m.joinBoxes = joinbox.New(m.facts, m.peers, m.membership, &k.storedJoinBoxes, joinbox.Owner{Persist: m.persist, Replan: m.planChanged, HasArrived: m.hasArrived, Announce: m.announce})
 	m.waking = waking.NewSchedule(m.facts, m.roster, k, &k.Subscription)
 }
 
 // persist makes the next Save store the state. A chat without a mailbox stores none.
 func (m *Mailbox) persist() { m.changed = m.changed || len(m.stored.Boxes) > 0 }
+
+// announce makes a letter due at once.
+func (m *Mailbox) announce() {
+	m.stored.OwesLetter, m.changed = true, true
+	m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
+}
 
 // JoinBoxes returns the boxes in which this device looks for join requests.
 func (m *Mailbox) JoinBoxes() *joinbox.Boxes { return m.joinBoxes }
@@ -204,6 +244,9 @@ func (m *Mailbox) Restore(values map[string][]byte) error {
 	m.stored.Line = m.facts.State().Head.Line // the fourth release stored none
 	if err := json.Unmarshal(values[Value], &m.stored); err != nil {
 		return fmt.Errorf("read the mailbox: %w", err)
+	}
+	for _, r := range m.stored.Recipients {
+		r.holds = r.Pending
 	}
 	m.version++
 	m.publishStatus()
@@ -226,9 +269,17 @@ func (m *Mailbox) SetEnabled(enabled bool, copyID string) {
 	if mustReset && (m.stored.Vouches || m.stored.Resend != 0) {
 		m.stored.Vouches, m.stored.Resend, m.changed = false, 0, true
 	}
-	if m.enabled != enabled {
-		m.enabled = enabled
-		m.publishStatus()
+	if !enabled && m.stored.Last != 0 && !m.stored.OwesLetter {
+		m.stored.OwesLetter, m.changed = true, true
+	}
+	if m.enabled == enabled {
+		return
+	}
+	m.enabled, m.partingUntil, m.slips = enabled, 0, [Lanes]SlipQueue{}
+	m.publishStatus()
+	for _, d := range m.peers.ConnectedMembers() {
+		*m.boxSent.Of(d) = 0
+		m.SendBox(d)
 	}
 }
 
@@ -250,7 +301,11 @@ func (m *Mailbox) planChanged() {
 // The version identifies the list of queues that was read; see Plan.
 func (m *Mailbox) SetRead(version uint64, caughtUp bool) {
 	// Having read an outdated list of queues does not count.
-	caughtUp = caughtUp && version == m.version && m.isActive()
+	caughtUp = caughtUp && version == m.version
+	if caughtUp && m.listening && !m.isActive() {
+		m.endLook()
+	}
+	caughtUp = caughtUp && m.isActive()
 	if caughtUp == m.read {
 		return
 	}
@@ -265,30 +320,36 @@ func (m *Mailbox) SetRead(version uint64, caughtUp bool) {
 	m.publishStatus()
 }
 
+// IsRead reports whether the boxes are read to their end.
+func (m *Mailbox) IsRead() bool { return m.read }
+
 // isActive reports whether this device currently reads from and posts to the chat's store-and-forward relays.
 func (m *Mailbox) isActive() bool {
-	n := len(m.stored.Boxes)
-	if !m.enabled || n == 0 {
+	if !m.enabled || m.stored.lastOpen() == nil {
 		return false
 	}
-	isOn := len(m.stored.Boxes[n-1].Relays) > 0
-	// A mailbox that was turned off stays active until that change has been posted for the offline members.
-	return isOn || n > 1 && m.nextRange().from <= m.stored.Boxes[n-1].Index
+	// A mailbox that was turned off stays active until that change has been posted for the offline members, and while
+	// one of them waits for an answer.
+	return m.isOpen() || m.nextRange().box != nil
 }
 
 // publishStatus tells the chat's other components whether the store-and-forward relays are usable, and which of
 // this device's events are stored there.
 func (m *Mailbox) publishStatus() {
 	// Becoming active or inactive changes the queues to read, so it increments Version.
-	if active := m.isActive(); active != m.active {
-		m.active, m.read, m.schedule.due = active, false, false
+	active, listening := m.isActive(), m.isListening()
+	if active != m.active || listening != m.listening {
+		m.active, m.listening, m.read, m.schedule.due = active, listening, false, false
 		m.planChanged()
 	}
 	own := m.stored.Posted[m.facts.Self()]
-	if m.IsUnannounced() || m.stored.isAloneOnSpares() {
+	if enclosed := m.stored.Enclosed; enclosed != 0 && own.First <= enclosed+1 {
+		own = span{1, max(own.Last, enclosed)}
+	}
+	if m.IsUnannounced() || m.stored.isAloneOnSpares() || m.isLeftBehind() {
 		own = span{}
 	}
-	m.status.SetMail(session.Mail{Open: m.read && len(m.Relays()) > 0, First: own.First, Last: own.Last})
+	m.status.SetMail(session.Mail{Open: m.read && m.isOpen(), First: own.First, Last: own.Last, HoldMs: m.joinBoxes.Hold()})
 }
 
 // Review does the periodic work for messaging through store-and-forward relays: it rotates secrets, refreshes the
@@ -308,17 +369,22 @@ func (m *Mailbox) Review() {
 	if !m.enabled {
 		return
 	}
-	m.joinBoxes.Update(m.outbox.LastOwn())
-	if m.facts.Checked() && !m.stored.Vouches {
-		m.stored.Vouches, m.changed = true, true
-	}
 	m.retryWaiting()
+	m.joinBoxes.Update(m.outbox.LastOwn())
+	m.reviewLeads()
+	m.reviewChoice()
+	m.publishStatus()
+	if vouches := m.active && (m.stored.Vouches || m.facts.Checked()); vouches != m.stored.Vouches {
+		m.stored.Vouches, m.changed = vouches, true
+	}
+	m.reviewRevocations()
 	m.applyEnclosure()
 	m.storeUnasked()
 	m.stepKeyFrames()
 	m.reviewCouncil()
 	if m.read {
 		m.waking.Review()
+		m.judgeExpulsions()
 	}
 }
 
@@ -326,12 +392,16 @@ func (m *Mailbox) Review() {
 // after the chat has processed a frame, command or timer.
 func (m *Mailbox) Save() {
 	if len(m.stored.Boxes) > 0 && m.hasEnded() {
-		m.stored, m.inbox, m.enclosures, m.changed = storedState{}, inbox{}, enclosures{}, true
+		m.queueFarewell(wire.Slip_OUT)
+		m.stored, m.inbox, m.changed = storedState{}, inbox{}, true
 		m.initParts()
 		m.planChanged()
 		m.publishStatus()
 	}
-	if m.read {
+	for lane := range m.slips {
+		m.slips[lane].tick(m.now())
+	}
+	if m.read && !m.isParting() {
 		m.scheduleLetter()
 	}
 	if !m.changed {
@@ -359,10 +429,15 @@ func (m *Mailbox) hasEnded() bool {
 // Deadline returns the time at which Review and Save must next be called, in monotonic ms, or 0 if the chat has no
 // mailbox.
 func (m *Mailbox) Deadline() int64 {
-	if len(m.stored.Boxes) == 0 {
-		return 0
+	at := session.Earlier(m.slips[Short].retryAt, m.slips[Bulk].retryAt)
+	if m.isParting() {
+		return session.Earlier(at, m.partingUntil)
 	}
-	at := session.Earlier(m.renewAt, m.now()-m.now()%hour+hour) // the wall clock may jump into another week
+	if len(m.stored.Boxes) == 0 {
+		return at
+	}
+	at = session.Earlier(at, m.renewAt)
+	at = session.Earlier(at, m.now()-m.now()%hour+hour) // the wall clock may jump into another week
 	if m.read && !m.schedule.due {
 		at = session.Earlier(at, m.schedule.earliest())
 	}

@@ -1,6 +1,7 @@
 package mailbox
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -23,8 +24,10 @@ type inbox struct {
 	sidesDay    int64 // the day for which the reports were published; 0: none are
 	rejoins     rejoins
 
-	unasked []enclosures     // contents from their authors that are not stored yet
-	online  []demes.DeviceID // see DrainOnline
+	unasked    []response  // contents from their authors that are not stored yet
+	responses  []*response // to this device's request, oldest first
+	expulsions []expulsion
+	online     []demes.DeviceID // see DrainOnline
 
 	marks         map[demes.DeviceID]uint64 // the last event of each author that a letter names
 	order         uint64                    // the highest index that a letter has an order for
@@ -49,7 +52,7 @@ type letter struct {
 // depends on missing data is buffered and retried later. Letters may arrive twice, and in any order.
 func (m *Mailbox) Step(letters [][]byte) {
 	in := &m.inbox
-	if !m.isActive() { // checked only once: after a letter that turns the mailbox off, the next may turn it on again
+	if !m.isListening() { // checked only once: after a letter that turns the mailbox off, the next may turn it on again
 		return
 	}
 	for _, raw := range letters {
@@ -58,6 +61,10 @@ func (m *Mailbox) Step(letters [][]byte) {
 		}
 		body, from, err := wire.OpenLetter(raw, m.facts.ChatID())
 		if err != nil || len(body.GetHave().GetMarks()) > session.MaxMarks {
+			continue
+		}
+		if slip := body.GetSlip(); slip != nil {
+			m.stepSlip(from, slip, raw)
 			continue
 		}
 		fromEarlierMembership := from == m.facts.Self() && body.GetNumber() < m.stored.Began
@@ -122,6 +129,7 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 		fresh = nil // a retry would fail too
 	}
 	m.waking.Add(fresh)
+	m.schedule.hasNewMessage = m.schedule.hasNewMessage || len(fresh) > 0
 	if l.Order != nil && m.applyOrder(l) {
 		m.storeSignedHead(l.Order.GetSigned())
 		l.Order = nil
@@ -145,7 +153,9 @@ func (m *Mailbox) recordMetadata(l *letter) {
 	}
 	m.council.HandleLetter(l.from, l.GetNumber(), l.GetCouncil(), m.read)
 	m.markPosted(l.LetterBody, false)
-	m.readEnclosures(l)
+	for _, one := range l.GetEnclosures() {
+		m.readEnclosure(l.from, one)
+	}
 	if !l.GetMore() {
 		m.recordExpected(l)
 	}
@@ -164,25 +174,35 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	r.Spares = l.GetSpares()
 	m.recordSide(l, r)
 	m.recordKeyFrame(l)
-	head := wire.GetHead(l.GetHave().GetHead())
-	index := min(head.Index, facts.Lines().SharedUpTo(head.Line, facts.State().Head.Line))
-	r.holds = map[demes.DeviceID]uint64{}
+	index := m.sharedIndex(wire.GetHead(l.GetHave().GetHead()))
+	r.holds, r.Pending = map[demes.DeviceID]uint64{}, map[demes.DeviceID]uint64{}
 	for _, raw := range l.GetHave().GetMarks() {
 		mark := wire.GetMark(raw)
 		r.holds[mark.Device] = mark.Seq
+		if author := facts.State().Members[mark.Device]; author != nil && mark.Seq > author.LastSeq {
+			r.Pending[mark.Device] = mark.Seq
+		}
 	}
 	m.recordDelivered(l)
 	if l.GetNumber() == r.Number {
 		return
 	}
-	r.Number, r.Index, r.HeardAt, m.changed = l.GetNumber(), max(r.Index, index), m.wall(), true
+	r.Number, r.Index, r.OwedSince, m.changed = l.GetNumber(), max(r.Index, index), 0, true
+	r.Box, r.NamesBox = cmp.Or(l.GetBox(), r.Box), l.GetBox() != 0
+	r.Revoked = l.GetRevoked()[:min(len(l.GetRevoked()), len(demes.Hash{}))]
+	if r.Number > r.OffAt {
+		r.OffAt, r.Farewell, r.KnowsOut = 0, nil, false
+	}
+	m.readFarewells(l)
+	if !m.roster.IsOut(l.from) {
+		m.joinBoxes.MergeAccepted(l.GetAccepted())
+	}
 	r.WroteAt = int64(min(l.GetNumber(), uint64(max(m.wall(), 0))))
 	m.recordOnline(l.from)
 	r.Subscription = m.waking.HandleLetter(l.from, l.GetSubscription())
 	if id := l.GetResend(); id != 0 && id != r.Resend && !m.roster.IsOut(l.from) {
 		r.Resend, r.Answered, r.Index = id, false, index
-		m.repostAfter(index)
-		m.dispatches.Repost()
+		m.repostFor(l.from, r)
 	}
 	m.queueEnclosureRequest(l, r)
 }

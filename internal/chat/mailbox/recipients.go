@@ -17,13 +17,15 @@ import (
 // recipient is the known progress of another member device, and its open requests.
 type recipient struct {
 	Index   uint64 // it has the settled log up to here
-	HeardAt int64  // Unix ms when it last sent a letter or made progress, or was first seen
 	Number  uint64 // of its last letter; 0: none has arrived
 	WroteAt int64  // Unix ms of that letter, at most that of its arrival
 
-	Resend   uint64 // ID of its last resend request
-	Answered bool   // a letter has answered that request
-	Ask      []byte // its encoded EnclosureAsk that has no response yet
+	Resend    uint64 // ID of its last resend request
+	Answered  bool   // a letter has answered that request
+	Ask       []byte // its encoded EnclosureAsk that has no response yet
+	Rest      []byte `json:",omitempty"` // the same for the next part of its history
+	Parts     int    `json:",omitempty"` // how many this device has posted for it
+	OwnBefore uint64 `json:",omitempty"` // this device's last settled event when it welcomed that one
 
 	Welcomed bool       `json:",omitempty"` // this device has let it in by mail
 	HeldOwn  demes.Mark `json:",omitzero"`  // the last event of this device that its last letter acknowledged
@@ -33,11 +35,23 @@ type recipient struct {
 
 	Subscription []byte `json:",omitempty"` // the encoded push subscription in its last letter
 
-	holds map[demes.DeviceID]uint64 // the version vector in its last letter
+	Box       uint64 `json:",omitempty"` // it knows the boxes up to this log index
+	NamesBox  bool   `json:",omitempty"` // its release says so in letters, and follows pointers
+	Revoked   []byte `json:",omitempty"` // the hash of the revocations in its last letter
+	OwedSince int64  `json:",omitempty"` // Unix ms of the first post that it has not answered; 0: none
+	ToldAt    int64  `json:",omitempty"` // Unix ms of the last slip in its personal box
+	HailedAt  int64  `json:",omitempty"` // Unix ms of its last hail, by its clock
+
+	OffAt    uint64 `json:",omitempty"` // it reads no letters, until it writes one with a higher number; 0: it does
+	Farewell []byte `json:",omitempty"` // the letter that said so
+	KnowsOut bool   `json:",omitempty"` // it has confirmed that it is out of the chat
+
+	Pending map[demes.DeviceID]uint64 `json:",omitempty"` // the part of holds that had not settled here
+	holds   map[demes.DeviceID]uint64 // the version vector in its last letter
 }
 
 const (
-	// absenceTimeout is how long a device may be silent and still have letters reposted for it without a request, in
+	// absenceTimeout is how long a device may owe an answer and still have letters reposted for it without a request, in
 	// ms.
 	absenceTimeout = 30 * day
 	// letterTTL is how long relays are asked to store a letter, in ms.
@@ -52,7 +66,8 @@ func (m *Mailbox) recipient(d demes.DeviceID) *recipient {
 		m.stored.Recipients = map[demes.DeviceID]*recipient{}
 	}
 	if m.stored.Recipients[d] == nil {
-		m.stored.Recipients[d], m.changed = &recipient{Index: m.facts.State().Members[d].SinceIndex, HeardAt: m.wall()}, true
+		since := m.facts.State().Members[d].SinceIndex
+		m.stored.Recipients[d], m.changed = &recipient{Index: since, Box: since}, true
 	}
 	return m.stored.Recipients[d]
 }
@@ -66,7 +81,14 @@ func (m *Mailbox) updateRecipients() {
 		if state.Members[d] != nil {
 			return false
 		}
-		return !was || r.Index >= gone.Index || m.stored.Order >= gone.Index // one letter informs it of its removal
+		if !was || r.Index >= gone.Index || r.KnowsOut {
+			return true
+		}
+		isPosted := m.stored.Order >= gone.Index
+		if isPosted && r.hasUsedMail() {
+			m.awaitFarewell(d, r)
+		}
+		return isPosted
 	})
 	for d, member := range state.Members {
 		if d == m.facts.Self() {
@@ -84,25 +106,37 @@ func (m *Mailbox) updateRecipients() {
 		}
 		index = min(index, state.Head.Index)
 		if index > r.Index {
-			r.Index, r.HeardAt, m.changed = index, m.wall(), true
+			r.Index, r.OwedSince, m.changed = index, 0, true
+			r.Box = max(r.Box, index) // a base or a link has brought it the box too
 		}
 	}
-	if all := m.minRecipientIndex(everybody); all > m.stored.Order {
+	if all := m.minRecipientIndex(); all > m.stored.Order {
 		m.stored.Order, m.stored.Settled, m.changed = all, max(all, m.stored.Settled), true
 	}
 }
 
-// everybody is the recipient filter that selects all recipients.
-func everybody(*recipient) bool { return true }
+// awaitFarewell keeps what is needed to tell a former member that it is out.
+func (m *Mailbox) awaitFarewell(d demes.DeviceID, r *recipient) {
+	k := &m.stored
+	if k.Expelled == nil {
+		k.Expelled = map[demes.DeviceID]*recipient{}
+	}
+	k.Expelled[d], m.changed = &recipient{Number: r.Number, Welcomed: r.Welcomed, Box: r.Box, OwedSince: m.wall()}, true
+}
 
-// minRecipientIndex returns the highest log index that every member device selected by the filter has reached,
+func (r *recipient) hasUsedMail() bool { return r.Number != 0 || r.Welcomed }
+
+// sharedIndex returns how much of the log up to another device's head is in this device's line.
+func (m *Mailbox) sharedIndex(head demes.Head) uint64 {
+	return min(head.Index, m.facts.Lines().SharedUpTo(head.Line, m.facts.State().Head.Line))
+}
+
+// minRecipientIndex returns the highest log index that every member device has reached,
 // capped at the local durable index.
-func (m *Mailbox) minRecipientIndex(which func(*recipient) bool) uint64 {
+func (m *Mailbox) minRecipientIndex() uint64 {
 	index := m.facts.Log().Durable()
 	for _, r := range m.stored.Recipients {
-		if which(r) {
-			index = min(index, r.Index)
-		}
+		index = min(index, r.Index)
 	}
 	return index
 }
@@ -114,34 +148,19 @@ func (m *Mailbox) isNeeded(id demes.EventID, index uint64) bool {
 		return false
 	}
 	for d, r := range m.stored.Recipients {
-		hasSettled := index != 0 && r.Index >= index
-		hasOwn := d == id.Device && (r.Resend == 0 || r.Answered)
-		knownByLetter := hasSettled || r.holds[id.Device] >= id.Seq || hasOwn
-		has := knownByLetter || m.peers.IsConnected(d) && m.peers.Peer(d).Holds()[id.Device] >= id.Seq
-		if !has && (index != 0 || m.facts.State().IsMember(d)) {
+		if !m.holds(d, r, id, index) && (index != 0 || m.facts.State().IsMember(d)) {
 			return true
 		}
 	}
 	return false
 }
 
-// repostAfter schedules everything beyond a log index to be posted to the relays again.
-func (m *Mailbox) repostAfter(after uint64) {
-	k, after := &m.stored, max(after+1, m.facts.Log().First())-1
-	k.Order, k.Settled, k.Posted, m.changed = min(k.Order, after), min(k.Settled, after), nil, true
-	m.council.Repost()
-	m.publishStatus()
-	m.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages are no longer shown as mailed
-	m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
-}
-
-// repostUnacknowledged schedules everything that active members have not acknowledged to be posted to the relays
-// again. Relays lose messages, and let them expire.
-func (m *Mailbox) repostUnacknowledged() {
-	m.updateRecipients()
-	m.stored.Reposted = m.wall()
-	m.dispatches.Repost()
-	m.repostAfter(max(m.minRecipientIndex(func(r *recipient) bool { return m.wall()-r.HeardAt < absenceTimeout }), m.stored.Boxes[0].Index))
+// holds reports whether a device is known to have an event. index is the event's log index, or 0 if it is pending.
+func (m *Mailbox) holds(d demes.DeviceID, r *recipient, id demes.EventID, index uint64) bool {
+	hasSettled := index != 0 && r.Index >= index
+	hasOwn := d == id.Device && (r.Resend == 0 || r.Answered)
+	knownByLetter := hasSettled || r.holds[id.Device] >= id.Seq || hasOwn
+	return knownByLetter || m.peers.IsConnected(d) && m.peers.Peer(d).Holds()[id.Device] >= id.Seq
 }
 
 // checkLastLetter checks whether the relays still hold this device's last letter (mailbox message). If not, it
@@ -165,7 +184,8 @@ func (m *Mailbox) Recheck() { m.inbox.wasRead, m.inbox.lastOwn = false, 0 }
 // WroteRecently reports whether a device has posted to the chat's mailbox within the last two weeks.
 func (m *Mailbox) WroteRecently(d demes.DeviceID) bool {
 	r := m.stored.Recipients[d]
-	return r != nil && r.Number != 0 && m.wall()-r.WroteAt < letterTTL
+	isReader := r != nil && r.Number != 0 && r.OffAt == 0
+	return isReader && m.wall()-r.WroteAt < letterTTL
 }
 
 // hasArrived reports whether a member has written a letter, or has got an entry, since it was added.
@@ -195,11 +215,11 @@ func (m *Mailbox) DrainOnline() []demes.DeviceID {
 }
 
 // IsReadBy reports whether a device is known to read the chat's mailbox: it has posted there or has joined
-// through it, and knows the relays in use.
+// through it, has not stopped, and knows the relays in use.
 func (m *Mailbox) IsReadBy(d demes.DeviceID) bool {
 	r := m.stored.Recipients[d]
-	hasUsedIt := r != nil && (r.Number != 0 || r.Welcomed)
-	return hasUsedIt && !m.stored.looksElsewhere(r)
+	isReader := r != nil && r.hasUsedMail() && m.isExpected(d, r)
+	return isReader && !m.stored.looksElsewhere(r)
 }
 
 // span is a range of sequence numbers. The zero value is empty.

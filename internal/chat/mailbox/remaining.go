@@ -68,7 +68,7 @@ func (m *Mailbox) openForRemaining(l *letter) {
 // queueUnasked queues the decrypted contents of a letter for storeUnasked, once their events have been accepted.
 func (m *Mailbox) queueUnasked(l *letter) {
 	if n := len(l.contents); n > 0 && l.contents[n-1].GetSeq() <= m.lastSeqOf(l.from) {
-		m.inbox.unasked = append(m.inbox.unasked, enclosures{from: l.from, contents: l.contents})
+		m.inbox.unasked = append(m.inbox.unasked, response{Enclosed: &wire.Enclosed{Contents: l.contents}, from: l.from})
 		l.contents = nil
 	}
 }
@@ -79,7 +79,7 @@ func (m *Mailbox) storeUnasked() {
 		return
 	}
 	for _, one := range m.inbox.unasked {
-		m.contents.Fetcher().StoreSupplied(one.from, one.contents)
+		m.contents.Fetcher().StoreSupplied(one.from, one.Contents)
 	}
 	m.inbox.unasked = nil
 }

@@ -35,17 +35,19 @@ func (m *Mailbox) ProvisionalSpares(unsettled []feature.Change) []string {
 // sparesFor returns the spare relays at which to read and post the letters of a box. One from before the chat had
 // spares gets them too, or its letters would block all later ones while the relays fail.
 func (m *Mailbox) sparesFor(b *box) []string {
-	if len(b.Spares) == 0 && slices.Equal(b.Relays, m.Relays()) {
-		return m.Spares()
+	spares := b.Spares
+	if len(spares) == 0 && slices.Equal(b.Relays, m.Relays()) {
+		spares = m.Spares()
 	}
-	return b.Spares
+	return slices.DeleteFunc(union(spares, m.detours()), func(url string) bool { return slices.Contains(b.Relays, url) })
 }
 
 // recordRelayChange records since which log index the chat has the relays and the spares of box b, which follows
 // last.
 func (k *storedState) recordRelayChange(last, b *box) {
 	if last != nil && !slices.Equal(last.Relays, b.Relays) {
-		k.RelaysAt = b.Index
+		former := union(last.Relays, last.Spares, k.FormerRelays)
+		k.RelaysAt, k.FormerRelays = b.Index, former[:min(len(former), maxFormerRelays)]
 	}
 	if last != nil && !slices.Equal(last.Spares, b.Spares) {
 		k.SparesAt = b.Index
@@ -70,7 +72,7 @@ func (k *storedState) looksElsewhere(r *recipient) bool {
 // isCutOff reports whether a device is a member that is not known to read the relays in use.
 func (m *Mailbox) isCutOff(d demes.DeviceID) bool {
 	r := m.stored.Recipients[d]
-	return r != nil && m.stored.looksElsewhere(r)
+	return r != nil && (m.stored.looksElsewhere(r) || r.OffAt != 0)
 }
 
 // isAloneOnSpares reports whether this device posts to spare relays that no other member is known to read.

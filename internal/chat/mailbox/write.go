@@ -54,7 +54,8 @@ func (m *Mailbox) storeSignedHead(signed *wire.SignedHead) {
 
 // parcel is the part of the log that goes into one letter.
 type parcel struct {
-	box      *box // nil: the mailbox is off
+	box      *box // nil: the mailbox is off, and nobody asks
+	isClosed bool // the mailbox is off: the box gets only answers to requests
 	isOld    bool // the box has a successor, and receives only the entries that lead up to it
 	from, to uint64
 	signed   signedHead // zero: it has no order
@@ -75,7 +76,8 @@ func (m *Mailbox) nextRange() parcel {
 		p.from, p.signed = k.Order+1, k.Signed
 	}
 	at := 0
-	for at+1 < len(k.Boxes) && k.Boxes[at+1].Index < p.from {
+	isPassed := func(next *box) bool { return next.Index < p.from || m.skipsOldBoxes && len(next.Relays) > 0 }
+	for at+1 < len(k.Boxes) && isPassed(k.Boxes[at+1]) {
 		at++
 	}
 	if at+1 < len(k.Boxes) {
@@ -88,8 +90,13 @@ func (m *Mailbox) nextRange() parcel {
 			p.to = p.signed.Index
 		}
 	}
-	if len(k.Boxes[at].Relays) > 0 {
+	switch {
+	case len(k.Boxes[at].Relays) > 0:
 		p.box = k.postingBox(at)
+	case m.isOpen():
+		p.box = k.lastOpen()
+	case k.hasOpenRequests():
+		p.box, p.isClosed = k.lastOpen(), true
 	}
 	return p
 }
@@ -120,8 +127,8 @@ func (m *Mailbox) gather() parcel {
 	}
 	last := p.from - 1
 	for entry := range m.entries(p.from, p.to) {
-		p.more = size > maxLetterBytes
-		if p.more || p.box == nil {
+		p.more = size > m.partBytes()
+		if p.more || p.box == nil || p.isClosed {
 			break
 		}
 		last = entry.Index
@@ -134,8 +141,8 @@ func (m *Mailbox) gather() parcel {
 	}
 	p.to, p.more = last, p.more || p.isOld
 	for _, e := range facts.Pending().InOrder() {
-		p.more = p.more || size > maxLetterBytes
-		if p.more || p.box == nil {
+		p.more = p.more || size > m.partBytes()
+		if p.more || p.box == nil || p.isClosed {
 			break
 		}
 		add(e, 0)
@@ -221,13 +228,16 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	}
 	k.Number, m.changed = max(k.Number+1, k.Began, uint64(max(m.wall(), 0))), true
 	m.out.MakeStrict()
-	if m.wantsResend() {
+	if !p.isClosed && m.wantsResend() {
 		k.Resend, k.ResendAt = facts.Config().Rand()>>1|1, m.wall()
 		s.resendRequestedAt, s.resendDelay = m.now(), resendBackoff.Next(s.resendDelay)
 		m.inbox.waiting, m.inbox.size, m.inbox.mayHaveMissed = nil, 0, false // the response will contain all of it
 	}
 	body := &wire.LetterBody{Chat: facts.RawChatID(), Number: k.Number, Have: m.have(), Held: facts.State().Position, Events: p.events, More: p.more, Resend: k.Resend}
 	body.Read, body.Spares = m.outbox.ReadMarks().Receipt(), k.sparesMark()
+	body.Box, body.Farewells = k.newest().Index, k.farewells()
+	body.Revoked, body.Revocations = m.revocations.hash, m.unconfirmedRevocations()
+	body.Accepted = m.joinBoxes.Accepted()
 	body.Lacks = m.reads.OwnLacks().Wire()
 	body.Council, body.Subscription = m.composeCouncil(), m.waking.Subscription()
 	for _, e := range m.copyCheck.proofs {
@@ -246,7 +256,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	if !p.isOld {
 		body.Enclosures = m.sealEnclosures()
 	}
-	if !p.isOld && earlier == nil {
+	if !p.isOld && !p.isClosed && earlier == nil {
 		body.Dispatches, l.dispatched = m.dispatches.Seal(maxLetterBytes)
 		body.Ask, l.asked = m.enclosureRequest()
 	}
@@ -263,7 +273,16 @@ func (m *Mailbox) Posted(l *Letter) {
 		return
 	}
 	m.markPosted(l.body, true)
-	m.clearAnsweredRequests(l.body)
+	m.recordOwed(l.body)
+	if l.parcel.isClosed { // the member who has asked may be turning the mailbox on
+		k.ListensUntil = m.wall() + letterTTL
+	}
+	isCurrent := l.body.GetBox() == k.newest().Index && bytes.Equal(l.body.GetRevoked(), m.revocations.hash)
+	isCurrent = isCurrent && len(l.body.GetAccepted()) >= len(m.joinBoxes.Accepted())
+	k.OwesLetter = k.OwesLetter && (l.parcel.isOld || !isCurrent)
+	for _, one := range l.body.GetEnclosures() {
+		m.recordAnswer(facts.Self(), one)
+	}
 	for _, b := range k.Boxes {
 		if cursor, read := l.cursors[b.ID]; read {
 			b.Cursor = cursor // from before this letter, so that the next run finds it
@@ -298,21 +317,25 @@ func (m *Mailbox) Posted(l *Letter) {
 	m.recordWherePosted(l)
 	m.waking.Posted(l.body.GetSubscription())
 	m.waking.Add(l.body.GetEvents())
-	s.urgent = false
+	s.urgent, s.hasNewMessage = false, s.hasNewMessage && !bytes.Equal(s.lastHave, wire.Marshal(m.have()))
 	s.scheduleGapCheck(m.now())
 	m.publishStatus()
 }
 
 // Failed records that no relay accepted a letter (store-and-forward message), and schedules a retry with backoff.
-// If the chat has since moved to other relays, the letter is skipped instead, because the old relays may be gone
+// If the chat has since moved to other relays, its contents go there instead, because the old relays may be gone
 // and would block all later letters.
 func (m *Mailbox) Failed(l *Letter) {
 	k, s := &m.stored, &m.schedule
 	s.due, s.urgent, s.postedAt, s.scanAt = false, false, m.now(), 0
 	s.failures++
 	if l.parcel.isOld && len(k.Boxes) > 0 && !slices.Equal(l.parcel.box.Relays, m.Relays()) {
-		k.Order, k.Settled, s.failures, m.changed = max(k.Order, l.parcel.to), max(k.Settled, l.parcel.to), 0, true
-		k.Unheard = k.RelaysAt // only a link can tell the others of the new relays
+		if len(m.Relays()) == 0 {
+			k.Order, k.Settled = max(k.Order, l.parcel.to), max(k.Settled, l.parcel.to)
+		}
+		m.skipsOldBoxes, s.failures, m.changed = true, 0, true
+		m.markStragglers()
+		k.Unheard = k.RelaysAt // the others may not find the new relays
 		m.publishStatus()
 	}
 	s.scheduleScan(m.now(), 0, allEvents)

@@ -175,6 +175,14 @@ func (r *Raft) IsDue() bool {
 	return (r.waiting || r.mail().HasIncumbent()) && !proto.Equal(own, posted)
 }
 
+// CanWait reports whether the round that is under way only settles texts.
+func (r *Raft) CanWait() bool {
+	if !r.isNeeded() || r.needsOrder() || r.facts.State().IsPassingVote() {
+		return false
+	}
+	return r.currentBacklog().hasEvents
+}
+
 // Compose returns the council's part of the next letter. The caller must sync the disk before it posts the letter.
 // unsigned returns the settled entries that the other voters may lack and no signed head covers.
 func (r *Raft) Compose(unsigned func() *wire.Settled) *wire.CouncilLetter {
@@ -203,7 +211,7 @@ func (r *Raft) Repost() {
 	if r.mail() == nil || r.stored.Posted == nil {
 		return
 	}
-	if own := r.mail().State(); own.GetLastIndex() > r.hosts.Raft().Group().Applied() || r.needsOrder() {
+	if own := r.mail().State(); own.GetLastIndex() > r.hosts.Raft().Group().Applied() || r.currentBacklog().hasEvents {
 		r.stored.Posted, r.stored.PostedUpTo, r.changed = nil, 0, true
 	}
 }

@@ -1,8 +1,8 @@
 // Package mailraft lets a council decide while its voters have no links to each other. It connects council.Mail,
 // which has Raft's rules, to the chat (spec/log.md#by-mail).
 //
-// It acts only while the chat has no host, and starts a round only for an event that needs the order. Texts settle
-// along with such an event.
+// It acts only while the chat has no host. It hurries for an event that needs the order. Texts settle along with
+// letters that go anyway.
 //
 //	letters.go  what this device reads and posts
 //	order.go    which pending events the leader appends
@@ -41,6 +41,9 @@ const (
 	maxJitter = 1_500
 )
 
+// TextInterval is the pace of the order while only texts wait for it, in ms.
+const TextInterval = 60_000
+
 // Raft is this device's part in its council's decisions by mail.
 type Raft struct {
 	facts  *session.Facts
@@ -59,13 +62,14 @@ type Raft struct {
 	stored  storedState
 	changed bool // stored has changed since it was last persisted
 
-	inbox      inbox
-	backlog    backlog
-	waiting    bool  // at the last Review, something needed the order and there was no host
-	newsAt     int64 // Mono ms when a state last changed while this device was online; 0: never
-	jitter     int64 // ms, drawn at newsAt
-	campaignAt int64 // Mono ms of a delayed campaign; 0: none
-	repeated   bool  // this run has posted the uncommitted entries again for a voter that lacked them
+	inbox    inbox
+	backlog  backlog
+	waiting  bool  // at the last Review, something could settle and there was no host
+	newsAt   int64 // Mono ms when a state last changed while this device was online; 0: never
+	jitter   int64 // ms, drawn at newsAt
+	reviewAt int64 // Mono ms of a delayed campaign or proposal; 0: none
+	textsAt  int64 // Mono ms before which the leader appends only for an event that needs the order
+	repeated bool  // this run has posted the uncommitted entries again for a voter that lacked them
 }
 
 // storedState is what survives a restart. It is stored as JSON under its field names.
@@ -110,7 +114,7 @@ func (r *Raft) Save() {
 }
 
 // Deadline returns the time at which Review must next be called, in monotonic ms, or 0 if it has no timer.
-func (r *Raft) Deadline() int64 { return r.campaignAt }
+func (r *Raft) Deadline() int64 { return r.reviewAt }
 
 // mail returns this device's voter by mail, or nil if it has no vote.
 func (r *Raft) mail() *council.Mail {
@@ -139,7 +143,7 @@ func (r *Raft) isNeeded() bool {
 
 // Pause stops waiting and campaigning until the next Review. Call it instead of Review while the mailbox cannot be
 // used.
-func (r *Raft) Pause() { r.waiting, r.campaignAt = false, 0 }
+func (r *Raft) Pause() { r.waiting, r.reviewAt = false, 0 }
 
 // Review makes this device's next move, if it has one: it votes, follows, leads or campaigns. isActive reports
 // whether a device has written a letter lately, and isOnline whether it has done so just now.
@@ -151,7 +155,7 @@ func (r *Raft) Review(isActive, isOnline func(demes.DeviceID) bool) {
 	}
 	mail := r.mail()
 	mail.Observe(r.voterStates(), r.isEligible)
-	r.waiting = r.needsOrder() || r.facts.State().IsPassingVote()
+	r.waiting = r.currentBacklog().hasEvents || r.facts.State().IsPassingVote()
 	isIdle := mail.IsIdle() && !r.hosts.Raft().Ready()
 	switch {
 	case !isIdle || mail.Vote():
@@ -213,7 +217,7 @@ func (r *Raft) campaign() {
 		at += incumbentDelay
 	}
 	if r.newsAt != 0 && r.facts.Now().Mono < at {
-		r.campaignAt = at
+		r.reviewAt = at
 		return
 	}
 	r.mail().Campaign()

@@ -12,17 +12,21 @@ import (
 type backlog struct {
 	head       demes.Head
 	pending    int
+	hasEvents  bool // that could settle
 	needsOrder bool
 	proposedAt uint64 // the last Raft index when the leader found nothing to append; 0: it has not looked
 }
 
 // needsOrder reports whether an event that takes effect only when it settles is ready to be ordered.
-func (r *Raft) needsOrder() bool {
+func (r *Raft) needsOrder() bool { return r.currentBacklog().needsOrder }
+
+func (r *Raft) currentBacklog() *backlog {
 	head, pending := r.facts.State().Head, r.facts.Pending().Len()
 	if r.backlog.head != head || r.backlog.pending != pending {
-		r.backlog = backlog{head: head, pending: pending, needsOrder: r.anyNeedsOrder(r.orderable(nil))}
+		events := r.orderable(nil)
+		r.backlog = backlog{head: head, pending: pending, hasEvents: len(events) > 0, needsOrder: r.anyNeedsOrder(events)}
 	}
-	return r.backlog.needsOrder
+	return &r.backlog
 }
 
 // anyNeedsOrder reports whether one of the pending events takes effect only when it settles
@@ -58,22 +62,47 @@ func waitsForOrder(amend *wire.Amend) bool {
 }
 
 // orderable returns the pending events that can follow the given ones in the log, in the order to append them.
-// Key renewals come as late as possible, because only the first commit of an epoch takes effect.
+// The weightiest commit comes first, because only the first of an epoch takes effect.
 func (r *Raft) orderable(appended []*demes.Event) (out []*demes.Event) {
 	last := map[demes.DeviceID]uint64{}
 	for _, e := range appended {
 		last[e.ID.Device] = max(last[e.ID.Device], e.ID.Seq)
 	}
 	pending := r.facts.Pending().InOrder()
-	for _, withRenewals := range []bool{false, true} {
+	for _, minWeight := range r.commitWeights() {
 		for _, e := range pending {
-			if r.isNext(e, last) && r.mayAppend(e, withRenewals) {
+			if r.isNext(e, last) && r.mayAppend(e, minWeight) {
 				out = append(out, e)
 				last[e.ID.Device] = e.ID.Seq
 			}
 		}
 	}
 	return out
+}
+
+// weightOf ranks a commit by its removals, and then by its additions. A key renewal has weight 0.
+func weightOf(commit *wire.Commit) (weight int) {
+	for _, change := range commit.GetChanges() {
+		weight++
+		if len(change.GetRemove()) > 0 {
+			weight += ledger.MaxCommitAdds
+		}
+	}
+	return weight
+}
+
+// commitWeights returns the weights of the pending commits, and 0, in descending order.
+func (r *Raft) commitWeights() []int {
+	weights := []int{0}
+	for author, seq := range r.facts.Pending().Commits {
+		e, commit := r.facts.Pending().Get(demes.EventID{Device: author, Seq: seq}), &wire.Commit{}
+		if e != nil && wire.UnmarshalChanges(e.Payload, commit) == nil {
+			weights = append(weights, weightOf(commit))
+		}
+	}
+	slices.Sort(weights)
+	slices.Reverse(weights)
+	return slices.Compact(weights)
 }
 
 // isNext reports whether an event follows its author's last one, and all its dependencies are settled or appended.
@@ -91,8 +120,8 @@ func (r *Raft) isNext(e *demes.Event, appended map[demes.DeviceID]uint64) bool {
 }
 
 // mayAppend reports whether the other voters would accept an event. They refuse a commit of a later epoch, or one
-// that they cannot process (spec/members.md#judging).
-func (r *Raft) mayAppend(e *demes.Event, withRenewals bool) bool {
+// that they cannot process (spec/members.md#judging). A commit of this epoch must also have minWeight.
+func (r *Raft) mayAppend(e *demes.Event, minWeight int) bool {
 	commit, epoch := &wire.Commit{}, r.facts.State().Epoch
 	if e.Kind != demes.KindCommit || wire.Unmarshal(e.Payload, commit) != nil {
 		return true
@@ -100,17 +129,22 @@ func (r *Raft) mayAppend(e *demes.Event, withRenewals bool) bool {
 	if commit.GetEpoch() < epoch || ledger.IsDeparture(e) {
 		return true // it does not change the keys
 	}
-	if commit.GetEpoch() > epoch || len(commit.GetChanges()) == 0 && !withRenewals {
+	if commit.GetEpoch() > epoch || weightOf(commit) < minWeight {
 		return false
 	}
 	good, canJudge := r.keys.CheckCommit(e)
 	return good || !canJudge
 }
 
-// proposePending appends the pending events if one of them needs the order, and reports whether it appended any.
+// proposePending appends the pending events, and reports whether it appended any. If none needs the order, it does so
+// once in TextInterval.
 func (r *Raft) proposePending() bool {
 	g := r.hosts.Raft().Group()
-	if !r.needsOrder() || r.backlog.proposedAt == g.LastIndex() {
+	if !r.currentBacklog().hasEvents || r.backlog.proposedAt == g.LastIndex() {
+		return false
+	}
+	if !r.needsOrder() && r.facts.Now().Mono < r.textsAt {
+		r.reviewAt = r.textsAt
 		return false
 	}
 	var appended []*demes.Event
@@ -119,15 +153,13 @@ func (r *Raft) proposePending() bool {
 			appended = append(appended, in.Event)
 		}
 	}
-	var entries [][]byte
-	if events := r.orderable(appended); r.anyNeedsOrder(events) {
-		entries = r.encodeEntries(events)
-	}
+	entries := r.encodeEntries(r.orderable(appended))
 	if len(entries) == 0 {
 		r.backlog.proposedAt = g.LastIndex()
 		return false
 	}
 	g.Mail().Propose(entries...)
+	r.textsAt = r.facts.Now().Mono + TextInterval
 	return true
 }
 

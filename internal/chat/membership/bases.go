@@ -13,7 +13,7 @@ import (
 const (
 	// ValueBases is the name under which the join snapshots of devices that joined by mail are stored, as JSON.
 	ValueBases = "bases"
-	// maxPersistedBases bounds those snapshots. Each has the whole state and tree.
+	// maxPersistedBases bounds those snapshots. Each has the whole state and tree, and the devices of one commit share it.
 	maxPersistedBases = 8
 )
 
@@ -124,7 +124,14 @@ func (js *JoinServer) cacheBase(device demes.DeviceID, encoded []byte) {
 // again after a restart and in a later epoch. By mail, an external commit would cost further visits.
 func (js *JoinServer) PersistBase(device demes.DeviceID) {
 	at := js.bases[device]
-	if at == nil || at.persisted || len(js.persistedBases()) >= maxPersistedBases {
+	if at == nil || at.persisted {
+		return
+	}
+	indexes := map[uint64]bool{at.Index: true}
+	for _, other := range js.persistedBases() {
+		indexes[other.Index] = true
+	}
+	if len(indexes) > maxPersistedBases {
 		return
 	}
 	at.Tree, at.persisted = at.tree(), true
@@ -139,7 +146,15 @@ func (js *JoinServer) persistedBases() map[demes.DeviceID]*joinBase {
 
 func (js *JoinServer) storeBases() {
 	var value []byte
-	if all := js.persistedBases(); len(all) > 0 {
+	all, written := js.persistedBases(), map[uint64]bool{}
+	for _, d := range demes.SortedDevices(all) {
+		index := all[d].Index
+		if written[index] {
+			all[d] = &joinBase{Index: index}
+		}
+		written[index] = true
+	}
+	if len(all) > 0 {
 		value, _ = json.Marshal(all) // never fails
 	}
 	js.out.Put(ValueBases, value)
@@ -152,7 +167,14 @@ func (js *JoinServer) restoreBases(raw []byte) error {
 	}
 	var all map[demes.DeviceID]joinBase
 	err := json.Unmarshal(raw, &all)
-	for device, at := range all {
+	full := map[uint64]joinBase{}
+	for _, at := range all {
+		if at.State != nil {
+			full[at.Index] = at
+		}
+	}
+	for device, stored := range all {
+		at := full[stored.Index]
 		at.persisted = true
 		js.bases[device] = &at
 	}

@@ -20,7 +20,7 @@ func (m *Membership) WantsCommit() bool {
 	if hasLeft := m.outbox.Left() || m.facts.Phase() == demes.PhaseLeft; underWay || isOut || hasLeft {
 		return false
 	}
-	canAdd := len(m.admitted) > 0 && m.AddAt() == 0
+	canAdd := m.AddAt() == 0 && m.hasGuestsToAdd()
 	hasChanges := canAdd || len(m.removals) > 0 || len(m.rejoins) > 0
 	return hasChanges || m.refreshWanted || m.keys.HasUnwrittenRestart()
 }

@@ -71,22 +71,23 @@ func (m *Membership) hasLeftSince(joiner demes.DeviceID, body *wire.JoinBody, be
 }
 
 // isBeingAdded reports whether a pending MLS commit adds the device to the chat.
-func (js *JoinServer) isBeingAdded(device demes.DeviceID) bool { return js.isBeingAddedFrom(device, 0) }
+func (js *JoinServer) isBeingAdded(device demes.DeviceID) bool { return js.beingAddedFrom(0)[device] }
 
-// isBeingAddedFrom reports whether a pending MLS commit for the given epoch, or a later one, adds the device.
-func (js *JoinServer) isBeingAddedFrom(device demes.DeviceID, epoch uint64) bool {
-	addsIt := func(change *wire.Change) bool {
-		_, added, err := js.facts.Checker().OpenJoin(change.GetAdd())
-		return err == nil && added == device
-	}
+// beingAddedFrom returns the devices that a pending MLS commit for the given epoch, or a later one, adds.
+func (js *JoinServer) beingAddedFrom(epoch uint64) map[demes.DeviceID]bool {
+	added := map[demes.DeviceID]bool{}
 	for author, seq := range js.facts.Pending().Commits {
 		e, commit := js.facts.Pending().Get(demes.EventID{Device: author, Seq: seq}), &wire.Commit{}
-		isReadable := e != nil && wire.Unmarshal(e.Payload, commit) == nil
-		if isReadable && commit.GetEpoch() >= epoch && slices.ContainsFunc(commit.GetChanges(), addsIt) {
-			return true
+		if e == nil || wire.Unmarshal(e.Payload, commit) != nil || commit.GetEpoch() < epoch {
+			continue
+		}
+		for _, change := range commit.GetChanges() {
+			if _, d, err := js.facts.Checker().OpenJoin(change.GetAdd()); err == nil {
+				added[d] = true
+			}
 		}
 	}
-	return false
+	return added
 }
 
 // isOut reports whether a person was in the chat, and has left or was removed.
@@ -132,7 +133,7 @@ func (js *JoinServer) handleVerified(device demes.DeviceID, address string, body
 		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 	case reason == ledger.VoidFull:
 		return refuse(demes.CodeChatFull)
-	case reason == "" && js.isAddedByMail(device):
+	case reason == "" && address != MailAddress && js.isHeldOpen(body): // the mailbox knows who was in time
 		return js.addWaitReason(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
 	case reason == "" && js.AcceptsAdmission(device, ask.GetCard().GetAdmission()):
 		return js.addWaitReason(js.admit(device, who))

@@ -65,11 +65,37 @@ func (m *Membership) invitesIn(log []*demes.Event) map[[32]byte]*ledger.Invite {
 	return out
 }
 
-// isAddedByMail reports whether a commit that adds the device already waits in the mailbox for a host. A second one
-// would be void.
-func (js *JoinServer) isAddedByMail(device demes.DeviceID) bool {
-	_, hosted := js.hosts.CurrentHost()
-	return !hosted && js.facts.Mail().Open && js.isBeingAddedFrom(device, js.facts.State().Epoch)
+// MailAddress stands for the address of a device whose request has come by mail.
+const MailAddress = "relay"
+
+// hasGuestsToAdd reports whether an admitted device needs a commit of this one. It does not if a commit that adds it
+// already waits in the mailbox for a host. Only one commit of an epoch takes effect, so a further one has them all.
+func (m *Membership) hasGuestsToAdd() bool {
+	_, hosted := m.hosts.CurrentHost()
+	if hosted || !m.facts.Mail().Open || len(m.admitted) == 0 {
+		return len(m.admitted) > 0
+	}
+	added := m.joinServer.beingAddedFrom(m.facts.State().Epoch)
+	for d := range m.admitted {
+		if !added[d] {
+			return true
+		}
+	}
+	return false
+}
+
+// IsJoining reports whether this device has admitted a device, or a pending commit adds it.
+func (js *JoinServer) IsJoining(device demes.DeviceID) bool {
+	return js.membership.IsAdmitted(device) || js.isBeingAdded(device)
+}
+
+// isHeldOpen reports whether the invite of a request has expired, and is good only because log time stands still.
+func (js *JoinServer) isHeldOpen(body *wire.JoinBody) bool {
+	if js.facts.Mail().HoldMs == 0 {
+		return false
+	}
+	invite := js.membership.stateForJoins().Invites[wire.HashOf(body.GetInviteKey())]
+	return invite != nil && invite.NotAfter < js.facts.Now().Wall
 }
 
 // IsSpent reports whether an invite that has once settled can no longer let the device in: it is used up, revoked or

@@ -25,6 +25,9 @@ type Config struct {
 	// Parallel calls f(0) to f(n-1), possibly concurrently, and returns when all calls have returned. If it is nil,
 	// the calls run sequentially.
 	Parallel func(n int, f func(int))
+	// MailPartBytes is the size of the log in one letter, and of a part of a history; zero selects the default. Tests
+	// lower it.
+	MailPartBytes int
 	// Planted lists bugs that tests inject to verify that they are detected. The zero value injects none.
 	Planted planted.Bugs
 }

@@ -34,6 +34,7 @@ type Facts struct {
 	moving     bool               // switching to another line; the log does not yet end at the branch point
 	checked    bool               // the local data is confirmed not to be an old copy, so this device may sign and vote
 	dismissed  bool               // this device is leaving, and a member has confirmed that it is out
+	expelled   bool               // with dismissed: it was removed instead
 	mail       Mail
 }
 
@@ -41,6 +42,7 @@ type Facts struct {
 type Mail struct {
 	Open        bool   // the mailbox has been read to its end and accepts letters
 	First, Last uint64 // range of this device's event sequence numbers stored at a relay
+	HoldMs      int64  // log time should not pass this Unix time yet, for a guest who asked in time; 0: none waits
 }
 
 // Has reports whether this device has uploaded its event with the given sequence number to a relay, where offline
@@ -103,6 +105,9 @@ func (fs *Facts) FatalError() *demes.ProblemView { return fs.fatalError }
 // Checked reports whether this device has confirmed that its local data is not an outdated copy, such as a
 // restored backup. The device may sign events and vote only after that check.
 func (fs *Facts) Checked() bool { return fs.checked }
+
+// Expelled reports whether this device knows of its removal, although its log does not have that.
+func (fs *Facts) Expelled() bool { return fs.expelled }
 
 // Dismissed reports whether another member has confirmed that this device, which asked to leave, is no longer in
 // the chat.

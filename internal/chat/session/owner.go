@@ -1,6 +1,7 @@
 package session
 
 import (
+	"bytes"
 	"errors"
 
 	"github.com/demes-chat/demes"
@@ -48,6 +49,7 @@ func (o Owner) Restore(values map[string][]byte) error {
 	if err := errors.Join(wire.Unmarshal(values["found"], s.Facts.found), wire.Unmarshal(values["lines"], known), wire.Unmarshal(values["first"], first)); err != nil {
 		return err
 	}
+	s.Facts.expelled = bytes.Equal(values[ValueDismissed], expelledValue)
 	s.Facts.dismissed, s.Hosts.lies = len(values[ValueDismissed]) > 0, readLies(values["lies"])
 	o.BeginAfter(wire.GetHead(first))
 	if detail := values[ValueStale]; len(detail) > 0 {

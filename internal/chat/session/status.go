@@ -32,6 +32,15 @@ func (s *Status) SetMail(m Mail) { s.facts.mail = m }
 // SetMoving sets whether this device is in the middle of switching to another fork of the chat's log.
 func (s *Status) SetMoving(moving bool) { s.facts.moving = moving }
 
+// expelledValue is stored under ValueDismissed if the device was removed, and did not leave.
+var expelledValue = []byte{2}
+
+// Expel persists that this device was removed, in a part of the log that it will never get.
+func (s *Status) Expel() {
+	s.facts.dismissed, s.facts.expelled = true, true
+	s.out.Put(ValueDismissed, expelledValue)
+}
+
 // Dismiss persists that this device has finished leaving the chat, as another member has confirmed.
 func (s *Status) Dismiss() {
 	s.facts.dismissed = true

@@ -85,7 +85,7 @@ func TestAMemberWhoIsAwayFollowsTheMailboxToOtherRelays(t *testing.T) {
 	})
 }
 
-func TestAMailboxThatIsOffIsNotContacted(t *testing.T) {
+func TestAMailboxThatIsOffIsOnlyReadOnceADay(t *testing.T) {
 	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
@@ -97,6 +97,14 @@ func TestAMailboxThatIsOffIsNotContacted(t *testing.T) {
 		w.visit(ann, w.says(ann, "Two"))
 		if dials := w.relays[0].Stats().Dials - before; dials > 0 {
 			t.Errorf("a relay was dialled %d times", dials)
+		}
+		time.Sleep(day)
+		posts := w.posts()
+		w.visit(bo)
+		looked := w.relays[0].Stats().Dials
+		w.visit(bo)
+		if now := w.relays[0].Stats().Dials; looked == before || now != looked || w.posts() != posts {
+			t.Errorf("the next day's visits dial %d and %d times, and post %d notes", looked-before, now-looked, w.posts()-posts)
 		}
 	})
 }

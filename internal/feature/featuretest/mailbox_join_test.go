@@ -259,7 +259,7 @@ func TestNoRelayIsContactedBeforeTheUserAgrees(t *testing.T) {
 	})
 }
 
-func TestAHistoryThatIsTooLargeComesOverALink(t *testing.T) {
+func TestAHistoryAboveOneEnclosureArrivesByMail(t *testing.T) {
 	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
@@ -272,8 +272,6 @@ func TestAHistoryThatIsTooLargeComesOverALink(t *testing.T) {
 		})
 		w.joinByMail(ann, bo)
 		w.visit(ann, w.says(ann, "Hello"))
-		w.visit(bo, w.sees(bo, "Hello"))
-		ann.Start()
 		w.visit(bo, w.sees(bo, append(want, "Hello")...))
 	})
 }

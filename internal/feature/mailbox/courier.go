@@ -44,14 +44,15 @@ type Courier struct {
 	reconnectedAt time.Time
 
 	// Only the courier's goroutine uses these.
-	boxes    []*openBox // of the chat, oldest first
-	invites  *openBox
-	guests   guests
-	reported readStatus
-	busy     bool        // a background task waits for the rate limit, or posts
-	results  chan func() // the continuation of that task, to run when it has ended
-	files    *fileMail   // nil: the node stores no files
-	poster   filePoster
+	boxes     []*openBox // of the chat, oldest first
+	invites   *openBox
+	guests    guests
+	reported  readStatus
+	slipPosts [mailbox.Lanes]slipPost
+	busy      bool        // a background task waits for the rate limit, or posts
+	results   chan func() // the continuation of that task, to run when it has ended
+	files     *fileMail   // nil: the node stores no files
+	poster    filePoster
 }
 
 // state is the courier's cached copy of its chat's mailbox state.
@@ -60,6 +61,7 @@ type state struct {
 	relays  []string
 	spares  []string
 	due     bool
+	slips   [mailbox.Lanes]*mailbox.Slip // the next of each lane
 	members membershipVersion
 }
 
@@ -118,8 +120,11 @@ func (co *Courier) Update(c *chat.Chat) {
 		s.plan, s.relays, s.spares = m.Plan(), m.Relays(), m.Spares()
 	}
 	s.due, s.members = m.IsDue(), membershipVersion{c.Facts().State().Head, c.Facts().Checked()}
+	for lane := range mailbox.Lanes {
+		s.slips[lane] = m.Slips(lane).Next()
+	}
 	planChanged := s.plan.Version != before.plan.Version
-	becameDue := s.due && !before.due
+	becameDue := s.due && !before.due || s.slips != before.slips
 	affectsGuests := s.members != before.members && len(s.plan.Invites.Secrets) > 0
 	changed := planChanged || becameDue || affectsGuests
 	hasMailbox := s.hasMailbox()
@@ -227,8 +232,8 @@ func (co *Courier) run(ctx context.Context) {
 		plan := co.snapshot().plan
 		co.applyPlan(ctx, plan)
 		co.deliverLetters(ctx, plan.Version)
-		co.processJoinRequests(ctx)
 		co.reviewFiles(ctx)
+		co.postSlips(ctx)
 		co.postNext(ctx)
 	}
 }
@@ -265,7 +270,7 @@ func (co *Courier) applyPlan(ctx context.Context, plan mailbox.Plan) {
 // the configuration is unchanged, it returns the old mailbox, which may be nil.
 func (co *Courier) reopen(ctx context.Context, old *openBox, config mailbox.Box) *openBox {
 	sameRelays := old != nil && slices.Equal(old.Relays, config.Relays) && slices.Equal(old.Spares, config.Spares)
-	if sameRelays && slices.Equal(old.Secrets, config.Secrets) {
+	if sameRelays && slices.Equal(old.Secrets, config.Secrets) && slices.Equal(old.Personal, config.Personal) {
 		return old
 	}
 	// This closes the old mailbox. The result is nil if config has no secrets.
@@ -281,7 +286,7 @@ func (co *Courier) replace(ctx context.Context, was *openBox, want mailbox.Box) 
 		return nil
 	}
 	var secrets []nostr.Secret
-	for _, s := range want.Secrets {
+	for _, s := range slices.Concat(want.Secrets, want.Personal) {
 		secrets = append(secrets, nostr.Secret(s))
 	}
 	b := &openBox{Box: want, mail: co.ms.client.Open(want.Relays, secrets, want.Cursor, want.Spares...), beforeLast: want.Cursor}
@@ -306,11 +311,7 @@ func (co *Courier) deliverLetters(ctx context.Context, version uint64) {
 	now := readStatus{version, len(co.boxes) > 0}
 	for i, b := range co.boxes {
 		batch := b.mail.Drain()
-		var letters [][]byte
-		for _, l := range batch.Letters {
-			letters = append(letters, l.Body)
-		}
-		if !co.applyLetters(ctx, letters) {
+		if !co.applyBatch(ctx, b, batch.Letters) {
 			return
 		}
 		if b.caughtUp && !batch.CaughtUp && i == len(co.boxes)-1 {
@@ -326,9 +327,27 @@ func (co *Courier) deliverLetters(ctx context.Context, version uint64) {
 		co.files.checkForLoss()
 		co.files.save() // before the chat posts a letter, which would hide the loss
 	}
-	if now != co.reported && co.snapshot().plan.Version == version && co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().SetRead(now.version, now.read) }) {
-		co.reported = now
+	co.reportRead(ctx, now)
+}
+
+// applyBatch applies what was read from a box. Revocations go first, so that nothing is encrypted to a revoked device
+// or accepted from it. It returns false if ctx is canceled first.
+func (co *Courier) applyBatch(ctx context.Context, b *openBox, batch []nostr.Letter) bool {
+	var letters, personal [][]byte
+	for _, l := range batch {
+		if from, revocations := wire.RevocationsIn(l.Body); len(revocations) > 0 {
+			co.ms.cfg.OnRevocations(from, revocations)
+		}
+		if slices.Contains(b.Personal, demes.Hash(l.Secret)) {
+			personal = append(personal, l.Body)
+		} else {
+			letters = append(letters, l.Body)
+		}
 	}
+	if !co.applyLetters(ctx, letters) {
+		return false
+	}
+	return len(personal) == 0 || co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().StepPersonal(personal) })
 }
 
 // applyLetters passes received letters to the chat, and then applies the file letters among them. It returns false
@@ -432,7 +451,7 @@ func (co *Courier) flush(ctx context.Context) {
 		if err != nil {
 			return
 		}
-		if !co.snapshot().due && !co.guests.waiting.Load() {
+		if s := co.snapshot(); !s.due && s.slips[mailbox.Short] == nil && !co.guests.waiting.Load() {
 			return
 		}
 		select {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
@@ -25,6 +26,8 @@ const (
 	// maxResubmits limits how often an open request is retried while the chat's state stays the same. The retries take
 	// about four minutes, after which they no longer wake a sleeping device.
 	maxResubmits = 8
+	// requestsTimeout is how long a chat that has read its letters waits for the join requests.
+	requestsTimeout = time.Second
 )
 
 // resubmitBackoff spaces the retries of an open request. The chat may drop a request, or postpone it for a reason
@@ -33,12 +36,13 @@ var resubmitBackoff = timing.Backoff[time.Duration]{Min: time.Second, Max: 2 * t
 
 // guests holds the join requests that guests and further devices of members have posted to Nostr relays.
 type guests struct {
-	open        map[demes.DeviceID]*guest // the newest of each device
-	responses   map[response]uint64       // the number of the newest request that each covers
-	ownPosts    int                       // how many of the responses are this device's
-	submittedAt membershipVersion         // the version at which the requests were last submitted to the chat
-	failed      bool                      // no relay has accepted the last response
-	waiting     atomic.Bool               // a response is not posted yet
+	open         map[demes.DeviceID]*guest // the newest of each device
+	responses    map[response]uint64       // the number of the newest request that each covers
+	ownPosts     int                       // how many of the responses are this device's
+	submittedAt  membershipVersion         // the version at which the requests were last submitted to the chat
+	readingSince time.Time                 // since when the chat waits for the requests; zero: it does not
+	failed       bool                      // no relay has accepted the last response
+	waiting      atomic.Bool               // a response is not posted yet
 }
 
 // response identifies a response that the relays hold.
@@ -132,30 +136,76 @@ func (ms *Mailboxes) self() demes.DeviceID {
 	return demes.DeviceID(ms.cfg.Key.Public().(ed25519.PublicKey))
 }
 
-// processJoinRequests reads the join requests that were posted to Nostr relays, and submits the open ones to the
-// chat. It resubmits a request whenever the chat's state has changed, and in between with backoff.
-func (co *Courier) processJoinRequests(ctx context.Context) {
-	g := &co.guests
+// readJoinRequests reads the join requests that were posted to Nostr relays. It reports whether all have arrived, and
+// otherwise whether more are about to.
+func (co *Courier) readJoinRequests() (caughtUp, isReading bool) {
 	if co.invites == nil {
-		g.open = nil
-		g.waiting.Store(false)
-		return
+		co.guests.open = nil
+		return false, false
 	}
 	batch := co.invites.mail.Drain()
 	for _, l := range batch.Letters {
-		g.handleLetter(l, co.id, co.ms.self())
+		co.guests.handleLetter(l, co.id, co.ms.self())
 	}
-	if members := co.snapshot().members; batch.CaughtUp && co.reported.read && members.checked {
-		for _, d := range demes.SortedDevices(g.open) {
-			one := g.open[d]
-			if members != g.submittedAt {
-				one.attempts, one.retryAt = 0, time.Time{}
-			}
-			if one.isDue() {
-				co.submitJoinRequest(ctx, d, one)
-			}
+	return batch.CaughtUp, !batch.CaughtUp && slices.ContainsFunc(co.invites.mail.States(), isReadable)
+}
+
+func isReadable(s nostr.RelayState) bool { return s.State == nostr.Ready }
+
+// awaitsRequests reports whether the chat has to wait for join requests that are being read. Anybody with a link can
+// fill their box, so the wait ends after requestsTimeout.
+func (co *Courier) awaitsRequests(isReading bool) bool {
+	g := &co.guests
+	if !isReading {
+		g.readingSince = time.Time{}
+		return false
+	}
+	if g.readingSince.IsZero() {
+		g.readingSince = time.Now()
+		time.AfterFunc(requestsTimeout, co.signal)
+	}
+	return time.Since(g.readingSince) < requestsTimeout
+}
+
+// due returns the devices whose requests should be submitted: after each change of the chat's state, and in between
+// with backoff.
+func (g *guests) due(members membershipVersion) (devices []demes.DeviceID) {
+	for _, d := range demes.SortedDevices(g.open) {
+		one := g.open[d]
+		if members != g.submittedAt {
+			one.attempts, one.retryAt = 0, time.Time{}
 		}
-		g.submittedAt = members
+		if one.isDue() {
+			devices = append(devices, d)
+		}
+	}
+	g.submittedAt = members
+	return devices
+}
+
+// reportRead tells the chat whether its boxes are read, and submits the open join requests. The chat makes a commit
+// as soon as it may post, so it learns of both at once.
+func (co *Courier) reportRead(ctx context.Context, status readStatus) {
+	g, s := &co.guests, co.snapshot()
+	caughtUp, isReading := co.readJoinRequests()
+	awaitsRequests := status.read && status != co.reported && co.awaitsRequests(isReading)
+	isNews := status != co.reported && s.plan.Version == status.version && !awaitsRequests
+	if isNews {
+		g.submittedAt = membershipVersion{} // the chat may have ignored the last submission
+	}
+	var due []demes.DeviceID
+	if caughtUp && status.read && s.plan.Version == status.version {
+		due = g.due(s.members)
+	}
+	report := func(c *chat.Chat) {
+		if isNews {
+			c.Mailbox().SetRead(status.version, status.read)
+		}
+	}
+	if isNews || len(due) > 0 {
+		if co.submitJoinRequests(ctx, due, report) && isNews {
+			co.reported = status
+		}
 	}
 	waiting := false
 	for _, one := range g.open {

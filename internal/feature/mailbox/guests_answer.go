@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -19,24 +20,62 @@ const (
 	attemptsBeforeWaiting = 2
 )
 
-// submitJoinRequest hands the chat a join request that arrived through Nostr relays from the device d. It queues the
-// response, if one is due, and drops a request that needs nothing more from this device.
-func (co *Courier) submitJoinRequest(ctx context.Context, d demes.DeviceID, one *guest) {
-	if revoked := one.letter.GetJoin().GetRevocations(); !one.announced && len(revoked) > 0 {
-		co.ms.cfg.OnRevocations(d, revoked)
-		one.announced = true
+// submitJoinRequests runs first, and then hands the chat the given join requests, all in one turn: so one commit takes
+// them all. It queues the responses that are due, and drops the requests that need nothing more from this device. It
+// returns false if ctx is canceled first.
+func (co *Courier) submitJoinRequests(ctx context.Context, devices []demes.DeviceID, first func(*chat.Chat)) bool {
+	open := co.guests.open
+	for _, d := range devices {
+		if revoked := open[d].letter.GetJoin().GetRevocations(); !open[d].announced && len(revoked) > 0 {
+			co.ms.cfg.OnRevocations(d, revoked)
+			open[d].announced = true
+		}
 	}
-	var isDone bool // only the chat's goroutine uses these until the call has returned
-	var answer *wire.LetterBody
-	if !co.doWithRetry(ctx, func(c *chat.Chat) { answer, isDone = co.answerJoin(c, d, one) }) {
-		return
+	type result struct {
+		answer *wire.LetterBody
+		isDone bool
 	}
-	if isDone {
-		delete(co.guests.open, d)
-		return
+	results := map[demes.DeviceID]result{} // only the chat's goroutine uses it until the call has returned
+	submit := func(c *chat.Chat) {
+		first(c)
+		if !c.Facts().Checked() || !c.Mailbox().IsRead() {
+			return
+		}
+		for _, d := range devices {
+			answer, isDone := co.answerJoin(c, d, open[d])
+			results[d] = result{answer, isDone}
+		}
 	}
-	one.answer = answer
-	co.scheduleResubmit(one)
+	if !co.doWithRetry(ctx, submit) {
+		return false
+	}
+	for _, d := range devices {
+		r := results[d]
+		if r.isDone {
+			delete(open, d)
+			continue
+		}
+		open[d].answer = r.answer
+		co.scheduleResubmit(open[d])
+	}
+	return true
+}
+
+// decide returns the chat's reply to a valid request.
+func decide(c *chat.Chat, d demes.DeviceID, ask *wire.JoinAsk, join joinbox.MailedJoin) *wire.JoinAnswer {
+	refusal := &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
+	if join.Late {
+		return refusal
+	}
+	reply := c.HandleMailedJoin(d, ask)
+	switch {
+	case reply.GetState() != wire.JoinAnswer_WAITING:
+	case join.Spent:
+		return refusal
+	default:
+		c.Mailbox().JoinBoxes().Accept(d, join)
+	}
+	return reply
 }
 
 // answerJoin lets the chat admit the device d, and returns the letter with the response that this device should post
@@ -51,10 +90,7 @@ func (co *Courier) answerJoin(c *chat.Chat, d demes.DeviceID, one *guest) (answe
 	if co.guests.isAnswered(one, self, true) {
 		return nil, true
 	}
-	reply := c.HandleJoinRequest(c.Facts().Now(), d, "relay", ask)
-	if join.Spent && reply.GetState() == wire.JoinAnswer_WAITING {
-		reply = &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
-	}
+	reply := decide(c, d, ask, join)
 	isBelieved := slices.Contains(believes, self) || len(believes) == 0 && join.OwnInvite
 	switch {
 	case !isBelieved:
@@ -87,7 +123,7 @@ func (co *Courier) welcome(c *chat.Chat, d demes.DeviceID, one *guest, reply *wi
 	}
 	answer, isDone = encloseResponse(one.letter, reply)
 	if answer != nil {
-		c.Mailbox().Welcomed(d, one.letter.GetAsk().GetKey(), reply.GetBase().GetState().GetIndex())
+		c.Mailbox().Welcomed(d, one.letter.GetAsk(), reply.GetBase().GetState().GetIndex())
 	}
 	return answer, isDone
 }

@@ -31,7 +31,7 @@ func TestARequestThatTheChatDropsIsRetriedForSomeMinutes(t *testing.T) {
 		time.Sleep(time.Second)
 
 		for end := time.After(time.Hour); end != nil; {
-			co.processJoinRequests(t.Context())
+			co.reportRead(t.Context(), co.reported)
 			select {
 			case <-co.wake:
 			case <-end:

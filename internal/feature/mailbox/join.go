@@ -109,7 +109,7 @@ func (j *joining) awaitResponse(ctx context.Context) {
 
 // sealRequest returns the signed letter with the request.
 func (j *joining) sealRequest() []byte {
-	letter := &wire.LetterBody{Chat: j.route.Scope[:], Number: uint64(time.Now().UnixMilli()), Join: j.request, Ask: &wire.EnclosureAsk{Key: j.key.PublicKey().Bytes()}}
+	letter := &wire.LetterBody{Chat: j.route.Scope[:], Number: uint64(time.Now().UnixMilli()), Join: j.request, Ask: &wire.EnclosureAsk{Key: j.key.PublicKey().Bytes(), Cursor: &wire.HistoryCursor{}}}
 	for _, d := range j.route.Believes {
 		letter.Believes = append(letter.Believes, d[:])
 	}

@@ -7,6 +7,7 @@
 //	courier.go  one chat's goroutine, which reads and posts letters
 //	files.go    files in letters; files_record.go and files_origin.go have the facts, files_due.go decides,
 //	            files_post.go posts
+//	slips.go    posts the letters that go beside those
 //	budget.go   the daily limit on posted files
 //	guests.go   the members' side of joining through a mailbox; guests_answer.go decides the responses
 //	join.go     the side of the device that joins
@@ -64,7 +65,7 @@ type Config struct {
 	Wake   func() // wakes the event loop of every chat
 	Log    *slog.Logger
 
-	// OnRevocations receives the revocations that a returning device has sent with its join request.
+	// OnRevocations receives the revocations in a letter or a join request.
 	OnRevocations func(from demes.DeviceID, sent []*wire.Revocation)
 }
 
@@ -74,6 +75,8 @@ type Mailboxes struct {
 	client  *nostr.Client
 	budget  *budget
 	allowed atomic.Bool
+
+	consenting sync.Mutex // serializes changes of the consent
 
 	mu       sync.Mutex
 	asked    bool
@@ -128,8 +131,8 @@ func (ms *Mailboxes) ApplySettings(change demes.NetworkChange, applyOthers func(
 		}
 	}
 	defer ms.cfg.Wake()
-	ms.mu.Lock()
-	defer ms.mu.Unlock()
+	ms.consenting.Lock()
+	defer ms.consenting.Unlock()
 	answer := []byte{0}
 	if *yes {
 		answer[0] = 1
@@ -137,6 +140,11 @@ func (ms *Mailboxes) ApplySettings(change demes.NetworkChange, applyOthers func(
 	if err := ms.cfg.Store.SetValue(valueConsent, answer); err != nil {
 		return fmt.Errorf("keep network settings: %w", err)
 	}
+	if !*yes && ms.Allowed() {
+		ms.inAllCouriers(context.Background(), (*Courier).sayFarewell)
+	}
+	ms.mu.Lock()
+	defer ms.mu.Unlock()
 	ms.asked = true
 	if ms.allowed.Swap(*yes) != *yes {
 		close(ms.changed)
@@ -170,12 +178,15 @@ func (ms *Mailboxes) runningCouriers() []*Courier {
 }
 
 // Flush posts the unsent data of all chats to their Nostr relays, and waits for at most flushTimeout.
-func (ms *Mailboxes) Flush(ctx context.Context) {
+func (ms *Mailboxes) Flush(ctx context.Context) { ms.inAllCouriers(ctx, (*Courier).flush) }
+
+// inAllCouriers runs do for all chats at once, for at most flushTimeout.
+func (ms *Mailboxes) inAllCouriers(ctx context.Context, do func(*Courier, context.Context)) {
 	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
 	var all sync.WaitGroup
 	for _, co := range ms.runningCouriers() {
-		all.Go(func() { co.flush(ctx) })
+		all.Go(func() { do(co, ctx) })
 	}
 	all.Wait()
 }

@@ -67,6 +67,8 @@ type Chats interface {
 	// IsInTouchByMail reports whether this device is a member of a chat that has a mailbox, and knows of no members who
 	// continue without it. Unless invite is nil, the chat's log must also have the invite with that public key.
 	IsInTouchByMail(ctx context.Context, id demes.ChatID, invite ed25519.PublicKey) bool
+	// FollowLink makes a chat look for its members at the relays of an invite link too.
+	FollowLink(ctx context.Context, id demes.ChatID, relays []string) error
 	// Enter verifies the base (join snapshot) that a member sent and starts the chat from it. The chat is persisted
 	// when Enter returns. After ErrEarly the request is retried. inviter is the account that created the invite, or
 	// nil. If keys is nil, this device joins as a keeper.
@@ -225,6 +227,11 @@ func (s *Joins) begin(ctx context.Context, j *join, link string) (string, error)
 			return "", err
 		}
 		j.wasMember = s.cfg.Chats.IsMember(ctx, j.chat)
+		if j.wasMember && !j.offered && j.hasMailbox() {
+			if err := s.cfg.Chats.FollowLink(ctx, j.chat, j.link.GetContacts()[0].GetRelays()); err != nil {
+				return "", err
+			}
+		}
 		if j.wasMember && !j.isCutOff(ctx) {
 			j.view.State = demes.JoinJoined
 			return j.id, s.register(j)

@@ -31,10 +31,9 @@ type returnKeys struct {
 }
 
 // canReturnByMail reports whether the request to rejoin a chat can be left in its return box. A former device needs
-// an invite first, and the relays that another person claims are not contacted.
+// an invite first.
 func (s *Joins) canReturnByMail(one profile.Return) bool {
-	isFurtherDevice := !one.Again && !one.Offered
-	return isFurtherDevice && len(one.ReturnKey) > 0 && s.canMailTo(one.Relays)
+	return !one.Again && len(one.ReturnKey) > 0 && s.canMailTo(one.Relays)
 }
 
 // loadOrStoreKeys gives a return the key package secrets of its earlier runs, or persists new ones.

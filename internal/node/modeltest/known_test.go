@@ -9,18 +9,7 @@ import (
 var knownFailures = map[string]string{
 	"TestMailWorldsKeepThePromises": "most seeds meet one of the faults below",
 
-	"TestMailReachesWhoWasAwayForWeeksAfterARemoval":  "the secret of the new mailbox expires after three weeks",
-	"TestMailTellsOfARevocationWhileACommitWaits":     "a revocation travels only with the commit that removes the device",
-	"TestMailBringsALongChatToARestoredDevice":        "a history above 2 MiB is never posted",
-	"TestMailBringsBackAChatThatBeganAfterTheBackup":  "a vacancy is offered only over a connection",
-	"TestMailAdmitsAllGuestsOfALinkTogether":          "each commit admits one guest",
-	"TestMailTellsARemovedPersonAfterWeeks":           "the letter about a removal is posted once, and expires",
-	"TestMailSettlesTexts":                            "voters do not order texts by mail",
-	"TestMailShowsTheFirstPrivateMessageAsSent":       "a message that travels as history does not count as mailed",
-	"TestMailUsesSparesInAPrivateChat":                "a private chat inherits no spares",
-	"TestMailReachesABrowserAfterOffAndOn":            "a mailbox that is turned on is announced only over a connection",
-	"TestMailBringsALongHistoryToABrowser":            "a history above 2 MiB is never posted",
-	"TestMailPromisesNothingForWhoTurnedMailboxesOff": "the others do not learn that a device has stopped reading",
+	"TestMailUsesSparesInAPrivateChat": "a private chat inherits no spares",
 }
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.

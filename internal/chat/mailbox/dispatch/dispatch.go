@@ -18,6 +18,8 @@ const (
 	maxDispatchesPerLetter = 16
 	// maxReceived bounds the decrypted dispatches that wait for the caller. Later ones are dropped.
 	maxReceived = 256
+	// minLastingTTL is the time to live from which a frame describes a state, and not a moment, in ms.
+	minLastingTTL = 24 * 3_600_000
 )
 
 // Dispatch is a frame to mail to one device, with its time to live.
@@ -228,6 +230,18 @@ func (q *Queue) Repost() {
 		q.recordDispatch(key, record)
 	}
 	q.owner.Reschedule()
+}
+
+// Renew is like Repost for a device that has asked for what it missed. Its lasting frames are posted even if they have
+// expired, as long as their senders queue them.
+func (q *Queue) Renew(to demes.DeviceID) {
+	maps.DeleteFunc(q.stored.Dispatched, func(key string, record dispatchRecord) bool {
+		d, queued := q.queued[key]
+		isFleeting := queued && d.TTL < minLastingTTL
+		return record.To == to && record.Until != 0 && !isFleeting
+	})
+	q.owner.Persist()
+	q.Repost()
 }
 
 // Open decrypts those of a letter's dispatches that are for this device, and queues them for DrainReceived. It

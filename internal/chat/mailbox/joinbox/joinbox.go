@@ -36,13 +36,15 @@ type Boxes struct {
 
 // Stored is the part of Boxes that its owner persists, as JSON.
 type Stored struct {
-	Invites []invite
+	Invites     []invite
+	Acceptances map[demes.DeviceID]acceptance `json:",omitempty"`
 }
 
 // Owner has the callbacks of the mailbox that reads the boxes.
 type Owner struct {
 	Persist    func()                    // Stored has changed
 	Replan     func()                    // Secrets has changed
+	Announce   func()                    // the other members need Accepted
 	HasArrived func(demes.DeviceID) bool // whether a member has been heard of since it was added
 }
 
@@ -103,6 +105,7 @@ func (b *Boxes) Update(lastOwn uint64) {
 		}
 	}
 	b.evictInvites()
+	b.dropAcceptances()
 }
 
 // Settled starts reading the box of the invite that a settled entry creates, if any. The same letter may
@@ -194,6 +197,9 @@ func (b *Boxes) returnSecrets() []demes.Hash {
 type MailedJoin struct {
 	OwnInvite bool // it uses an invite of this device
 	Spent     bool // its invite can no longer let it in
+	Late      bool // its invite had expired before any member saw it
+
+	invite *invite
 }
 
 // CheckJoin validates a join request that was read from the box with the given secret. It returns false if the
@@ -213,7 +219,7 @@ func (b *Boxes) CheckJoin(from demes.DeviceID, box demes.Hash, ask *wire.JoinAsk
 		return MailedJoin{}, false
 	}
 	spent := used.Settled && b.membership.JoinServer().IsSpent(key, from)
-	return MailedJoin{OwnInvite: !used.Foreign, Spent: spent}, b.awaitsAnswer(from, used.Index)
+	return MailedJoin{OwnInvite: !used.Foreign, Spent: spent, Late: b.isLate(from, used), invite: used}, b.awaitsAnswer(from, used.Index)
 }
 
 // awaitsAnswer reports whether a device may still wait for the answer to a join request that it made after the given

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -16,28 +15,6 @@ import (
 
 // offerTTL is how long an invitation is retransmitted to a person who has not joined.
 const offerTTL = 28 * 24 * time.Hour
-
-// handleMailed handles the frames that arrived through the chat's mailbox, and reports whether there were any.
-func (r *runner) handleMailed() bool {
-	received := r.chat.Mailbox().Dispatches().DrainReceived()
-	for _, one := range received {
-		switch kind := one.Frame.GetKind().(type) {
-		case *wire.Frame_Offer:
-			r.mailedOffers.add(one.From, kind.Offer, MaxBrought)
-		case *wire.Frame_AccountSync:
-			if r.isOwnOtherDevice(one.From) {
-				r.mailedSyncs.add(one.From, kind.AccountSync, math.MaxInt) // any may be the newest
-			}
-		case *wire.Frame_Ways:
-			r.signal(one.From, kind.Ways)
-		case *wire.Frame_Desk:
-			if err := r.handleMailedPrefs(one.From, kind.Desk); err != nil {
-				r.log.Debug("mailed preferences were refused", "chat", r.id.Short(), "from", one.From.Short(), "err", err)
-			}
-		}
-	}
-	return len(received) > 0
-}
 
 // mailed is the body of a frame that has arrived through a chat's mailbox.
 type mailed[T any] struct {
@@ -136,14 +113,8 @@ func (cs *chats) inMailbox(ctx context.Context, id demes.ChatID, do func(*dispat
 func (cs *chats) carriersTo(account demes.AccountID) map[demes.DeviceID]demes.ChatID {
 	carriers := map[demes.DeviceID]demes.ChatID{}
 	for _, r := range slices.Backward(cs.runners()) {
-		v := r.feed.Last()
-		if v.Phase != demes.PhaseLive || len(cs.mail.Relays(r.id)) == 0 {
-			continue
-		}
-		for _, m := range v.Members {
-			device, err := demes.ParseDeviceID(m.Device)
-			isRecipient := m.Account == account.String() && !m.Keeper && !m.Revoked
-			if err == nil && isRecipient {
+		for device, owner := range r.mailReaders() {
+			if owner == account {
 				carriers[device] = r.id
 			}
 		}

@@ -1,0 +1,72 @@
+package history
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// By mail the history travels in parts, or whole with an earlier release (spec/members.md#enclosures).
+
+// MissingUpTo returns the log index up to which this device has yet to fetch the history, or 0 if it needs none.
+func (h *History) MissingUpTo() uint64 {
+	if h.proven {
+		return 0
+	}
+	return h.target.GetHead().GetIndex()
+}
+
+// ReadWhole returns the whole log up to the given index, for sending to a member in one message of at most
+// maxBytes. It also returns the number of bytes left over. The entries are nil if they cannot all be sent.
+func (h *History) ReadWhole(to demes.DeviceID, last uint64, maxBytes int) (entries []journal.Entry, room int) {
+	// The member must be entitled to the history, this device must have all of it, and it must fit in maxBytes.
+	if !h.CanServe(to, 1, last) {
+		return nil, maxBytes
+	}
+	for room = maxBytes; uint64(len(entries)) < last; {
+		part, _ := h.facts.Store().Settled(h.facts.ChatID(), uint64(len(entries))+1, wire.MaxBatch) // an error ends the chat
+		part = part[:min(uint64(len(part)), last-uint64(len(entries)))]
+		for _, entry := range part {
+			room -= len(wire.Marshal(session.PutEntry(entry, false)))
+		}
+		if len(part) == 0 || room < 0 {
+			return nil, maxBytes
+		}
+		entries = append(entries, part...)
+	}
+	return entries, room
+}
+
+// CanServe reports whether a member is entitled to the history, and this device has the entries from first to last.
+func (h *History) CanServe(to demes.DeviceID, first, last uint64) bool {
+	return h.mayReadEarlier(to) && h.facts.Log().First() <= first && last <= h.facts.Log().Durable()
+}
+
+// NextMissing returns the index of the first entry that this device has yet to fetch, or 0 if it needs none.
+func (h *History) NextMissing() uint64 {
+	if h.MissingUpTo() == 0 {
+		return 0
+	}
+	return h.next()
+}
+
+// IsAdopting reports whether the history is verified, and not yet part of the settled log.
+func (h *History) IsAdopting() bool { return h.target != nil && h.proven }
+
+// ApplyPart verifies and stores the entries from index first on, which a member has mailed. It ignores them if
+// earlier ones are missing. An invalid history is dropped, and requested again.
+func (h *History) ApplyPart(from demes.DeviceID, first uint64, entries []*wire.SettledEntry) {
+	end := first + uint64(len(entries))
+	if h.MissingUpTo() == 0 || h.distrusted[from] || len(entries) == 0 {
+		return
+	}
+	if isWhole := first == 1 && end > h.MissingUpTo(); isWhole {
+		h.reset() // so that a fault can be blamed on its sender
+	}
+	next := h.next()
+	if first <= next && next < end {
+		h.awaited = from
+		_ = h.Step(from, &wire.Settled{From: next, Entries: entries[next-first:]})
+	}
+}

@@ -1,0 +1,120 @@
+package mailbox
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A change of the mailbox has to travel by mail too, although the relays in use may be dead or the mailbox off
+// (spec/members.md#the-way-back). So the relays that are to come serve as spares, and the last box stays readable.
+
+const (
+	// linkRelaysTTL is how long the relays of an invite link serve as spares, in ms.
+	linkRelaysTTL = 2 * letterTTL
+	// lookInterval is the time between two looks into a mailbox that is off, in ms: daily, with some slack.
+	lookInterval = 20 * hour
+)
+
+// choice caches the relays that the chat will have once its pending changes have settled.
+type choice struct {
+	relays []string
+	log    progress
+	own    uint64
+}
+
+// reviewChoice updates the cached choice of relays. With a host, a change settles without the help of mail.
+func (m *Mailbox) reviewChoice() {
+	c := &m.choice
+	var relays []string
+	_, hosted := m.hosts.CurrentHost()
+	switch {
+	case hosted:
+		c.log = progress{}
+	case c.log == m.progress() && c.own == m.outbox.LastOwn():
+		return
+	default:
+		c.log, c.own = m.progress(), m.outbox.LastOwn()
+		relays = m.pendingRelays()
+	}
+	if !slices.Equal(relays, c.relays) {
+		c.relays = relays
+		m.planChanged()
+	}
+}
+
+// pendingRelays returns the relays that a pending change names, or nil if there is none.
+func (m *Mailbox) pendingRelays() []string {
+	relays := m.ProvisionalRelays(m.contents.Views().Provisional().Unsettled)
+	if slices.Equal(relays, m.Relays()) {
+		return nil
+	}
+	return relays
+}
+
+// isOpen reports whether the mailbox is on, or somebody is turning it on again.
+func (m *Mailbox) isOpen() bool { return len(m.Relays()) > 0 || len(m.choice.relays) > 0 }
+
+// isListening reports whether this device reads the chat's boxes. While the mailbox is off and no member is
+// connected, it looks once a day whether it is on again. A browser has no other way, and keeps listening.
+func (m *Mailbox) isListening() bool {
+	k, members := &m.stored, m.facts.State().Members
+	if !m.enabled || k.lastOpen() == nil {
+		return false
+	}
+	if m.isActive() {
+		return true
+	}
+	since := m.wall() - k.LookedAt
+	expectsNews := m.wall() < k.ListensUntil || len(k.Leads) > 0 || members[m.facts.Self()].IsBrowser()
+	isDue := expectsNews || since >= lookInterval || since < 0
+	return isDue && len(members) > 1 && len(m.peers.ConnectedMembers()) == 0
+}
+
+// endLook records that a mailbox that is off was read to its end.
+func (m *Mailbox) endLook() {
+	m.stored.LookedAt, m.changed = m.wall(), true
+	m.hailLeads()
+	m.judgeExpulsions()
+}
+
+// lastOpen returns the newest box that has relays, or nil.
+func (k *storedState) lastOpen() *box {
+	for _, b := range slices.Backward(k.Boxes) {
+		if len(b.Relays) > 0 {
+			return b
+		}
+	}
+	return nil
+}
+
+// detours returns the relays to which the chat may be moving.
+func (m *Mailbox) detours() []string {
+	all := union(m.choice.relays, m.stored.LinkRelays)
+	for _, l := range m.stored.Leads {
+		all = union(all, l.Relays)
+	}
+	return all
+}
+
+// FollowLink makes this device look for the others at the relays of an invite link that the user has opened.
+func (m *Mailbox) FollowLink(relays []string) {
+	k := &m.stored
+	if k.lastOpen() != nil && wire.ValidRelays(relays) {
+		k.LinkRelays, k.LinkAt, m.changed = relays, m.wall(), true
+		k.ListensUntil = m.wall() + letterTTL
+		m.planChanged()
+	}
+}
+
+// FollowWelcome takes the boxes from the answer to such a link, if this device has never heard of any. It cannot
+// verify where they began, so any box in its later log supersedes them.
+func (m *Mailbox) FollowWelcome(from demes.DeviceID, boxes []*wire.Mailbox) {
+	if m.stored.lastOpen() != nil || len(boxes) == 0 {
+		return
+	}
+	info, head := boxes[len(boxes)-1], m.facts.State().Head.Index
+	info.Index, info.Seen = min(info.GetIndex(), head), min(info.GetSeen(), head)
+	m.acceptBox(from, info, true)
+}

@@ -1,0 +1,108 @@
+package mailbox
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A slip is a letter that says nothing of its sender's progress (spec/members.md#slips). Slips are posted beside the
+// other letters, and so never delay one.
+
+// Lane selects a sequence of slips, of which the caller posts one at a time.
+type Lane int
+
+// The lanes.
+const (
+	Short Lane = iota // pointers, expulsions, hails and farewells
+	Bulk              // parts of a history
+	Lanes             // how many there are
+)
+
+// maxSlipAttempts is how often a slip is posted before it is left to the next repetition.
+const maxSlipAttempts = 6
+
+var slipBackoff = timing.Backoff[int64]{Min: minLetterInterval, Max: minResendDelay}
+
+// Slip is a signed letter with the place to post it.
+type Slip struct {
+	Relays []string
+	Spares []string
+	Secret demes.Hash
+	Raw    []byte
+
+	onPosted func() // may be nil
+	failures int
+}
+
+// SlipQueue holds the slips of one lane until a relay has taken them. It is not persisted.
+type SlipQueue struct {
+	queued  []*Slip
+	retryAt int64 // Mono ms; 0: the lane is not backing off
+}
+
+// Next returns the slip to post now, or nil. It returns the same one until Done is called.
+func (q *SlipQueue) Next() *Slip {
+	if len(q.queued) == 0 || q.retryAt != 0 {
+		return nil
+	}
+	return q.queued[0]
+}
+
+// Done records whether a relay has taken a slip. One that failed goes to the end of the queue.
+func (q *SlipQueue) Done(now demes.Now, s *Slip, posted bool) {
+	if q.Next() != s {
+		return
+	}
+	q.queued = q.queued[1:]
+	if posted {
+		if s.onPosted != nil {
+			s.onPosted()
+		}
+		return
+	}
+	q.retryAt = now.Mono + slipBackoff.Delay(s.failures)
+	s.failures++
+	if s.failures < maxSlipAttempts {
+		q.add(s)
+	}
+}
+
+func (q *SlipQueue) add(s *Slip) { q.queued = append(q.queued, s) }
+
+func (q *SlipQueue) isEmpty() bool { return len(q.queued) == 0 }
+
+// tick ends a backoff that has passed.
+func (q *SlipQueue) tick(now int64) {
+	if q.retryAt <= now {
+		q.retryAt = 0
+	}
+}
+
+// Slips returns the queue of a lane.
+func (m *Mailbox) Slips(lane Lane) *SlipQueue { return &m.slips[lane] }
+
+// signSlip dates and signs a slip. Its time is not below the number of any earlier letter.
+func (m *Mailbox) signSlip(s *wire.Slip) []byte {
+	s.WrittenMs = max(m.wall(), int64(m.stored.Number))
+	return wire.SealSlip(m.facts.Config().Key, m.facts.ChatID(), s)
+}
+
+// slipTo returns a slip for one of the chat's boxes.
+func (m *Mailbox) slipTo(b *box, s *wire.Slip) *Slip {
+	return &Slip{Relays: b.Relays, Spares: m.sparesFor(b), Secret: b.secretIn(weekOf(m.wall())), Raw: m.signSlip(s)}
+}
+
+// stepSlip handles a slip from one of the chat's boxes. raw is its letter.
+func (m *Mailbox) stepSlip(from demes.DeviceID, s *wire.Slip, raw []byte) {
+	switch {
+	case from == m.facts.Self():
+	case s.GetFarewell() != wire.Slip_NONE:
+		m.recordFarewell(from, s, raw)
+	case m.roster.IsOut(from):
+	case s.GetHail():
+		m.answerHail(from, s)
+	case s.GetPart() != nil:
+		m.readEnclosure(from, s.GetPart())
+	}
+}

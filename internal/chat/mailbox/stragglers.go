@@ -1,0 +1,175 @@
+package mailbox
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A straggler is a device that has not confirmed that it reads the newest box, or that it is out of the chat. With
+// each repetition, the members tell it in its personal box (spec/members.md#the-way-back). leads.go has its side.
+
+const (
+	// maxStragglers bounds the devices that one repetition tells. The next one begins with the others.
+	maxStragglers = 16
+	// The minimum time between two slips to a straggler, in ms: while it is expected, and otherwise.
+	expectedTellInterval = hour
+	lapsedTellInterval   = 6 * day
+	// expulsionTimeout is how long a removed device is told, in ms.
+	expulsionTimeout = 90 * day
+	// maxFormerRelays bounds the relays that the chat has left and stragglers may still read.
+	maxFormerRelays = 4 * demes.MaxRelays
+)
+
+// reads reports whether the device has confirmed that it knows a box or a later one. An earlier release names no box,
+// so its log has to stand for that.
+func (r *recipient) reads(b *box) bool {
+	return r.Box >= b.Index || !r.NamesBox && r.Index >= b.Index
+}
+
+// markStragglers schedules a slip for the stragglers that were told least recently. In a large chat, only the
+// council does.
+func (m *Mailbox) markStragglers() {
+	k := &m.stored
+	maps.DeleteFunc(k.Expelled, func(d demes.DeviceID, r *recipient) bool {
+		return r.KnowsOut || m.wall()-r.OwedSince > expulsionTimeout || m.facts.State().Members[d] != nil
+	})
+	if !m.joinBoxes.ReadsAll() {
+		return
+	}
+	all := k.everybody()
+	due := slices.DeleteFunc(demes.SortedDevices(all), func(d demes.DeviceID) bool {
+		r, interval := all[d], int64(lapsedTellInterval)
+		if m.isExpected(d, r) {
+			interval = expectedTellInterval
+		}
+		since := m.wall() - r.ToldAt
+		wasToldLately := since >= 0 && since < interval
+		return wasToldLately || !m.isStraggler(d, r)
+	})
+	slices.SortStableFunc(due, func(a, b demes.DeviceID) int { return cmp.Compare(all[a].ToldAt, all[b].ToldAt) })
+	for _, d := range due[:min(len(due), maxStragglers)] {
+		m.markUntold(d)
+	}
+}
+
+// markUntold schedules a slip for one device.
+func (m *Mailbox) markUntold(d demes.DeviceID) {
+	k := &m.stored
+	if k.Untold == nil {
+		k.Untold = map[demes.DeviceID]bool{}
+	}
+	k.Untold[d], m.changed = true, true
+}
+
+// everybody returns the records of the members and of the removed devices that may not know it.
+func (k *storedState) everybody() map[demes.DeviceID]*recipient {
+	all := map[demes.DeviceID]*recipient{}
+	maps.Copy(all, k.Expelled)
+	maps.Copy(all, k.Recipients)
+	return all
+}
+
+func (m *Mailbox) isStraggler(d demes.DeviceID, r *recipient) bool {
+	if m.isExpelled(d) {
+		isOverdue := r.OwedSince != 0 && m.wall()-r.OwedSince > expulsionTimeout
+		return r.hasUsedMail() && !r.KnowsOut && !isOverdue
+	}
+	return !m.roster.IsOut(d) && !m.hosts.Online(d) && !r.reads(m.stored.newest())
+}
+
+// isExpelled reports whether a device is out of the settled log, or revoked.
+func (m *Mailbox) isExpelled(d demes.DeviceID) bool {
+	return m.facts.State().Members[d] == nil || m.roster.IsRevoked(d)
+}
+
+// tellStragglers queues the slips that are scheduled, once the earlier ones are posted.
+func (m *Mailbox) tellStragglers() {
+	k := &m.stored
+	if len(k.Untold) == 0 || !m.slips[Short].isEmpty() || m.facts.Config().Planted.Has(planted.Untold) {
+		return
+	}
+	all := k.everybody()
+	for _, d := range demes.SortedDevices(k.Untold) {
+		r := all[d]
+		s := m.slipForStraggler(d, r)
+		if s == nil {
+			delete(k.Untold, d)
+			continue
+		}
+		s.onPosted = func() {
+			delete(k.Untold, d)
+			r.ToldAt, r.OwedSince = m.wall(), cmp.Or(r.OwedSince, m.wall())
+			m.persist()
+		}
+		m.slips[Short].add(s)
+	}
+}
+
+// slipForStraggler returns a pointer or an expulsion for the personal box of a device, or nil if it must get neither.
+func (m *Mailbox) slipForStraggler(d demes.DeviceID, r *recipient) *Slip {
+	k, facts, news := &m.stored, m.facts, &wire.Slip{}
+	switch {
+	case r == nil:
+		return nil
+	case m.isExpelled(d):
+		news.Kind = &wire.Slip_Expulsion{Expulsion: m.expulsionOf(d)}
+	case m.roster.IsOut(d):
+		return nil
+	default:
+		b := k.lastOpen()
+		if r.reads(b) {
+			b = k.newest()
+		}
+		pointer := b.wireAt(min(facts.State().Members[d].SinceMs, m.wall())) // no secret from before it joined
+		news.Kind, news.Head = &wire.Slip_Pointer{Pointer: pointer}, wire.PutHead(facts.State().Head)
+	}
+	raw, err := wire.SealPersonal(m.newSecret(), facts.ChatID(), d, m.signSlip(news), m.revocations.of(d))
+	if err != nil { // its key is invalid
+		return nil
+	}
+	relays := k.lastOpen().Relays
+	if r.Box < k.RelaysAt {
+		relays = union(relays, k.FormerRelays)
+	}
+	return &Slip{Relays: relays, Spares: k.lastOpen().Spares, Secret: m.personalSecrets(d)[0], Raw: raw}
+}
+
+func (m *Mailbox) expulsionOf(d demes.DeviceID) *wire.Expulsion {
+	out := &wire.Expulsion{Device: d[:], Index: m.facts.State().Gone[d].Index, Left: m.roster.Departed(d)}
+	for _, removal := range m.roster.Excluded().GetRemovals() {
+		if wire.Device(removal.GetDevice()) == d {
+			out.Note = removal.GetNote()
+		}
+	}
+	return out
+}
+
+func (m *Mailbox) personalSecrets(d demes.DeviceID) []demes.Hash {
+	return wire.PersonalSecrets(wire.ReturnKey(m.facts.Found()), d, m.wall())
+}
+
+// answerHail posts what a straggler lacks, who reads the newest box by a pointer.
+func (m *Mailbox) answerHail(from demes.DeviceID, s *wire.Slip) {
+	r := m.recipient(from)
+	if s.GetWrittenMs() <= r.HailedAt || uint64(s.GetWrittenMs()) < r.Number && r.reads(m.stored.newest()) {
+		return
+	}
+	r.HailedAt, r.NamesBox, r.OwedSince = s.GetWrittenMs(), true, 0
+	r.Index, r.holds = m.sharedIndex(wire.GetHead(s.GetHead())), nil
+	m.repostFor(from, r)
+}
+
+// union returns the URLs of all lists, each once.
+func union(lists ...[]string) (all []string) {
+	for _, url := range slices.Concat(lists...) {
+		if !slices.Contains(all, url) {
+			all = append(all, url)
+		}
+	}
+	return all
+}

@@ -1,0 +1,82 @@
+package mailbox
+
+import (
+	"context"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
+	"github.com/demes-chat/demes/internal/platform/timing"
+)
+
+// slipPost is the last slip that the courier has begun to post in a lane.
+type slipPost struct {
+	slip   *mailbox.Slip
+	cancel context.CancelFunc
+	done   chan struct{}
+}
+
+func (p slipPost) isRunning() bool {
+	select {
+	case <-p.done:
+		return false
+	default:
+		return p.slip != nil
+	}
+}
+
+// postSlips starts posting the next slip of each lane. It cancels a post that the chat has withdrawn.
+func (co *Courier) postSlips(ctx context.Context) {
+	for lane := range mailbox.Lanes {
+		last := co.slipPosts[lane]
+		isRunning := last.isRunning() // before the snapshot, which then has the result
+		next := co.snapshot().slips[lane]
+		switch {
+		case isRunning && last.slip != next:
+			last.cancel()
+		case !isRunning && next != nil && co.ms.Allowed():
+			co.slipPosts[lane] = co.postSlip(ctx, lane, next)
+		}
+	}
+}
+
+// postSlip posts a slip in the background, and reports the result to the chat.
+func (co *Courier) postSlip(ctx context.Context, lane mailbox.Lane, s *mailbox.Slip) slipPost {
+	posting, cancel := context.WithCancel(ctx)
+	p := slipPost{s, cancel, make(chan struct{})}
+	box := co.ms.client.Open(s.Relays, []nostr.Secret{nostr.Secret(s.Secret)}, co.cursorOf(s.Secret), s.Spares...)
+	post := box.Post
+	if lane == mailbox.Bulk {
+		post = box.PostBulk
+	}
+	co.work.Go(func() {
+		defer co.signal()
+		defer close(p.done)
+		defer cancel()
+		err := post(posting, nostr.Secret(s.Secret), s.Raw)
+		box.Close()
+		co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Slips(lane).Done(c.Facts().Now(), s, err == nil) })
+	})
+	return p
+}
+
+// cursorOf returns how far the open box with a secret has been read, or nil.
+func (co *Courier) cursorOf(secret demes.Hash) map[string]int64 {
+	for _, b := range co.boxes {
+		if slices.Contains(b.Secrets, secret) {
+			return b.Cursor
+		}
+	}
+	return nil
+}
+
+// sayFarewell tells the chat's members that this device stops using mailboxes. It waits until that is posted or has
+// failed, or ctx ends.
+func (co *Courier) sayFarewell(ctx context.Context) {
+	isWaiting := co.do(ctx, func(c *chat.Chat) { c.Mailbox().SayFarewell() }) == nil
+	for isWaiting && co.snapshot().slips[mailbox.Short] != nil {
+		isWaiting = timing.Sleep(ctx, flushPollInterval)
+	}
+}
