@@ -32,6 +32,9 @@ var mailScenes = []scene{
 	{"mail-away", "40 messages to somebody who is away, and an answer: the relay's traffic", false, mailAway},
 	{"mail-turns", "two who cannot connect take turns, a message every 10 s: the delay, and the relay's traffic", false, mailTurns(writingInterval)},
 	{"mail-quick", "the same with a message every 3 s", false, mailTurns(3 * time.Second)},
+	{"mail-ticks", "seven messages in a row from each side: the delay of their ticks; then the notes of the silent chat", false, mailTicks},
+	{"mail-guests", "twelve guests of one link, and three voters who come in turns: the visits until all are in", false, mailGuests},
+	{"mail-file", "a file of 2 MiB, and a text behind it", false, mailFile},
 }
 
 // relay is a real Nostr relay on a computer of its own.
@@ -74,10 +77,10 @@ func mailTurns(interval time.Duration) func(*stage) {
 		for i := range mailedMessages {
 			begin := time.Now()
 			text := s.write(from, i)
-			if !s.stepEvery(20*time.Millisecond, fmt.Sprint("message ", i+1, " arrives"), 2*stepTimeout, func() error { return to.shows(text) }) {
+			if !s.quietStep(fmt.Sprint("message ", i+1, " arrives"), 2*stepTimeout, func() error { return to.shows(text) }) {
 				return
 			}
-			delays, s.steps = append(delays, time.Since(begin)), s.steps[:len(s.steps)-1] // one row for all
+			delays = append(delays, time.Since(begin))
 			time.Sleep(time.Until(begin.Add(interval)))
 			from, to = to, from
 		}
