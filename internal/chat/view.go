@@ -202,7 +202,7 @@ func memberViews(c *Chat) []demes.MemberView {
 		}
 		c.links.showVersion(&view, d)
 		if c.mailbox.IsOn() && !view.Online && !c.roster.IsOut(d) {
-			view.MailLimit = c.peers.MailLimit(d)
+			view.MailLimit = c.mailbox.FileLimit(d)
 		}
 		out = append(out, view)
 	}

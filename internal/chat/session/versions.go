@@ -168,15 +168,3 @@ func UpdateProblem() *demes.Error {
 	return demes.Problem(demes.CodeNeedsUpdate, "Update DeMes to go on in this chat",
 		"The other members use a newer version. Your messages are kept, and you catch up after the update.")
 }
-
-// filePartsRelease is the first release that reads files of several letters.
-const filePartsRelease = 6
-
-// MailLimit returns the size of the largest file that device d can receive by mail. An unknown release counts as this
-// one.
-func (ps *Peers) MailLimit(d demes.DeviceID) int64 {
-	if v, known := ps.VersionOf(d); known && v.Release < filePartsRelease {
-		return demes.MaxMailedFile
-	}
-	return demes.MaxMailedInParts
-}

@@ -96,7 +96,7 @@ func originIn(v demes.MessageView, id demes.Hash) origin {
 func (of originFinder) readersOf(message demes.EventID, index uint64) map[demes.DeviceID]fileReader {
 	state, readers := of.chat.Facts().State(), map[demes.DeviceID]fileReader{}
 	for d, member := range state.Members {
-		limit := of.chat.Peers().MailLimit(d)
+		limit := of.chat.Mailbox().FileLimit(d)
 		switch {
 		case member.Leaving:
 		case member.SinceIndex <= index:
