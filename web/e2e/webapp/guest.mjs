@@ -83,6 +83,7 @@ async function getsFiles({ alice, ben, fileOf, step }) {
   await look(alice, 'left out')
 
   await button(alice, 'More').click()
+  await alice.getByRole('menuitem', { name: 'Manage chat' }).click()
   await alice.getByRole('menuitem', { name: /^Import a chat/u }).click()
   const dialog = alice.getByRole('dialog')
   await dialog.locator('input[type=file]').setInputFiles({ name: 'chat.txt', mimeType: 'text/plain', buffer: Buffer.from('20/03/2024, 10:00 - Mum: Long ago\n') })
