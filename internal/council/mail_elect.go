@@ -110,7 +110,9 @@ func (m *Mail) Vote() bool {
 		return true
 	}
 	s := m.states[candidate]
-	if s.GetRole() != wire.VoterState_CANDIDATE {
+	// The votes for a leader may be lost, and their voters gone. This device can follow it after voting for it too.
+	isUnprovenLeader := s.GetRole() == wire.VoterState_LEADER && !m.hasWon(candidate, s.GetTerm())
+	if s.GetRole() != wire.VoterState_CANDIDATE && !isUnprovenLeader {
 		return false
 	}
 	mayGrant := own.Vote == 0 && compareLogs(s, own) >= 0
@@ -118,6 +120,9 @@ func (m *Mail) Vote() bool {
 		return false
 	}
 	request := voteRequest(s.GetTerm(), s)
+	if isUnprovenLeader { // the guard refuses a candidate with entries of its own term
+		request = voteRequest(s.GetTerm(), own)
+	}
 	if m.admit(candidate, request) != nil {
 		return false
 	}

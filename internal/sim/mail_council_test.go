@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // parted is a chat with a mailbox whose members have met once, and are offline.
@@ -327,6 +328,29 @@ func TestAnOldCopyThatHasVotedByMailGivesUpItsVote(t *testing.T) {
 	p.visit(ann, func() {
 		if !ann.chat.Facts().IsNonVoting() {
 			t.Error("it may vote a second time")
+		}
+	})
+}
+
+func TestAVoterFollowsALeaderWhoseVotesAreLost(t *testing.T) {
+	p := partedChat(t, 1, 3, lan.Planted)
+	ann, bo, cy := p.voters[0], p.voters[1], p.voters[2]
+	p.visit(ann, func() { ann.setRole(bo, demes.RoleAdmin) })
+	var leader *Node
+	for _, n := range slices.Repeat([]*Node{bo, ann}, 3) {
+		p.visit(n)
+		if last := p.relay.letters[len(p.relay.letters)-1]; last.body.GetCouncil().GetState().GetRole() == wire.VoterState_LEADER {
+			leader = n
+			break
+		}
+	}
+	p.relay.forget()
+	for _, n := range slices.Repeat([]*Node{leader, cy}, 3) {
+		p.visit(n)
+	}
+	p.visit(cy, func() {
+		if role := cy.chat.Facts().State().Members[bo.ID].Role; role != demes.RoleAdmin {
+			t.Errorf("Bo's role is %v", role)
 		}
 	})
 }

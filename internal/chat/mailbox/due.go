@@ -2,8 +2,10 @@ package mailbox
 
 import (
 	"bytes"
+	"fmt"
 	"math"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/platform/timing"
@@ -203,7 +205,7 @@ func (m *Mailbox) needsReceipt() bool {
 		return false
 	}
 	orderUnposted := m.stored.Order < facts.Log().Durable() && m.stored.Order+1 >= facts.Log().First()
-	hasRecords := m.schedule.scanAt == 0 && m.isLastHost() && orderUnposted
+	hasRecords := m.schedule.scanAt == 0 && m.isLastHost() && orderUnposted && m.areRecordsNews()
 	neverPosted := m.stored.Last == 0
 	if neverPosted || m.hasUnannouncedEvent() || hasRecords {
 		return true
@@ -218,6 +220,23 @@ func (m *Mailbox) needsReceipt() bool {
 		return true
 	}
 	return m.hasUnpostedRead() || m.schedule.received && !bytes.Equal(m.schedule.lastHave, wire.Marshal(m.have()))
+}
+
+// areRecordsNews reports whether a host's unposted records are worth a letter. A single voter writes some at each
+// start, which can wait for the next event unless they change the council or a link has carried them.
+func (m *Mailbox) areRecordsNews() bool {
+	for _, r := range m.stored.Recipients {
+		if r.Index > m.stored.Order {
+			return true
+		}
+	}
+	return len(m.peers.ConnectedPeers()) > 0 || m.stored.CouncilPosted != m.councilHash()
+}
+
+// councilHash identifies the line, the rules, the host and the voters.
+func (m *Mailbox) councilHash() demes.Hash {
+	state := m.facts.State()
+	return demes.Sum(fmt.Append(nil, state.Head.Line, state.Rules(), state.Host, state.Council))
 }
 
 // hasUnannouncedEvent reports whether this device has signed an event that none of its posts to the relays

@@ -97,10 +97,10 @@ func (m *Mailbox) ownCursor() *wire.HistoryCursor {
 }
 
 // partWait returns how many more ms this device waits for the next part of its history. It does not wait if one is
-// lost.
+// lost, or before its first request: until then, only the member who welcomed it could go on.
 func (m *Mailbox) partWait() int64 {
 	since := m.wall() - m.stored.PartAt
-	if len(m.inbox.responses) > 0 || since < 0 {
+	if len(m.inbox.responses) > 0 || since < 0 || m.stored.Asked == nil {
 		return 0
 	}
 	return max(0, partTimeout-since)

@@ -171,9 +171,10 @@ type storedState struct {
 	Parts        partBudget `json:",omitzero"`
 	Enclosed     uint64     `json:",omitempty"` // the relays have this device's events up to here in a guest's history
 
-	ReadPosted  uint64            `json:",omitempty"` // the read receipt in this device's last letter
-	LacksPosted session.Positions `json:",omitzero"`  // the missing contents in this device's last letter
-	SidePosted  sideNews          `json:",omitzero"`  // what this device's last letter said of its side
+	ReadPosted    uint64            `json:",omitempty"` // the read receipt in this device's last letter
+	LacksPosted   session.Positions `json:",omitzero"`  // the missing contents in this device's last letter
+	CouncilPosted demes.Hash        `json:",omitzero"`  // the councilHash when the whole order was last posted
+	SidePosted    sideNews          `json:",omitzero"`  // what this device's last letter said of its side
 
 	Subscription waking.PostedSubscription `json:",omitzero"`
 }
@@ -383,6 +384,7 @@ func (m *Mailbox) Review() {
 	m.stepKeyFrames()
 	m.reviewCouncil()
 	if m.read {
+		m.recordRead()
 		m.waking.Review()
 		m.judgeExpulsions()
 	}

@@ -152,7 +152,10 @@ func (m *Mailbox) recordMetadata(l *letter) {
 		m.handleReceipt(l)
 	}
 	m.council.HandleLetter(l.from, l.GetNumber(), l.GetCouncil(), m.read)
-	m.markPosted(l.LetterBody, false)
+	// The others may have stopped reading the box to which this device posted before it had the newest.
+	if l.from != m.facts.Self() || l.GetBox() >= m.stored.newest().Index {
+		m.markPosted(l.LetterBody, false)
+	}
 	for _, one := range l.GetEnclosures() {
 		m.readEnclosure(l.from, one)
 	}

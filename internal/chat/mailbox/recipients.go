@@ -39,6 +39,7 @@ type recipient struct {
 	NamesBox  bool   `json:",omitempty"` // its release says so in letters, and follows pointers
 	Revoked   []byte `json:",omitempty"` // the hash of the revocations in its last letter
 	OwedSince int64  `json:",omitempty"` // Unix ms of the first post that it has not answered; 0: none
+	OwedUntil int64  `json:",omitempty"` // and of the last one
 	ToldAt    int64  `json:",omitempty"` // Unix ms of the last slip in its personal box
 	HailedAt  int64  `json:",omitempty"` // Unix ms of its last hail, by its clock
 
@@ -121,7 +122,7 @@ func (m *Mailbox) awaitFarewell(d demes.DeviceID, r *recipient) {
 	if k.Expelled == nil {
 		k.Expelled = map[demes.DeviceID]*recipient{}
 	}
-	k.Expelled[d], m.changed = &recipient{Number: r.Number, Welcomed: r.Welcomed, Box: r.Box, OwedSince: m.wall()}, true
+	k.Expelled[d], m.changed = &recipient{Number: r.Number, Welcomed: r.Welcomed, Box: r.Box, OwedSince: m.wall(), OwedUntil: m.wall()}, true
 }
 
 func (r *recipient) hasUsedMail() bool { return r.Number != 0 || r.Welcomed }
@@ -175,6 +176,18 @@ func (m *Mailbox) checkLastLetter() {
 	}
 	// If the previous read was long ago, other members' letters may have expired unread.
 	m.inbox.mayHaveMissed = m.stored.ReadAt != 0 && m.wall()-m.stored.ReadAt > letterTTL-day
+}
+
+// recordRead persists that the box is read, so that a silent chat does not look like an absence. A device that still
+// waits for what it has missed keeps the earlier time, and so asks again.
+func (m *Mailbox) recordRead() {
+	k := &m.stored
+	awaitsResend := m.inbox.mayHaveMissed || k.Resend != 0
+	if !awaitsResend && m.wall()-k.ReadAt > day/2 {
+		m.inbox.mayHaveMissed = k.ReadAt != 0 && m.wall()-k.ReadAt > letterTTL-day // the computer was suspended
+		k.ReadAt, m.changed = m.wall(), true
+		m.schedule.scheduleGapCheck(m.now())
+	}
 }
 
 // Recheck schedules another check for lost messages, to run when the store-and-forward relays have next been read

@@ -13,8 +13,7 @@ import (
 
 // isExpected reports whether letters are repeated for a device without its request.
 func (m *Mailbox) isExpected(d demes.DeviceID, r *recipient) bool {
-	hasLapsed := r.OwedSince != 0 && m.wall()-r.OwedSince >= absenceTimeout
-	return !hasLapsed && r.OffAt == 0 && !m.isExpelled(d)
+	return !r.hasLapsed() && r.OffAt == 0 && !m.isExpelled(d)
 }
 
 // recordOwed starts the absenceTimeout of each device that has to acknowledge a posted letter.
@@ -23,9 +22,21 @@ func (m *Mailbox) recordOwed(l *wire.LetterBody) {
 		lacksRevocation := r.NamesBox && m.revocations.areUnconfirmedBy(r)
 		lacksOrder := l.GetOrder() != nil && r.Index < m.facts.State().Head.Index
 		if lacksRevocation || lacksOrder || m.lacksPending(d, r) {
-			r.OwedSince = cmp.Or(r.OwedSince, m.wall())
+			r.owe(m.wall())
 		}
 	}
+}
+
+// owe records a post that the device has to answer. Only time in which it was repeated counts as its absence.
+func (r *recipient) owe(now int64) {
+	if pause := now - r.OwedUntil; r.OwedSince != 0 && pause > letterTTL && !r.hasLapsed() {
+		r.OwedSince += pause - letterTTL
+	}
+	r.OwedSince, r.OwedUntil = cmp.Or(r.OwedSince, now), now
+}
+
+func (r *recipient) hasLapsed() bool {
+	return r.OwedSince != 0 && r.OwedUntil-r.OwedSince >= absenceTimeout
 }
 
 // lacksPending reports whether a device has not acknowledged some pending event.

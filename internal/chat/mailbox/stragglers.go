@@ -103,7 +103,8 @@ func (m *Mailbox) tellStragglers() {
 		}
 		s.onPosted = func() {
 			delete(k.Untold, d)
-			r.ToldAt, r.OwedSince = m.wall(), cmp.Or(r.OwedSince, m.wall())
+			r.ToldAt = m.wall()
+			r.owe(m.wall())
 			m.persist()
 		}
 		m.slips[Short].add(s)

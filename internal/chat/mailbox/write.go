@@ -274,6 +274,9 @@ func (m *Mailbox) Posted(l *Letter) {
 	}
 	m.markPosted(l.body, true)
 	m.recordOwed(l.body)
+	if k.Order >= facts.State().Head.Index {
+		k.CouncilPosted = m.councilHash()
+	}
 	if l.parcel.isClosed { // the member who has asked may be turning the mailbox on
 		k.ListensUntil = m.wall() + letterTTL
 	}
