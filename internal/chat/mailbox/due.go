@@ -230,7 +230,8 @@ func (m *Mailbox) areRecordsNews() bool {
 			return true
 		}
 	}
-	return len(m.peers.ConnectedPeers()) > 0 || m.stored.CouncilPosted != m.councilHash()
+	isLineNew := m.wall()-m.stored.LineAt < letterTTL // the members may still be comparing sides
+	return isLineNew || len(m.peers.ConnectedPeers()) > 0 || m.stored.CouncilPosted != m.councilHash()
 }
 
 // councilHash identifies the line, the rules, the host and the voters.

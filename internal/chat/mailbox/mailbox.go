@@ -135,6 +135,7 @@ type storedState struct {
 
 	Recipients map[demes.DeviceID]*recipient
 	Unheard    uint64 // log index at which the mailbox was turned on, until another member knows of it; then 0
+	LineAt     int64  `json:",omitempty"` // Unix ms when this device entered Line
 	RelaysAt   uint64 `json:",omitempty"` // log index at which the relays last changed
 	SparesAt   uint64 `json:",omitempty"` // the same for the spare relays
 	OnSpares   bool   `json:",omitempty"` // only a spare relay has taken this device's last letter

@@ -78,7 +78,7 @@ func TestAGuestJoinsThroughAnInviterWithoutAVote(t *testing.T) {
 		w.joinByMail(ann, bo)
 		var link string
 		w.visit(bo, w.says(bo, "Hello"), func() { link = w.invite(bo, 1) })
-		w.visit(cy, func() { w.join(cy, link) }, w.isTold(cy, "when Ann next opens DeMes. That has to happen before the link expires"))
+		w.visit(cy, func() { w.join(cy, link) }, w.isTold(cy, "when Ann next opens DeMes. One member has to open it before the link expires"))
 		w.visit(ann)
 		w.visit(cy, w.sees(cy, "Hello"))
 	})

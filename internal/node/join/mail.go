@@ -126,9 +126,9 @@ func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 		detail += " If nothing happens, the chat may use other servers by now: ask a member for an invite link."
 	case j.offered: // the user has never seen a link
 	case j.joins.cfg.Now().Wall > j.until:
-		detail = "The link has expired. If you were let in before that, you will join when a member next opens DeMes."
+		detail = "The link has expired. If a member has seen your request before that, you will join when a member next opens DeMes."
 	default:
-		detail += " That has to happen before the link expires, on " + formatTime(j.until) + "."
+		detail += " One member has to open it before the link expires, on " + formatTime(j.until) + "."
 	}
 	return &demes.ProblemView{Code: demes.CodeUnreachable, Title: "Your request is in the mailbox", Detail: detail + " You can close DeMes."}
 }
