@@ -78,7 +78,7 @@ export async function mailbox({ browser, nodes, watch, step }) {
     })
     await chatIn(page, /^Family/).click()
     await say(page, 'Good morning')
-    await page.locator('input[type=file]').setInputFiles([{ name: 'lake.jpg', mimeType: 'image/jpeg', buffer: await photo(page) }, paper('ticket.pdf', 4_000), paper('atlas.pdf', 300_000)])
+    await page.locator('input[type=file]').setInputFiles([{ name: 'lake.jpg', mimeType: 'image/jpeg', buffer: await photo(page) }, paper('ticket.pdf', 4_000), paper('atlas.pdf', 2 * 1024 ** 2 + 1)])
     await say(page, 'Look at the lake')
     await page.getByRole('status').getByText('Waiting for bob. You can close DeMes.').waitFor()
     assert.equal(await log(page).getByRole('button', { name: /^Delivered/ }).count(), 0)
