@@ -207,19 +207,19 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	case b.Index <= last.Index:
 		return
 	case last.secretIn(week) == b.secretIn(last.Week): // the log was rolled back, and its amend has settled again
-		last.Index, last.Unsettled, m.changed = b.Index, false, true
+		last.Index, last.Unsettled, k.changed = b.Index, false, true
 		return
 	case len(last.Relays) == 0 && len(k.Boxes) > 1: // the members still read the previous box
-		m.updateRecipients()
+		m.readers.updateRecipients()
 		k.Boxes, k.Unheard = k.Boxes[:len(k.Boxes)-1], b.Index
-		acknowledged := max(m.acknowledgedIndex()+1, m.facts.Log().First()) - 1
+		acknowledged := max(m.readers.acknowledgedIndex()+1, m.facts.Log().First()) - 1
 		k.Order, k.Settled = min(k.Order, acknowledged), min(k.Settled, acknowledged)
 	case len(last.Relays) == 0: // what was written while it was off stays out of it
 		k.Boxes, k.Order, k.Settled, k.Posted, k.Vouches, k.Unheard = nil, b.Index, b.Index, nil, false, b.Index
 	}
 	k.recordRelayChange(k.newest(), b)
 	k.Boxes = append(k.Boxes[max(0, len(k.Boxes)+1-maxBoxes):], b)
-	m.week, m.skipsOldBoxes, m.changed = 0, false, true
+	m.week, m.skipsOldBoxes, k.changed = 0, false, true
 	k.LookedAt, k.ListensUntil = m.wall(), 0
 	k.OwesLetter = k.OwesLetter || len(m.peers.ConnectedMembers()) == 0 // it confirms the box
 	for _, r := range k.Recipients {
@@ -243,13 +243,13 @@ func (m *Mailbox) expireWeekly() {
 		if m.wall()-next.Since < 2*wire.WeekMs || len(next.Relays) == 0 || m.stored.hasReadersBefore(next) {
 			break
 		}
-		m.stored.Boxes, m.changed = m.stored.Boxes[1:], true
+		m.stored.Boxes, m.stored.changed = m.stored.Boxes[1:], true
 	}
 	for _, b := range m.stored.Boxes {
-		m.changed = b.deleteOldSecrets(now) || m.changed
+		m.stored.changed = b.deleteOldSecrets(now) || m.stored.changed
 	}
 	for _, l := range m.stored.Leads {
-		m.changed = l.deleteOldSecrets(now) || m.changed
+		m.stored.changed = l.deleteOldSecrets(now) || m.stored.changed
 	}
 	if m.wall()-m.stored.LinkAt > linkRelaysTTL {
 		m.stored.LinkRelays = nil
@@ -326,7 +326,7 @@ func (m *Mailbox) Unsettle(to uint64) {
 	}
 	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)
 	k.Order, k.Settled, k.Signed = min(k.Order, to), min(k.Settled, to), signedHead{}
-	m.recent, m.inbox.order, m.changed = recentMessages{}, 0, len(k.Boxes) > 0
+	m.readers.recent, m.inbox.order, k.changed = recentMessages{}, 0, len(k.Boxes) > 0
 }
 
 // wireAt encodes this relay queue's URLs and current weekly secret for another member. now is in Unix ms.
@@ -357,7 +357,7 @@ func (m *Mailbox) InitFromBase(base *wire.Base, secrets *mls.KeyPackageSecrets) 
 		}
 	}
 	k, head := &m.stored, m.facts.State().Head.Index
-	k.Order, k.Settled, m.changed = head, head, true
+	k.Order, k.Settled, k.changed = head, head, true
 	if secrets != nil && len(k.Boxes) > 0 {
 		stored, _ := secrets.MarshalBinary() // on failure, the history is requested later
 		k.Seed, k.AskedAt = wire.JoinSeed(stored), m.wall()
@@ -390,7 +390,7 @@ const firstRelease = 4
 func (m *Mailbox) StepMailbox(from demes.DeviceID, info *wire.Mailbox) {
 	m.acceptBox(from, info, false)
 	if len(m.stored.Boxes) > 0 && m.facts.State().IsMember(from) {
-		m.recordUnread(m.recipient(from), info.GetUnread())
+		m.readers.recordUnread(m.readers.recipient(from), info.GetUnread())
 	}
 }
 

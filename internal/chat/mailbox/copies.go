@@ -58,7 +58,7 @@ func (m *Mailbox) recordCopyEvidence(l *letter) {
 	// device's resend request.
 	m.copyCheck.marked = max(m.copyCheck.marked, markOf(l, m.facts.Self()).Seq)
 	if m.stored.Resend != 0 && slices.Contains(l.GetResent(), m.stored.Resend) {
-		m.stored.Resend, m.copyCheck.answered, m.changed = 0, true, true
+		m.stored.Resend, m.copyCheck.answered, m.stored.changed = 0, true, true
 	}
 }
 

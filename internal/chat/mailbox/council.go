@@ -12,7 +12,7 @@ import (
 // reviewCouncil lets this device act as a voter by mail, once it has read the other voters' letters.
 func (m *Mailbox) reviewCouncil() {
 	if m.read {
-		m.council.Review(m.WroteRecently, m.isOnline)
+		m.council.Review(m.WroteRecently, m.readers.isOnline)
 	} else {
 		m.council.Pause()
 	}

@@ -74,7 +74,7 @@ func (m *Mailbox) isListening() bool {
 
 // endLook records that a mailbox that is off was read to its end.
 func (m *Mailbox) endLook() {
-	m.stored.LookedAt, m.changed = m.wall(), true
+	m.stored.LookedAt, m.stored.changed = m.wall(), true
 	m.hailLeads()
 	m.judgeExpulsions()
 }
@@ -102,7 +102,7 @@ func (m *Mailbox) detours() []string {
 func (m *Mailbox) FollowLink(relays []string) {
 	k := &m.stored
 	if k.lastOpen() != nil && wire.ValidRelays(relays) {
-		k.LinkRelays, k.LinkAt, m.changed = relays, m.wall(), true
+		k.LinkRelays, k.LinkAt, k.changed = relays, m.wall(), true
 		k.ListensUntil = m.wall() + letterTTL
 		m.planChanged()
 	}

@@ -2,10 +2,8 @@ package mailbox
 
 import (
 	"bytes"
-	"fmt"
 	"math"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/platform/timing"
@@ -133,13 +131,15 @@ func (m *Mailbox) scheduleLetter() {
 		return // the next output follows at once
 	}
 	m.repeatIfDue()
-	m.tellStragglers()
+	m.stragglers.tell()
 	m.queuePart()
 	if s.scanAt != 0 && s.scanAt <= now {
 		m.scan()
 	}
 	if s.gapCheckAt != 0 && s.gapCheckAt <= now {
-		s.gapCheckAt, s.due = 0, s.due || m.wantsResend() || m.wantsEnclosure()
+		s.gapCheckAt = 0
+		wantsEnclosure := m.requester.wantsEnclosure() && !m.nextRange().isOld
+		s.due = s.due || wantsEnclosure || m.wantsResend()
 		m.hailLeads()
 		if s.resendRequestedAt != 0 && m.hasGap() {
 			s.gapCheckAt = max(s.resendRequestedAt+s.resendDelay, now+gapDelay)
@@ -178,7 +178,7 @@ func (m *Mailbox) scheduleScanForNew() {
 func (m *Mailbox) scan() {
 	s := &m.schedule
 	s.scanAt = 0
-	m.updateRecipients()
+	m.readers.updateRecipients()
 	p := m.gather()
 	// An event triggers a post only after a delay, during which it may still be delivered directly.
 	hasOverdueEvent := p.oldest != 0 && p.oldest <= s.upTo
@@ -216,7 +216,7 @@ func (m *Mailbox) needsReceipt() bool {
 	if m.stored.OnSpares && m.schedule.postedAt == 0 { // each run tries whether the other relays work again
 		return true
 	}
-	if m.currentSideNews() != m.stored.SidePosted || m.keyFrameToPost(false) != nil || m.waking.HasUnposted() {
+	if m.currentSideNews() != m.stored.SidePosted || m.rejoins.keyFrameToPost(false) != nil || m.waking.HasUnposted() {
 		return true
 	}
 	return m.hasUnpostedRead() || m.schedule.received && !bytes.Equal(m.schedule.lastHave, wire.Marshal(m.have()))
@@ -232,12 +232,6 @@ func (m *Mailbox) areRecordsNews() bool {
 	}
 	isLineNew := m.wall()-m.stored.LineAt < letterTTL // the members may still be comparing sides
 	return isLineNew || len(m.peers.ConnectedPeers()) > 0 || m.stored.CouncilPosted != m.councilHash()
-}
-
-// councilHash identifies the line, the rules, the host and the voters.
-func (m *Mailbox) councilHash() demes.Hash {
-	state := m.facts.State()
-	return demes.Sum(fmt.Append(nil, state.Head.Line, state.Rules(), state.Host, state.Council))
 }
 
 // hasUnannouncedEvent reports whether this device has signed an event that none of its posts to the relays

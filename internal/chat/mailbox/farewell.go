@@ -37,23 +37,23 @@ func (m *Mailbox) queueFarewell(why wire.Slip_Farewell) {
 }
 
 // recordFarewell records that a device reads no more letters, unless it has written since.
-func (m *Mailbox) recordFarewell(from demes.DeviceID, s *wire.Slip, raw []byte) {
-	k, written := &m.stored, uint64(max(s.GetWrittenMs(), 0))
+func (rs *readers) recordFarewell(from demes.DeviceID, s *wire.Slip, raw []byte) {
+	k, written := rs.stored, uint64(max(s.GetWrittenMs(), 0))
 	r := k.Recipients[from]
 	switch {
-	case m.facts.State().Members[from] != nil:
-		r = m.recipient(from)
+	case rs.facts.State().Members[from] != nil:
+		r = rs.recipient(from)
 	case r == nil:
 		r = k.Expelled[from]
 	}
 	if r == nil || written < r.Number || written <= r.OffAt {
 		return
 	}
-	r.OffAt, r.KnowsOut, m.changed = written, s.GetFarewell() == wire.Slip_OUT, true
+	r.OffAt, r.KnowsOut, k.changed = written, s.GetFarewell() == wire.Slip_OUT, true
 	if len(raw) <= maxFarewellBytes {
 		r.Farewell = raw
 	}
-	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
+	rs.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // farewells returns the stored farewells of members, for those who were away when they were posted.
@@ -77,13 +77,13 @@ func (m *Mailbox) readFarewells(l *letter) {
 }
 
 // recordUnread records what a connected member says of its user's consent.
-func (m *Mailbox) recordUnread(r *recipient, unread bool) {
+func (rs *readers) recordUnread(r *recipient, unread bool) {
 	if unread == (r.OffAt != 0) {
 		return
 	}
-	r.OffAt, r.Farewell, m.changed = 0, nil, true
+	r.OffAt, r.Farewell, rs.stored.changed = 0, nil, true
 	if unread {
-		r.OffAt = max(r.Number, uint64(max(m.wall(), 1)))
+		r.OffAt = max(r.Number, uint64(max(rs.wall(), 1)))
 	}
-	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
+	rs.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }

@@ -1,9 +1,6 @@
 package mailbox
 
 import (
-	"cmp"
-	"slices"
-
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
@@ -43,48 +40,7 @@ func (b *partBudget) spend(now int64) bool {
 	return true
 }
 
-func (m *Mailbox) partBytes() int { return cmp.Or(m.facts.Config().MailPartBytes, maxLetterBytes) }
-
 func isFinished(c *wire.HistoryCursor) bool { return c.GetEntry() == 0 && c.GetContent() == 0 }
-
-// canServePart reports whether a request names a part of a history that this device has and may give.
-func (m *Mailbox) canServePart(to demes.DeviceID, ask *wire.EnclosureAsk) bool {
-	at := ask.GetCursor()
-	first := cmp.Or(at.GetEntry(), max(m.facts.State().MayReadFrom(to), 1))
-	isReceiving := m.stored.ContentsUpTo != 0
-	return !isFinished(at) && !isReceiving && m.history.CanServe(to, first, max(ask.GetHistory(), at.GetContent()))
-}
-
-// addPart adds the part at a request's cursor to a response, and returns the cursor of the next one.
-func (m *Mailbox) addPart(out *wire.Enclosed, to demes.DeviceID, ask *wire.EnclosureAsk) *wire.HistoryCursor {
-	room, at := m.partBytes(), ask.GetCursor()
-	if at.GetEntry() != 0 {
-		for entry := range m.entries(at.GetEntry(), ask.GetHistory()) {
-			if room <= 0 {
-				return &wire.HistoryCursor{Entry: entry.Index, Content: at.GetContent()}
-			}
-			one := session.PutEntry(entry, false)
-			out.History, room = append(out.History, one), room-proto.Size(one)
-		}
-	}
-	oldest := max(m.facts.State().MayReadFrom(to), 1)
-	for last := at.GetContent(); last >= oldest; {
-		first := last - min(last-oldest, contentWindow)
-		for _, entry := range slices.Backward(slices.Collect(m.entries(first, last))) {
-			if entry.Event == nil || !entry.Event.Kind.HasContent() {
-				continue
-			}
-			if room <= 0 {
-				return &wire.HistoryCursor{Content: entry.Index}
-			}
-			for _, one := range m.contents.Fetcher().Supply(to, []*wire.EventRef{wire.PutRef(entry.Event.ID)}, MaxEnclosed) {
-				out.Contents, room = append(out.Contents, one), room-proto.Size(one)
-			}
-		}
-		last = first - 1
-	}
-	return &wire.HistoryCursor{}
-}
 
 // queuePart queues the next part of some member's history, once the last one is posted. The members take turns.
 func (m *Mailbox) queuePart() {
@@ -96,7 +52,7 @@ func (m *Mailbox) queuePart() {
 	if !m.slips[Bulk].isEmpty() || !m.IsOn() {
 		return
 	}
-	to, r := m.nextPartRecipient()
+	to, r := m.readers.nextPartRecipient()
 	if r == nil {
 		return
 	}
@@ -104,8 +60,8 @@ func (m *Mailbox) queuePart() {
 		s.partAt = m.now() + day - m.wall()%day
 		return
 	}
-	one := m.answer(to, r.Rest)
-	r.Parts, m.changed = r.Parts+1, true
+	one := m.responder.answer(to, r.Rest)
+	r.Parts, k.changed = r.Parts+1, true
 	if one == nil {
 		r.Rest = nil
 		return
@@ -113,23 +69,6 @@ func (m *Mailbox) queuePart() {
 	slip := m.slipTo(k.postingBox(len(k.Boxes)-1), &wire.Slip{Kind: &wire.Slip_Part{Part: one}})
 	slip.onPosted = func() { m.recordAnswer(m.facts.Self(), one) }
 	m.slips[Bulk].add(slip)
-}
-
-// nextPartRecipient returns the member without a link that waits for a part, and has got the fewest.
-func (m *Mailbox) nextPartRecipient() (to demes.DeviceID, next *recipient) {
-	for d, r := range m.stored.Recipients {
-		if r.Rest == nil {
-			continue
-		}
-		if m.peers.IsConnected(d) || !m.isExpected(d, r) {
-			r.Rest, m.changed = nil, true // it asks again if it has to
-			continue
-		}
-		if next == nil || cmp.Or(cmp.Compare(r.Parts, next.Parts), d.Compare(to)) < 0 {
-			to, next = d, r
-		}
-	}
-	return to, next
 }
 
 // recordAnswer discards the request that an enclosure at the relays answers, and keeps what is left of it.
@@ -140,7 +79,7 @@ func (m *Mailbox) recordAnswer(by demes.DeviceID, one *wire.Enclosure) {
 		if ask == nil || !isAtCursor || !one.IsFor(ask.GetKey()) {
 			continue
 		}
-		r.Ask, r.Rest, m.changed = nil, nil, true
+		r.Ask, r.Rest, m.stored.changed = nil, nil, true
 		rest := one.GetRest()
 		if one.GetFrom() == nil { // its sender could not give the history
 			rest = ask.GetCursor()

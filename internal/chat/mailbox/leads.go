@@ -93,7 +93,7 @@ func (m *Mailbox) mayFollowStranger(info *wire.Mailbox) bool {
 }
 
 func (m *Mailbox) leadsChanged() {
-	m.changed, m.read = true, false
+	m.stored.changed, m.read = true, false
 	m.planChanged()
 	m.publishStatus()
 }
@@ -119,15 +119,6 @@ func (m *Mailbox) reviewLeads() {
 		k.Leads, k.Reposted, k.Asked = rest, 0, nil // nobody may have read what it posted to the old box
 		m.leadsChanged()
 	}
-}
-
-// isUnreadableAmend reports whether the entry at an index may have begun a box, without this device knowing.
-func (m *Mailbox) isUnreadableAmend(index uint64) bool {
-	for entry := range m.entries(index, index) {
-		e := entry.Event
-		return e != nil && e.Kind == demes.KindAmend && len(e.Plain) <= 1
-	}
-	return false
 }
 
 // hailLeads asks in each lead for the entries that lead up to it, once in a run.
@@ -196,7 +187,7 @@ func (m *Mailbox) judgeExpulsions() {
 		case isProven:
 			m.status.Expel()
 		case isMember && x.from != me.Device:
-			m.recordUnread(m.recipient(x.from), true) // that one reads no letter of this device
+			m.readers.recordUnread(m.readers.recipient(x.from), true) // that one reads no letter of this device
 		}
 	}
 	m.inbox.expulsions = nil

@@ -8,7 +8,7 @@
 //	spares.go      spare relays, and who reads the relays in use
 //	read.go        applying received letters
 //	write.go       composing the next letter; due.go schedules it
-//	recipients.go  the progress of the other devices
+//	recipients.go  the progress of the other devices; readers.go tracks it
 //	repeat.go      posting again what is not confirmed
 //	slips.go       letters outside the numbering; farewell.go has a device's last one
 //	stragglers.go  telling a device of the newest box, or of its removal; leads.go has its side
@@ -17,7 +17,7 @@
 //	copies.go      detecting that this device is an old copy
 //	receipts.go    delivery and read receipts
 //	dispatch/      frames for one device
-//	enclosures.go  contents for one device; history_parts.go adds its history, enclosures_apply.go stores both
+//	enclosures.go  contents for one device; requester.go asks, responder.go answers, history_parts.go paces a history
 //	council.go     the part of a letter with which voters run Raft
 //	remaining.go   contents for the members who remain, while a removal waits
 //	sides.go       following members into another line
@@ -63,7 +63,7 @@ const (
 // Mailbox is one device's end of a chat's store-and-forward queue, which third-party relays hold for members who
 // are offline.
 type Mailbox struct {
-	facts  *session.Facts
+	localLog
 	roster *session.Roster
 	peers  *session.Peers
 	hosts  *session.Hosts
@@ -84,8 +84,7 @@ type Mailbox struct {
 	stepEvents  func(from demes.DeviceID, m *wire.Events) error // handles events as if they had arrived in a frame
 	updatePhase func()
 
-	stored  storedState
-	changed bool // the state has changed since it was last persisted
+	stored storedState
 
 	enabled   bool   // the user allows contacting relays
 	active    bool   // the result of isActive for the current Plan
@@ -96,18 +95,22 @@ type Mailbox struct {
 	renewAt   int64  // Mono ms when this device rotates the secret; 0: no rotation is needed
 	boxSent   session.PerPeer[int64]
 
-	restored      bool  // restoreDelivered has run
 	partingUntil  int64 // Mono ms; see SayFarewell
 	skipsOldBoxes bool  // entries from before the newest box go there too
 
 	inbox       inbox
 	schedule    schedule
 	copyCheck   copyCheck
-	recent      recentMessages
 	revocations revocations
 	choice      choice
 	slips       [Lanes]SlipQueue
 
+	readers    *readers
+	stragglers *stragglers
+	requester  *requester
+	responder  *responder
+	remaining  *remaining
+	rejoins    *rejoins
 	dispatches *dispatch.Queue
 	joinBoxes  *joinbox.Boxes
 	waking     *waking.Schedule
@@ -121,6 +124,8 @@ type (
 
 // storedState is the part of the mailbox that survives a restart. It is stored as JSON under its field names.
 type storedState struct {
+	changed bool // since it was last persisted
+
 	Boxes []*box // oldest first
 	storedJoinBoxes
 	storedDispatches
@@ -205,8 +210,8 @@ func New(
 	c Components,
 ) *Mailbox {
 	m := &Mailbox{
-		boxSent: session.NewPerPeer[int64](peers),
-		facts:   facts, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
+		boxSent:  session.NewPerPeer[int64](peers),
+		localLog: localLog{facts}, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
 		outbox: c.Outbox, keys: c.Keys, contents: c.Contents, history: c.History, membership: c.Membership, voting: c.Voting,
 		audit: c.Audit, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents, updatePhase: c.UpdatePhase,
 	}
@@ -215,20 +220,28 @@ func New(
 	return m
 }
 
-// initParts creates the parts that have packages of their own.
+// initParts creates the parts of the mailbox. Each gets only what it needs.
 func (m *Mailbox) initParts() {
 	k := &m.stored
-	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.storedDispatches, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.isCutOff})
-	m.joinBoxes = joinbox.New(m.facts, m.peers, m.membership, &k.storedJoinBoxes, joinbox.Owner{Persist: m.persist, Replan: m.planChanged, HasArrived: m.hasArrived, Announce: m.announce})
+	m.readers = &readers{localLog: m.localLog, roster: m.roster, peers: m.peers, hosts: m.hosts, reads: m.reads, out: m.out, stored: k}
+	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.storedDispatches, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.readers.isCutOff})
+	m.joinBoxes = joinbox.New(m.facts, m.peers, m.membership, &k.storedJoinBoxes, joinbox.Owner{Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce})
 	m.waking = waking.NewSchedule(m.facts, m.roster, k, &k.Subscription)
+	m.stragglers = &stragglers{
+		localLog: m.localLog, roster: m.roster, hosts: m.hosts, stored: k, readers: m.readers, joinBoxes: m.joinBoxes, revocations: &m.revocations, slips: &m.slips[Short],
+	}
+	m.requester = &requester{localLog: m.localLog, peers: m.peers, contents: m.contents, history: m.history, stored: k, schedule: &m.schedule}
+	m.responder = &responder{localLog: m.localLog, roster: m.roster, contents: m.contents, history: m.history, stored: k}
+	m.remaining = &remaining{localLog: m.localLog, roster: m.roster, keys: m.keys, contents: m.contents}
+	m.rejoins = &rejoins{facts: m.facts, roster: m.roster, peers: m.peers, keys: m.keys, membership: m.membership}
 }
 
 // persist makes the next Save store the state. A chat without a mailbox stores none.
-func (m *Mailbox) persist() { m.changed = m.changed || len(m.stored.Boxes) > 0 }
+func (m *Mailbox) persist() { m.stored.changed = m.stored.changed || len(m.stored.Boxes) > 0 }
 
 // announce makes a letter due at once.
 func (m *Mailbox) announce() {
-	m.stored.OwesLetter, m.changed = true, true
+	m.stored.OwesLetter, m.stored.changed = true, true
 	m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
 }
 
@@ -265,14 +278,14 @@ func (m *Mailbox) SetEnabled(enabled bool, copyID string) {
 	isNewCopy := copyID != "" && copyID != m.stored.CopyID
 	if isNewCopy {
 		m.stored.CopyID = copyID
-		m.changed = m.changed || len(m.stored.Boxes) > 0
+		m.stored.changed = m.stored.changed || len(m.stored.Boxes) > 0
 	}
 	mustReset := !enabled || isNewCopy
 	if mustReset && (m.stored.Vouches || m.stored.Resend != 0) {
-		m.stored.Vouches, m.stored.Resend, m.changed = false, 0, true
+		m.stored.Vouches, m.stored.Resend, m.stored.changed = false, 0, true
 	}
 	if !enabled && m.stored.Last != 0 && !m.stored.OwesLetter {
-		m.stored.OwesLetter, m.changed = true, true
+		m.stored.OwesLetter, m.stored.changed = true, true
 	}
 	if m.enabled == enabled {
 		return
@@ -362,7 +375,7 @@ func (m *Mailbox) Review() {
 	if len(m.stored.Boxes) == 0 {
 		return
 	}
-	m.restoreDelivered()
+	m.readers.restoreDelivered()
 	m.followLine()
 	m.expireWeekly()
 	m.rotateSecret()
@@ -377,12 +390,14 @@ func (m *Mailbox) Review() {
 	m.reviewChoice()
 	m.publishStatus()
 	if vouches := m.active && (m.stored.Vouches || m.facts.Checked()); vouches != m.stored.Vouches {
-		m.stored.Vouches, m.changed = vouches, true
+		m.stored.Vouches, m.stored.changed = vouches, true
 	}
 	m.reviewRevocations()
-	m.applyEnclosure()
-	m.storeUnasked()
-	m.stepKeyFrames()
+	m.requester.applyEnclosure()
+	m.remaining.storeUnasked()
+	if m.read {
+		m.rejoins.stepKeyFrames()
+	}
 	m.reviewCouncil()
 	if m.read {
 		m.recordRead()
@@ -396,7 +411,7 @@ func (m *Mailbox) Review() {
 func (m *Mailbox) Save() {
 	if len(m.stored.Boxes) > 0 && m.hasEnded() {
 		m.queueFarewell(wire.Slip_OUT)
-		m.stored, m.inbox, m.changed = storedState{}, inbox{}, true
+		m.stored, m.inbox = storedState{changed: true}, inbox{}
 		m.initParts()
 		m.planChanged()
 		m.publishStatus()
@@ -407,11 +422,11 @@ func (m *Mailbox) Save() {
 	if m.read && !m.isParting() {
 		m.scheduleLetter()
 	}
-	if !m.changed {
+	if !m.stored.changed {
 		return
 	}
 	var value []byte
-	m.changed = false
+	m.stored.changed = false
 	if len(m.stored.Boxes) > 0 {
 		value, _ = json.Marshal(m.stored) // never fails
 	}

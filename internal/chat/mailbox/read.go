@@ -22,10 +22,7 @@ type inbox struct {
 
 	hasNewSides bool  // a member's report has changed since publishSides
 	sidesDay    int64 // the day for which the reports were published; 0: none are
-	rejoins     rejoins
 
-	unasked    []response  // contents from their authors that are not stored yet
-	responses  []*response // to this device's request, oldest first
 	expulsions []expulsion
 	online     []demes.DeviceID // see DrainOnline
 
@@ -118,7 +115,7 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 		m.recordMetadata(l)
 		m.detectForks(l)
 	}
-	m.openForRemaining(l) // before its order replaces the keys
+	m.remaining.openForRemaining(l) // before its order replaces the keys
 	var fresh []*wire.Event
 	for _, raw := range l.Events {
 		if m.lacks(raw) {
@@ -135,8 +132,8 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 		l.Order = nil
 	}
 	m.openDispatches(l)
-	m.openForRemaining(l)
-	m.queueUnasked(l)
+	m.remaining.openForRemaining(l)
+	m.remaining.queueUnasked(l)
 	l.Events = slices.DeleteFunc(fresh, func(raw *wire.Event) bool { return !m.lacks(raw) })
 	return len(l.Events) == 0 && l.Order == nil
 }
@@ -157,7 +154,8 @@ func (m *Mailbox) recordMetadata(l *letter) {
 		m.markPosted(l.LetterBody, false)
 	}
 	for _, one := range l.GetEnclosures() {
-		m.readEnclosure(l.from, one)
+		m.recordAnswer(l.from, one)
+		m.requester.readEnclosure(l.from, one)
 	}
 	if !l.GetMore() {
 		m.recordExpected(l)
@@ -167,7 +165,7 @@ func (m *Mailbox) recordMetadata(l *letter) {
 // handleReceipt records which events and log entries the sender of a letter (mailbox message) holds. It also
 // queues the sender's requests for a resend or for message contents.
 func (m *Mailbox) handleReceipt(l *letter) {
-	r, facts := m.recipient(l.from), m.facts
+	r, facts := m.readers.recipient(l.from), m.facts
 	m.membership.HandleRemovalNotes(l.GetHave().GetRemovals())
 	m.schedule.received = m.schedule.received || len(l.Events) > 0 || l.Order != nil
 	m.recordCopyEvidence(l)
@@ -176,7 +174,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	}
 	r.Spares = l.GetSpares()
 	m.recordSide(l, r)
-	m.recordKeyFrame(l)
+	m.rejoins.recordKeyFrame(l)
 	index := m.sharedIndex(wire.GetHead(l.GetHave().GetHead()))
 	r.holds, r.Pending = map[demes.DeviceID]uint64{}, map[demes.DeviceID]uint64{}
 	for _, raw := range l.GetHave().GetMarks() {
@@ -186,11 +184,11 @@ func (m *Mailbox) handleReceipt(l *letter) {
 			r.Pending[mark.Device] = mark.Seq
 		}
 	}
-	m.recordDelivered(l)
+	m.readers.recordDelivered(l)
 	if l.GetNumber() == r.Number {
 		return
 	}
-	r.Number, r.Index, r.OwedSince, m.changed = l.GetNumber(), max(r.Index, index), 0, true
+	r.Number, r.Index, r.OwedSince, m.stored.changed = l.GetNumber(), max(r.Index, index), 0, true
 	r.Box, r.NamesBox = cmp.Or(l.GetBox(), r.Box), l.GetBox() != 0
 	r.Revoked = l.GetRevoked()[:min(len(l.GetRevoked()), len(demes.Hash{}))]
 	if r.Number > r.OffAt {
@@ -272,12 +270,12 @@ func (m *Mailbox) markPosted(l *wire.LetterBody, own bool) {
 		if k.Posted == nil {
 			k.Posted = map[demes.DeviceID]span{}
 		}
-		k.Posted[d], m.changed = s, true
+		k.Posted[d], k.changed = s, true
 	}
 	order := l.GetOrder()
 	if n := uint64(len(order.GetEntries())); n > 0 && order.GetFrom() <= k.Order+1 && l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line {
 		k.Order = max(k.Order, order.GetFrom()+n-1)
-		k.Settled, m.changed = max(k.Settled, k.Order), true
+		k.Settled, k.changed = max(k.Settled, k.Order), true
 	}
 	for _, r := range k.Recipients {
 		r.Answered = r.Answered || slices.Contains(l.GetResent(), r.Resend)

@@ -6,38 +6,38 @@ import (
 )
 
 // recordDelivered records the delivery and read receipts in a letter (mailbox message), and notifies the UI.
-func (m *Mailbox) recordDelivered(l *letter) {
-	facts := m.facts
+func (rs *readers) recordDelivered(l *letter) {
+	facts := rs.facts
 	if l.GetHave().GetHead().GetLine() == facts.State().Head.Line {
-		m.reads.RecordMarks(l.from, l.GetHeld(), l.GetRead(), session.ReadPositions(l.GetLacks()))
+		rs.reads.RecordMarks(l.from, l.GetHeld(), l.GetRead(), session.ReadPositions(l.GetLacks()))
 	}
-	if own := markOf(l, facts.Self()); m.hasEvent(own) {
-		r := m.recipient(l.from)
-		m.changed = m.changed || r.HeldOwn != own
+	if own := markOf(l, facts.Self()); rs.hasEvent(own) {
+		r := rs.recipient(l.from)
+		rs.stored.changed = rs.stored.changed || r.HeldOwn != own
 		r.HeldOwn = own
-		m.applyHeldOwn(l.from, r)
+		rs.applyHeldOwn(l.from, r)
 	}
-	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
+	rs.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
 // applyHeldOwn marks this device's own events as delivered to a member, according to the member's last receipt
 // from the relays. It skips a connected member, which reports delivery directly.
-func (m *Mailbox) applyHeldOwn(d demes.DeviceID, r *recipient) {
-	if !m.peers.IsConnected(d) && m.hasEvent(r.HeldOwn) {
-		m.peers.Peer(d).RecordHeld(demes.EventID{Device: m.facts.Self(), Seq: r.HeldOwn.Seq})
+func (rs *readers) applyHeldOwn(d demes.DeviceID, r *recipient) {
+	if !rs.peers.IsConnected(d) && rs.hasEvent(r.HeldOwn) {
+		rs.peers.Peer(d).RecordHeld(demes.EventID{Device: rs.facts.Self(), Seq: r.HeldOwn.Seq})
 	}
 }
 
 // restoreDelivered reapplies the persisted delivery receipts, once after a restart, so that messages are still
 // shown as delivered. The receipts are not fetched from the relays again.
-func (m *Mailbox) restoreDelivered() {
-	if m.restored {
+func (rs *readers) restoreDelivered() {
+	if rs.restored {
 		return
 	}
-	m.restored = true
-	for _, d := range demes.SortedDevices(m.stored.Recipients) {
-		if r := m.stored.Recipients[d]; r.HeldOwn.Seq != 0 {
-			m.applyHeldOwn(d, r)
+	rs.restored = true
+	for _, d := range demes.SortedDevices(rs.stored.Recipients) {
+		if r := rs.stored.Recipients[d]; r.HeldOwn.Seq != 0 {
+			rs.applyHeldOwn(d, r)
 		}
 	}
 }

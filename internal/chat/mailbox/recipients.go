@@ -1,14 +1,12 @@
 package mailbox
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // A letter is written for the devices that lack something. That is decided by their acknowledgements, not by
@@ -61,108 +59,7 @@ const (
 	onlineWindow = 60_000
 )
 
-// recipient returns the record of what a member device has received and requested, creating it if needed.
-func (m *Mailbox) recipient(d demes.DeviceID) *recipient {
-	if m.stored.Recipients == nil {
-		m.stored.Recipients = map[demes.DeviceID]*recipient{}
-	}
-	if m.stored.Recipients[d] == nil {
-		since := m.facts.State().Members[d].SinceIndex
-		m.stored.Recipients[d], m.changed = &recipient{Index: since, Box: since}, true
-	}
-	return m.stored.Recipients[d]
-}
-
-// updateRecipients refreshes the records of what each member device has received. It uses the member list and the
-// progress that members have reported over links.
-func (m *Mailbox) updateRecipients() {
-	state := m.facts.State()
-	maps.DeleteFunc(m.stored.Recipients, func(d demes.DeviceID, r *recipient) bool {
-		gone, was := state.Gone[d]
-		if state.Members[d] != nil {
-			return false
-		}
-		if !was || r.Index >= gone.Index || r.KnowsOut {
-			return true
-		}
-		isPosted := m.stored.Order >= gone.Index
-		if isPosted && r.hasUsedMail() {
-			m.awaitFarewell(d, r)
-		}
-		return isPosted
-	})
-	for d, member := range state.Members {
-		if d == m.facts.Self() {
-			continue
-		}
-		r, index := m.recipient(d), member.SinceIndex
-		if m.peers.IsConnected(d) {
-			index = max(index, m.peers.SettledBy(d))
-			if head := wire.GetHead(m.peers.Peer(d).Hosting().GetHead()); head.Line == state.Head.Line {
-				index = max(index, head.Index)
-			}
-		}
-		if m.hosts.Online(d) {
-			index = max(index, m.recent.indexOf(m.reads.HeldBy(d)))
-		}
-		index = min(index, state.Head.Index)
-		if index > r.Index {
-			r.Index, r.OwedSince, m.changed = index, 0, true
-			r.Box = max(r.Box, index) // a base or a link has brought it the box too
-		}
-	}
-	if all := m.minRecipientIndex(); all > m.stored.Order {
-		m.stored.Order, m.stored.Settled, m.changed = all, max(all, m.stored.Settled), true
-	}
-}
-
-// awaitFarewell keeps what is needed to tell a former member that it is out.
-func (m *Mailbox) awaitFarewell(d demes.DeviceID, r *recipient) {
-	k := &m.stored
-	if k.Expelled == nil {
-		k.Expelled = map[demes.DeviceID]*recipient{}
-	}
-	k.Expelled[d], m.changed = &recipient{Number: r.Number, Welcomed: r.Welcomed, Box: r.Box, OwedSince: m.wall(), OwedUntil: m.wall()}, true
-}
-
 func (r *recipient) hasUsedMail() bool { return r.Number != 0 || r.Welcomed }
-
-// sharedIndex returns how much of the log up to another device's head is in this device's line.
-func (m *Mailbox) sharedIndex(head demes.Head) uint64 {
-	return min(head.Index, m.facts.Lines().SharedUpTo(head.Line, m.facts.State().Head.Line))
-}
-
-// minRecipientIndex returns the highest log index that every member device has reached,
-// capped at the local durable index.
-func (m *Mailbox) minRecipientIndex() uint64 {
-	index := m.facts.Log().Durable()
-	for _, r := range m.stored.Recipients {
-		index = min(index, r.Index)
-	}
-	return index
-}
-
-// isNeeded reports whether an event has to be posted to the relays: a member lacks it, and the relays do not hold
-// it. index is the event's log index, or 0 if it is pending.
-func (m *Mailbox) isNeeded(id demes.EventID, index uint64) bool {
-	if m.stored.Posted[id.Device].has(id.Seq) || index != 0 && index <= m.stored.Settled {
-		return false
-	}
-	for d, r := range m.stored.Recipients {
-		if !m.holds(d, r, id, index) && (index != 0 || m.facts.State().IsMember(d)) {
-			return true
-		}
-	}
-	return false
-}
-
-// holds reports whether a device is known to have an event. index is the event's log index, or 0 if it is pending.
-func (m *Mailbox) holds(d demes.DeviceID, r *recipient, id demes.EventID, index uint64) bool {
-	hasSettled := index != 0 && r.Index >= index
-	hasOwn := d == id.Device && (r.Resend == 0 || r.Answered)
-	knownByLetter := hasSettled || r.holds[id.Device] >= id.Seq || hasOwn
-	return knownByLetter || m.peers.IsConnected(d) && m.peers.Peer(d).Holds()[id.Device] >= id.Seq
-}
 
 // checkLastLetter checks whether the relays still hold this device's last letter (mailbox message). If not, it
 // schedules all unacknowledged data for reposting. It runs once, after the relays have been read to the end.
@@ -185,7 +82,7 @@ func (m *Mailbox) recordRead() {
 	awaitsResend := m.inbox.mayHaveMissed || k.Resend != 0
 	if !awaitsResend && m.wall()-k.ReadAt > day/2 {
 		m.inbox.mayHaveMissed = k.ReadAt != 0 && m.wall()-k.ReadAt > letterTTL-day // the computer was suspended
-		k.ReadAt, m.changed = m.wall(), true
+		k.ReadAt, k.changed = m.wall(), true
 		m.schedule.scheduleGapCheck(m.now())
 	}
 }
@@ -201,21 +98,9 @@ func (m *Mailbox) WroteRecently(d demes.DeviceID) bool {
 	return isReader && m.wall()-r.WroteAt < letterTTL
 }
 
-// hasArrived reports whether a member has written a letter, or has got an entry, since it was added.
-func (m *Mailbox) hasArrived(d demes.DeviceID) bool {
-	r := m.stored.Recipients[d]
-	return r != nil && (r.Number != 0 || r.Index > m.facts.State().Members[d].SinceIndex)
-}
-
-// isOnline reports whether a device's last letter is younger than onlineWindow.
-func (m *Mailbox) isOnline(d demes.DeviceID) bool {
-	r := m.stored.Recipients[d]
-	return r != nil && m.wall()-r.WroteAt < onlineWindow
-}
-
 // recordOnline lists a member for DrainOnline if its last letter is new.
 func (m *Mailbox) recordOnline(d demes.DeviceID) {
-	if m.isOnline(d) && !m.roster.IsOut(d) && !slices.Contains(m.inbox.online, d) {
+	if m.readers.isOnline(d) && !m.roster.IsOut(d) && !slices.Contains(m.inbox.online, d) {
 		m.inbox.online = append(m.inbox.online, d)
 	}
 }
@@ -231,7 +116,7 @@ func (m *Mailbox) DrainOnline() []demes.DeviceID {
 // through it, has not stopped, and knows the relays in use.
 func (m *Mailbox) IsReadBy(d demes.DeviceID) bool {
 	r := m.stored.Recipients[d]
-	isReader := r != nil && r.hasUsedMail() && m.isExpected(d, r)
+	isReader := r != nil && r.hasUsedMail() && m.readers.isExpected(d, r)
 	return isReader && !m.stored.looksElsewhere(r)
 }
 
@@ -259,7 +144,7 @@ func (m *Mailbox) Settled(entry journal.Entry) {
 	if len(m.stored.Boxes) > 0 {
 		m.joinBoxes.Settled(entry)
 	}
-	if at := &m.recent[entry.Position%uint64(len(m.recent))]; entry.Position != 0 {
+	if at := &m.readers.recent[entry.Position%uint64(len(m.readers.recent))]; entry.Position != 0 {
 		at.position, at.index = entry.Position, entry.Index
 	}
 }
@@ -286,7 +171,7 @@ func (m *Mailbox) checkAnnounced() {
 		heard = member.SinceIndex >= at || acknowledged || m.peers.SettledBy(d) >= at
 	}
 	if heard {
-		m.stored.Unheard, m.changed = 0, true
+		m.stored.Unheard, m.stored.changed = 0, true
 		m.publishStatus()
 		m.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages are shown as mailed now
 	}

@@ -1,9 +1,10 @@
 package mailbox
 
 import (
-	"slices"
-
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -13,6 +14,12 @@ import (
 // rejoins holds what letters of this run have said about rejoining. A device without keys repeats its request at
 // each start, so nothing is persisted.
 type rejoins struct {
+	facts      *session.Facts
+	roster     *session.Roster
+	peers      *session.Peers
+	keys       *keys.Keys
+	membership *membership.Membership
+
 	frames map[demes.DeviceID]keyFrame // from each member's newest letter, until it is handled
 	posted demes.Hash                  // of the last frame that this device has posted
 }
@@ -25,40 +32,40 @@ type keyFrame struct {
 
 // recordKeyFrame retains the frame about keys in a member's newest letter. A GroupInfo stays valid when a later
 // letter has none; a request does not.
-func (m *Mailbox) recordKeyFrame(l *letter) {
-	frames := m.inbox.rejoins.frames
-	if l.GetKeys() == nil || len(wire.Marshal(l.GetKeys())) > m.facts.State().MaxCommitSize() {
+func (rj *rejoins) recordKeyFrame(l *letter) {
+	frames := rj.frames
+	if l.GetKeys() == nil || len(wire.Marshal(l.GetKeys())) > rj.facts.State().MaxCommitSize() {
 		if frames[l.from].GetKeysInfo() == nil {
 			delete(frames, l.from)
 		}
 		return
 	}
 	if frames == nil {
-		m.inbox.rejoins.frames = map[demes.DeviceID]keyFrame{}
+		rj.frames = map[demes.DeviceID]keyFrame{}
 	}
-	m.inbox.rejoins.frames[l.from] = keyFrame{l.GetKeys(), l.GetHave().GetHead().GetLine()}
+	rj.frames[l.from] = keyFrame{l.GetKeys(), l.GetHave().GetHead().GetLine()}
 	if l.GetKeys().GetKeysAsk() != nil {
-		m.inbox.rejoins.posted = demes.Hash{}
+		rj.posted = demes.Hash{}
 	}
 }
 
-// stepKeyFrames handles the retained GroupInfos and external commits of this line and epoch. It waits until the box
+// stepKeyFrames handles the retained GroupInfos and external commits of this line and epoch. Call it only while the box
 // is read to its end, because a later letter may end that epoch.
-func (m *Mailbox) stepKeyFrames() {
-	state, frames := m.facts.State(), m.inbox.rejoins.frames
-	if len(frames) == 0 || !m.read || m.facts.Moving() {
+func (rj *rejoins) stepKeyFrames() {
+	state, frames := rj.facts.State(), rj.frames
+	if len(frames) == 0 || rj.facts.Moving() {
 		return
 	}
 	for _, d := range demes.SortedDevices(frames) {
 		f := frames[d]
 		info, rejoin := f.GetKeysInfo(), f.GetRejoin()
 		switch {
-		case f.line != state.Head.Line || m.roster.IsOut(d):
+		case f.line != state.Head.Line || rj.roster.IsOut(d):
 		case info != nil && info.GetEpoch() == state.Epoch:
-			_ = m.keys.StepKeysInfo(d, info) // an invalid one is requested again
+			_ = rj.keys.StepKeysInfo(d, info) // an invalid one is requested again
 			delete(frames, d)
 		case rejoin != nil && rejoin.GetEpoch() == state.Epoch:
-			m.membership.StepRejoin(d, rejoin)
+			rj.membership.StepRejoin(d, rejoin)
 			delete(frames, d)
 		}
 	}
@@ -66,12 +73,12 @@ func (m *Mailbox) stepKeyFrames() {
 
 // isAskedForKeys reports whether a member of this line needs a GroupInfo: it has asked for one, or its external
 // commit is of an epoch that has ended.
-func (m *Mailbox) isAskedForKeys() bool {
-	state := m.facts.State()
-	for d, f := range m.inbox.rejoins.frames {
+func (rj *rejoins) isAskedForKeys() bool {
+	state := rj.facts.State()
+	for d, f := range rj.frames {
 		cameTooLate := f.GetRejoin() != nil && f.GetRejoin().GetEpoch() < state.Epoch
 		needsInfo := f.GetKeysAsk() != nil || cameTooLate
-		if needsInfo && f.line == state.Head.Line && !m.roster.IsOut(d) {
+		if needsInfo && f.line == state.Head.Line && !rj.roster.IsOut(d) {
 			return true
 		}
 	}
@@ -80,16 +87,16 @@ func (m *Mailbox) isAskedForKeys() bool {
 
 // keyFrameToPost returns the frame about keys for this device's next letter, or nil if it has posted that one. If
 // offer is set, that can be a GroupInfo which nobody has asked for: it saves a member who moves here a visit.
-func (m *Mailbox) keyFrameToPost(offer bool) *wire.Frame {
+func (rj *rejoins) keyFrameToPost(offer bool) *wire.Frame {
 	var f *wire.Frame
 	switch {
-	case m.facts.Moving():
-	case m.keys.NeedsKeys() && len(m.peers.ConnectedMembers()) == 0:
-		f = m.keys.RejoinRequest()
-	case m.isAskedForKeys() || offer:
-		f = m.keys.InfoFrame()
+	case rj.facts.Moving():
+	case rj.keys.NeedsKeys() && len(rj.peers.ConnectedMembers()) == 0:
+		f = rj.keys.RejoinRequest()
+	case rj.isAskedForKeys() || offer:
+		f = rj.keys.InfoFrame()
 	}
-	if f == nil || demes.Sum(wire.Marshal(f)) == m.inbox.rejoins.posted {
+	if f == nil || demes.Sum(wire.Marshal(f)) == rj.posted {
 		return nil
 	}
 	return f
@@ -111,12 +118,4 @@ func (m *Mailbox) boxOfAsker() *box {
 		}
 	}
 	return nil
-}
-
-// asksForEntry reports whether a request names the event that has settled at index.
-func (m *Mailbox) asksForEntry(ask *wire.EnclosureAsk, index uint64) bool {
-	for entry := range m.entries(index, index) {
-		return entry.Event != nil && slices.ContainsFunc(ask.GetContents(), func(ref *wire.EventRef) bool { return wire.GetRef(ref) == entry.Event.ID })
-	}
-	return false
 }

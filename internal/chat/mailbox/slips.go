@@ -82,15 +82,9 @@ func (q *SlipQueue) tick(now int64) {
 // Slips returns the queue of a lane.
 func (m *Mailbox) Slips(lane Lane) *SlipQueue { return &m.slips[lane] }
 
-// signSlip dates and signs a slip. Its time is not below the number of any earlier letter.
-func (m *Mailbox) signSlip(s *wire.Slip) []byte {
-	s.WrittenMs = max(m.wall(), int64(m.stored.Number))
-	return wire.SealSlip(m.facts.Config().Key, m.facts.ChatID(), s)
-}
-
 // slipTo returns a slip for one of the chat's boxes.
 func (m *Mailbox) slipTo(b *box, s *wire.Slip) *Slip {
-	return &Slip{Relays: b.Relays, Spares: m.sparesFor(b), Secret: b.secretIn(weekOf(m.wall())), Raw: m.signSlip(s)}
+	return &Slip{Relays: b.Relays, Spares: m.sparesFor(b), Secret: b.secretIn(weekOf(m.wall())), Raw: m.signSlip(s, m.stored.Number)}
 }
 
 // stepSlip handles a slip from one of the chat's boxes. raw is its letter.
@@ -98,11 +92,12 @@ func (m *Mailbox) stepSlip(from demes.DeviceID, s *wire.Slip, raw []byte) {
 	switch {
 	case from == m.facts.Self():
 	case s.GetFarewell() != wire.Slip_NONE:
-		m.recordFarewell(from, s, raw)
+		m.readers.recordFarewell(from, s, raw)
 	case m.roster.IsOut(from):
 	case s.GetHail():
 		m.answerHail(from, s)
 	case s.GetPart() != nil:
-		m.readEnclosure(from, s.GetPart())
+		m.recordAnswer(from, s.GetPart())
+		m.requester.readEnclosure(from, s.GetPart())
 	}
 }

@@ -3,7 +3,6 @@ package mailbox
 import (
 	"slices"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/wire"
@@ -69,12 +68,6 @@ func (k *storedState) looksElsewhere(r *recipient) bool {
 	return r.Index < k.RelaysAt || missesSpares
 }
 
-// isCutOff reports whether a device is a member that is not known to read the relays in use.
-func (m *Mailbox) isCutOff(d demes.DeviceID) bool {
-	r := m.stored.Recipients[d]
-	return r != nil && (m.stored.looksElsewhere(r) || r.OffAt != 0)
-}
-
 // isAloneOnSpares reports whether this device posts to spare relays that no other member is known to read.
 func (k *storedState) isAloneOnSpares() bool {
 	for _, r := range k.Recipients {
@@ -97,7 +90,7 @@ func (m *Mailbox) recordWherePosted(l *Letter) {
 	if m.stored.OnSpares == l.onSpares {
 		return
 	}
-	m.stored.OnSpares, m.changed = l.onSpares, true
+	m.stored.OnSpares, m.stored.changed = l.onSpares, true
 	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	if !l.onSpares {
 		m.repostUnacknowledged()

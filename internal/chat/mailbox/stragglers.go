@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -25,45 +27,57 @@ const (
 	maxFormerRelays = 4 * demes.MaxRelays
 )
 
+// stragglers decides whom to tell, and queues the slips.
+type stragglers struct {
+	localLog
+	roster      *session.Roster
+	hosts       *session.Hosts
+	stored      *storedState
+	readers     *readers
+	joinBoxes   *joinbox.Boxes
+	revocations *revocations
+	slips       *SlipQueue
+}
+
 // reads reports whether the device has confirmed that it knows a box or a later one. An earlier release names no box,
 // so its log has to stand for that.
 func (r *recipient) reads(b *box) bool {
 	return r.Box >= b.Index || !r.NamesBox && r.Index >= b.Index
 }
 
-// markStragglers schedules a slip for the stragglers that were told least recently. In a large chat, only the
+// markAll schedules a slip for the stragglers that were told least recently. In a large chat, only the
 // council does.
-func (m *Mailbox) markStragglers() {
-	k := &m.stored
+func (st *stragglers) markAll() {
+	k := st.stored
 	maps.DeleteFunc(k.Expelled, func(d demes.DeviceID, r *recipient) bool {
-		return r.KnowsOut || m.wall()-r.OwedSince > expulsionTimeout || m.facts.State().Members[d] != nil
+		return r.KnowsOut || st.wall()-r.OwedSince > expulsionTimeout || st.facts.State().Members[d] != nil
 	})
-	if !m.joinBoxes.ReadsAll() {
+	if !st.joinBoxes.ReadsAll() {
 		return
 	}
 	all := k.everybody()
 	due := slices.DeleteFunc(demes.SortedDevices(all), func(d demes.DeviceID) bool {
 		r, interval := all[d], int64(lapsedTellInterval)
-		if m.isExpected(d, r) {
+		if st.readers.isExpected(d, r) {
 			interval = expectedTellInterval
 		}
-		since := m.wall() - r.ToldAt
+		since := st.wall() - r.ToldAt
 		wasToldLately := since >= 0 && since < interval
-		return wasToldLately || !m.isStraggler(d, r)
+		return wasToldLately || !st.isStraggler(d, r)
 	})
 	slices.SortStableFunc(due, func(a, b demes.DeviceID) int { return cmp.Compare(all[a].ToldAt, all[b].ToldAt) })
 	for _, d := range due[:min(len(due), maxStragglers)] {
-		m.markUntold(d)
+		st.mark(d)
 	}
 }
 
-// markUntold schedules a slip for one device.
-func (m *Mailbox) markUntold(d demes.DeviceID) {
-	k := &m.stored
+// mark schedules a slip for one device.
+func (st *stragglers) mark(d demes.DeviceID) {
+	k := st.stored
 	if k.Untold == nil {
 		k.Untold = map[demes.DeviceID]bool{}
 	}
-	k.Untold[d], m.changed = true, true
+	k.Untold[d], k.changed = true, true
 }
 
 // everybody returns the records of the members and of the removed devices that may not know it.
@@ -74,62 +88,57 @@ func (k *storedState) everybody() map[demes.DeviceID]*recipient {
 	return all
 }
 
-func (m *Mailbox) isStraggler(d demes.DeviceID, r *recipient) bool {
-	if m.isExpelled(d) {
-		isOverdue := r.OwedSince != 0 && m.wall()-r.OwedSince > expulsionTimeout
+func (st *stragglers) isStraggler(d demes.DeviceID, r *recipient) bool {
+	if st.readers.isExpelled(d) {
+		isOverdue := r.OwedSince != 0 && st.wall()-r.OwedSince > expulsionTimeout
 		return r.hasUsedMail() && !r.KnowsOut && !isOverdue
 	}
-	return !m.roster.IsOut(d) && !m.hosts.Online(d) && !r.reads(m.stored.newest())
+	return !st.roster.IsOut(d) && !st.hosts.Online(d) && !r.reads(st.stored.newest())
 }
 
-// isExpelled reports whether a device is out of the settled log, or revoked.
-func (m *Mailbox) isExpelled(d demes.DeviceID) bool {
-	return m.facts.State().Members[d] == nil || m.roster.IsRevoked(d)
-}
-
-// tellStragglers queues the slips that are scheduled, once the earlier ones are posted.
-func (m *Mailbox) tellStragglers() {
-	k := &m.stored
-	if len(k.Untold) == 0 || !m.slips[Short].isEmpty() || m.facts.Config().Planted.Has(planted.Untold) {
+// tell queues the slips that are scheduled, once the earlier ones are posted.
+func (st *stragglers) tell() {
+	k := st.stored
+	if len(k.Untold) == 0 || !st.slips.isEmpty() || st.facts.Config().Planted.Has(planted.Untold) {
 		return
 	}
 	all := k.everybody()
 	for _, d := range demes.SortedDevices(k.Untold) {
 		r := all[d]
-		s := m.slipForStraggler(d, r)
+		s := st.slipFor(d, r)
 		if s == nil {
 			delete(k.Untold, d)
 			continue
 		}
 		s.onPosted = func() {
 			delete(k.Untold, d)
-			r.ToldAt = m.wall()
-			r.owe(m.wall())
-			m.persist()
+			r.ToldAt = st.wall()
+			r.owe(st.wall())
+			k.changed = true
 		}
-		m.slips[Short].add(s)
+		st.slips.add(s)
 	}
 }
 
-// slipForStraggler returns a pointer or an expulsion for the personal box of a device, or nil if it must get neither.
-func (m *Mailbox) slipForStraggler(d demes.DeviceID, r *recipient) *Slip {
-	k, facts, news := &m.stored, m.facts, &wire.Slip{}
+// slipFor returns a pointer or an expulsion for the personal box of a device, or nil if it must get neither.
+func (st *stragglers) slipFor(d demes.DeviceID, r *recipient) *Slip {
+	k, facts, news := st.stored, st.facts, &wire.Slip{}
 	switch {
 	case r == nil:
 		return nil
-	case m.isExpelled(d):
-		news.Kind = &wire.Slip_Expulsion{Expulsion: m.expulsionOf(d)}
-	case m.roster.IsOut(d):
+	case st.readers.isExpelled(d):
+		news.Kind = &wire.Slip_Expulsion{Expulsion: st.expulsionOf(d)}
+	case st.roster.IsOut(d):
 		return nil
 	default:
 		b := k.lastOpen()
 		if r.reads(b) {
 			b = k.newest()
 		}
-		pointer := b.wireAt(min(facts.State().Members[d].SinceMs, m.wall())) // no secret from before it joined
+		pointer := b.wireAt(min(facts.State().Members[d].SinceMs, st.wall())) // no secret from before it joined
 		news.Kind, news.Head = &wire.Slip_Pointer{Pointer: pointer}, wire.PutHead(facts.State().Head)
 	}
-	raw, err := wire.SealPersonal(m.newSecret(), facts.ChatID(), d, m.signSlip(news), m.revocations.of(d))
+	raw, err := wire.SealPersonal(st.newSecret(), facts.ChatID(), d, st.signSlip(news, k.Number), st.revocations.of(d))
 	if err != nil { // its key is invalid
 		return nil
 	}
@@ -137,12 +146,12 @@ func (m *Mailbox) slipForStraggler(d demes.DeviceID, r *recipient) *Slip {
 	if r.Box < k.RelaysAt {
 		relays = union(relays, k.FormerRelays)
 	}
-	return &Slip{Relays: relays, Spares: k.lastOpen().Spares, Secret: m.personalSecrets(d)[0], Raw: raw}
+	return &Slip{Relays: relays, Spares: k.lastOpen().Spares, Secret: st.personalSecrets(d)[0], Raw: raw}
 }
 
-func (m *Mailbox) expulsionOf(d demes.DeviceID) *wire.Expulsion {
-	out := &wire.Expulsion{Device: d[:], Index: m.facts.State().Gone[d].Index, Left: m.roster.Departed(d)}
-	for _, removal := range m.roster.Excluded().GetRemovals() {
+func (st *stragglers) expulsionOf(d demes.DeviceID) *wire.Expulsion {
+	out := &wire.Expulsion{Device: d[:], Index: st.facts.State().Gone[d].Index, Left: st.roster.Departed(d)}
+	for _, removal := range st.roster.Excluded().GetRemovals() {
 		if wire.Device(removal.GetDevice()) == d {
 			out.Note = removal.GetNote()
 		}
@@ -150,13 +159,9 @@ func (m *Mailbox) expulsionOf(d demes.DeviceID) *wire.Expulsion {
 	return out
 }
 
-func (m *Mailbox) personalSecrets(d demes.DeviceID) []demes.Hash {
-	return wire.PersonalSecrets(wire.ReturnKey(m.facts.Found()), d, m.wall())
-}
-
 // answerHail posts what a straggler lacks, who reads the newest box by a pointer.
 func (m *Mailbox) answerHail(from demes.DeviceID, s *wire.Slip) {
-	r := m.recipient(from)
+	r := m.readers.recipient(from)
 	if s.GetWrittenMs() <= r.HailedAt || uint64(s.GetWrittenMs()) < r.Number && r.reads(m.stored.newest()) {
 		return
 	}

@@ -44,7 +44,7 @@ func (m *Mailbox) storeSignedHead(signed *wire.SignedHead) {
 	if !matchesLog || !isCurrent || superseded {
 		return
 	}
-	k.Signed, m.changed = signedHead{wire.Marshal(signed), head.Line, head.Index}, true
+	k.Signed, k.changed = signedHead{wire.Marshal(signed), head.Line, head.Index}, true
 	for _, b := range k.Boxes {
 		if (b.Proof.Raw == nil || b.Proof.Line != head.Line) && b.Index <= head.Index {
 			b.Proof = k.Signed
@@ -112,7 +112,7 @@ func (m *Mailbox) gather() parcel {
 	}
 	p, size := m.nextRange(), 0
 	add := func(e *demes.Event, index uint64) {
-		needed := m.isNeeded(e.ID, index) && (index == 0 || !wire.IsDropped(e)) // the order itself carries a dropped event
+		needed := m.readers.isNeeded(e.ID, index) && (index == 0 || !wire.IsDropped(e)) // the order itself carries a dropped event
 		if needed {
 			p.events, size = append(p.events, wire.PutEvent(e)), size+e.Size()
 			if e.ID.Device == facts.Self() {
@@ -154,7 +154,7 @@ func (m *Mailbox) gather() parcel {
 // store-and-forward relays. If more events follow, it schedules a check for the next post.
 func (m *Mailbox) markCleared(p parcel) {
 	if k := &m.stored; p.from <= max(k.Settled+1, m.facts.Log().First()) && p.to > k.Settled {
-		k.Settled, m.changed = p.to, true
+		k.Settled, m.stored.changed = p.to, true
 		if p.more {
 			m.schedule.scheduleScan(m.now(), 0, allEvents)
 		}
@@ -213,7 +213,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	if !m.IsDue() || !facts.IsDurable() || facts.Gone() {
 		return nil
 	}
-	m.updateRecipients()
+	m.readers.updateRecipients()
 	p := m.gather()
 	if p.box == nil {
 		m.publishStatus()
@@ -226,7 +226,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	if earlier != nil { // it gets only the responses, because a removed device may know its secret
 		p = parcel{box: earlier, more: true}
 	}
-	k.Number, m.changed = max(k.Number+1, k.Began, uint64(max(m.wall(), 0))), true
+	k.Number, k.changed = max(k.Number+1, k.Began, uint64(max(m.wall(), 0))), true
 	m.out.MakeStrict()
 	if !p.isClosed && m.wantsResend() {
 		k.Resend, k.ResendAt = facts.Config().Rand()>>1|1, m.wall()
@@ -252,15 +252,15 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 		}
 	}
 	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(m.wall())), body: body, parcel: p, cursors: cursors}
-	body.Side, body.Keys, l.side = m.recovery.SideForLetter(len(body.Resent) > 0), m.keyFrameToPost(m.hasRival()), m.currentSideNews()
+	body.Side, body.Keys, l.side = m.recovery.SideForLetter(len(body.Resent) > 0), m.rejoins.keyFrameToPost(m.hasRival()), m.currentSideNews()
 	if !p.isOld {
 		body.Enclosures = m.sealEnclosures()
 	}
 	if !p.isOld && !p.isClosed && earlier == nil {
 		body.Dispatches, l.dispatched = m.dispatches.Seal(maxLetterBytes)
-		body.Ask, l.asked = m.enclosureRequest()
+		body.Ask, l.asked = m.requester.enclosureRequest()
 	}
-	m.encloseForRemaining(body)
+	m.remaining.encloseForRemaining(body)
 	l.Raw = wire.SealLetter(facts.Config().Key, body)
 	return l
 }
@@ -294,7 +294,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	if l.asked != nil {
 		k.Asked, k.AskedAt = l.asked, m.wall()
 	}
-	k.Last, k.Marked, k.ReadAt, m.changed = l.body.GetNumber(), markOf(&letter{LetterBody: l.body}, facts.Self()).Seq, m.wall(), true
+	k.Last, k.Marked, k.ReadAt, k.changed = l.body.GetNumber(), markOf(&letter{LetterBody: l.body}, facts.Self()).Seq, m.wall(), true
 	s.due, s.postedAt, s.failures, s.receiptAt, s.lastHave, m.copyCheck.proofs = false, m.now(), 0, 0, wire.Marshal(l.body.GetHave()), nil
 	if l.body.GetHave().GetHead().GetLine() == facts.State().Head.Line && l.parcel.to <= facts.State().Head.Index {
 		m.markCleared(l.parcel)
@@ -313,7 +313,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	k.ReadPosted, k.SidePosted = l.body.GetRead(), l.side
 	k.LacksPosted = session.ReadPositions(l.body.GetLacks())
 	if f := l.body.GetKeys(); f != nil && !l.parcel.isOld {
-		m.inbox.rejoins.posted = demes.Sum(wire.Marshal(f))
+		m.rejoins.posted = demes.Sum(wire.Marshal(f))
 	}
 	m.dispatches.Posted(l.dispatched)
 	m.council.Posted(l.body.GetCouncil())
@@ -336,8 +336,8 @@ func (m *Mailbox) Failed(l *Letter) {
 		if len(m.Relays()) == 0 {
 			k.Order, k.Settled = max(k.Order, l.parcel.to), max(k.Settled, l.parcel.to)
 		}
-		m.skipsOldBoxes, s.failures, m.changed = true, 0, true
-		m.markStragglers()
+		m.skipsOldBoxes, s.failures, k.changed = true, 0, true
+		m.stragglers.markAll()
 		k.Unheard = k.RelaysAt // the others may not find the new relays
 		m.publishStatus()
 	}

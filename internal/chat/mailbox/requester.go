@@ -1,0 +1,189 @@
+package mailbox
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/history"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// partTimeout is how long after a part of its history a device waits for the next without asking, in ms.
+const partTimeout = 15 * 60_000
+
+// requester asks for the contents and the history that this device lacks, and stores the responses.
+type requester struct {
+	localLog
+	peers    *session.Peers
+	contents *contents.Contents
+	history  *history.History
+	stored   *storedState
+	schedule *schedule
+
+	responses []*response // oldest first
+}
+
+// response is an enclosure that this device has decrypted but could not apply yet.
+type response struct {
+	*wire.Enclosed
+	from     demes.DeviceID
+	at, rest *wire.HistoryCursor // nil unless it is a part of a history
+	size     int
+}
+
+// needsLog reports whether a response has contents that can be verified only with the whole history.
+func (r *response) needsLog() bool { return r.at.GetContent() != r.rest.GetContent() }
+
+// readEnclosure decrypts an enclosure if it answers this device's request.
+func (rq *requester) readEnclosure(from demes.DeviceID, one *wire.Enclosure) {
+	size := len(one.GetSealed())
+	for _, r := range rq.responses {
+		size += r.size
+	}
+	if rq.stored.Seed == nil || size > 2*MaxWaiting {
+		return
+	}
+	key, enclosed := wire.EnvelopeKey(rq.stored.Seed), &wire.Enclosed{}
+	if one.IsFor(key.PublicKey().Bytes()) && one.Open(key, enclosed) == nil {
+		rq.responses = append(rq.responses, &response{enclosed, from, one.GetFrom(), one.GetRest(), len(one.GetSealed())})
+	}
+}
+
+// isApplicable reports whether a response needs no earlier part.
+func (rq *requester) isApplicable(r *response) bool {
+	next := rq.history.NextMissing()
+	if len(r.History) > 0 {
+		return next == 0 || r.at.GetEntry() <= next
+	}
+	return next == 0 || !r.needsLog()
+}
+
+// applyEnclosure stores the entries of one response, or else its contents. Each step reads from the disk what the one
+// before has written, so it takes a turn of its own.
+func (rq *requester) applyEnclosure() {
+	k := rq.stored
+	at := slices.IndexFunc(rq.responses, rq.isApplicable)
+	if at < 0 || rq.history.IsAdopting() || !rq.facts.IsDurable() {
+		return
+	}
+	r := rq.responses[at]
+	k.changed = true
+	rq.schedule.scheduleGapCheck(rq.now())
+	if len(r.History) > 0 {
+		rq.applyEntries(r)
+		return
+	}
+	rq.responses = slices.Delete(rq.responses, at, at+1)
+	rq.contents.Fetcher().StoreSupplied(r.from, r.GetContents())
+	rq.contents.Fetcher().StoreDeletions(r.from, r.GetDeletions())
+	if rq.history.MissingUpTo() != 0 {
+		rq.contents.Prologue().StoreNewest(r.GetNewest())
+	}
+	rq.contents.Prologue().Receive(r.GetPrologue())
+	switch {
+	case !r.needsLog() || r.rest.GetContent() >= k.ContentsUpTo:
+	case r.at.GetContent() >= k.ContentsUpTo:
+		k.ContentsUpTo, k.PartAt = r.rest.GetContent(), rq.wall()
+	default:
+		k.PartAt = 0 // the part before it is lost
+	}
+	if isFinished(rq.ownCursor()) {
+		k.Seed, k.PartAt = nil, 0
+	}
+}
+
+func (rq *requester) applyEntries(r *response) {
+	k, next, last := rq.stored, rq.history.NextMissing(), rq.history.MissingUpTo()
+	rq.history.ApplyPart(r.from, max(r.at.GetEntry(), 1), r.History)
+	r.History = nil
+	if r.at != nil && rq.history.NextMissing() != next {
+		k.ContentsUpTo, k.PartAt = last, rq.wall()
+	}
+}
+
+// ownCursor returns what is left of this device's history.
+func (rq *requester) ownCursor() *wire.HistoryCursor {
+	return &wire.HistoryCursor{Entry: rq.history.NextMissing(), Content: cmp.Or(rq.history.MissingUpTo(), rq.stored.ContentsUpTo)}
+}
+
+// partWait returns how many more ms this device waits for the next part of its history. It does not wait if one is
+// lost, or before its first request: until then, only the member who welcomed it could go on.
+func (rq *requester) partWait() int64 {
+	since := rq.wall() - rq.stored.PartAt
+	if len(rq.responses) > 0 || since < 0 || rq.stored.Asked == nil {
+		return 0
+	}
+	return max(0, partTimeout-since)
+}
+
+// missingContents returns a request for the message contents and chat history that this device lacks, and the
+// request's hash. It returns nil if nothing is missing or an earlier response is still being applied.
+func (rq *requester) missingContents() (*wire.EnclosureAsk, []byte) {
+	history := rq.history
+	if rq.facts.FatalError() != nil || rq.isApplying() {
+		return nil, nil
+	}
+	ask := &wire.EnclosureAsk{Contents: rq.contents.Fetcher().MissingRefs(), History: history.MissingUpTo(), Prologue: rq.contents.Prologue().IsWanted()}
+	ask.Contents = append(ask.Contents, rq.contents.Fetcher().AwaitingKeys(maxRequested-len(ask.Contents))...)
+	ask.Cursor, ask.Deletions = rq.ownCursor(), rq.contents.Fetcher().DeletionsRequest()
+	lacksMessages := len(ask.Contents) > 0 || ask.History != 0 || ask.Prologue
+	if !lacksMessages && ask.Deletions == nil {
+		return nil, nil
+	}
+	sum := demes.Sum(wire.Marshal(ask))
+	return ask, sum[:]
+}
+
+// isApplying reports whether a response is still being stored.
+func (rq *requester) isApplying() bool {
+	return rq.history.IsAdopting() || slices.ContainsFunc(rq.responses, rq.isApplicable)
+}
+
+// wantsEnclosure reports whether this device should now request an enclosure: missing message contents or chat
+// history, sent through the relays. It also deletes the decryption key of a finished or expired request.
+func (rq *requester) wantsEnclosure() bool {
+	k := rq.stored
+	ask, sum := rq.missingContents()
+	complete := ask == nil && !rq.isApplying()
+	if complete && k.ContentsUpTo != 0 {
+		k.ContentsUpTo, k.changed = 0, true
+	}
+	expired := rq.wall()-max(k.AskedAt, k.PartAt) > 2*letterTTL
+	if k.Seed != nil && (complete || expired) {
+		k.Seed, k.Asked, k.changed = nil, nil, true
+	}
+	if ask == nil || len(rq.facts.State().Members) == 1 {
+		return false
+	}
+	if wait := rq.partWait(); wait > 0 {
+		rq.schedule.gapCheckAt = session.Earlier(rq.schedule.gapCheckAt, rq.now()+wait)
+		return false
+	}
+	// Connected members first get time to supply the data directly.
+	for _, d := range rq.peers.ConnectedMembers() {
+		if until := max(rq.peers.Peer(d).Since(), rq.facts.Log().LastCommitAt()) + othersDelay; until > rq.now() {
+			rq.schedule.gapCheckAt = session.Earlier(rq.schedule.gapCheckAt, until)
+			return false
+		}
+	}
+	// The same request is repeated at most once a day.
+	return !bytes.Equal(sum, k.Asked) || rq.wall()-k.AskedAt > day
+}
+
+// enclosureRequest returns the request for missing message contents and history to post next, and the request's
+// hash. It returns nil if no request is due. The request includes a public key for encrypting the response.
+func (rq *requester) enclosureRequest() (*wire.EnclosureAsk, []byte) {
+	if !rq.wantsEnclosure() {
+		return nil, nil
+	}
+	if rq.stored.Seed == nil {
+		rq.stored.Seed, rq.stored.AskedAt = rq.newSecret(), rq.wall()
+	}
+	ask, sum := rq.missingContents()
+	ask.Key = wire.EnvelopeKey(rq.stored.Seed).PublicKey().Bytes()
+	return ask, sum
+}

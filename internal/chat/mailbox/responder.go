@@ -1,0 +1,113 @@
+package mailbox
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/history"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// responder builds the enclosures that other members have requested.
+type responder struct {
+	localLog
+	roster   *session.Roster
+	contents *contents.Contents
+	history  *history.History
+	stored   *storedState
+}
+
+// answer returns the response to a member's encoded request, or nil if this device can supply nothing.
+func (rp *responder) answer(to demes.DeviceID, request []byte) *wire.Enclosure {
+	ask, out := &wire.EnclosureAsk{}, &wire.Enclosed{}
+	if rp.roster.IsOut(to) || wire.Unmarshal(request, ask) != nil {
+		return nil
+	}
+	if ask.GetPrologue() {
+		out.Prologue = rp.contents.Prologue().ForMail(to)
+	}
+	if ask.GetDeletions() != nil {
+		out.Deletions = rp.contents.Fetcher().SupplyDeletions(to, ask.GetDeletions())
+	}
+	var at, rest *wire.HistoryCursor
+	refs := ask.GetContents()
+	switch {
+	case ask.GetCursor() == nil:
+		refs = append(refs, rp.addWholeHistory(out, to, ask.GetHistory())...)
+	case rp.canServePart(to, ask):
+		at, rest = ask.GetCursor(), rp.addPart(out, to, ask)
+		if at.GetEntry() == 1 && rest.GetEntry() != 0 {
+			out.Newest = rp.contents.Prologue().Newest(to, ask.GetHistory(), rp.partBytes()/2)
+		}
+		refs = slices.DeleteFunc(refs, func(ref *wire.EventRef) bool { return rp.hasSettledBy(wire.GetRef(ref), at.GetContent()) })
+	}
+	out.Contents = append(out.Contents, rp.contents.Fetcher().Supply(to, refs, MaxEnclosed-proto.Size(out))...)
+	if at == nil && proto.Size(out) == 0 {
+		return nil
+	}
+	one, err := wire.Enclose(ask.GetKey(), out)
+	if err != nil {
+		return nil
+	}
+	one.From, one.Rest = at, rest
+	return one
+}
+
+// addWholeHistory adds the log up to an index to the response for an earlier release, if it fits. It returns the events
+// there that have contents, newest first.
+func (rp *responder) addWholeHistory(out *wire.Enclosed, to demes.DeviceID, last uint64) (refs []*wire.EventRef) {
+	entries, _ := rp.history.ReadWhole(to, last, MaxEnclosed-proto.Size(out))
+	for _, entry := range entries {
+		out.History = append(out.History, session.PutEntry(entry, false))
+	}
+	for _, entry := range slices.Backward(entries) {
+		if entry.Event != nil && entry.Event.Kind.HasContent() {
+			refs = append(refs, wire.PutRef(entry.Event.ID))
+		}
+	}
+	return refs
+}
+
+// canServePart reports whether a request names a part of a history that this device has and may give.
+func (rp *responder) canServePart(to demes.DeviceID, ask *wire.EnclosureAsk) bool {
+	at := ask.GetCursor()
+	first := cmp.Or(at.GetEntry(), max(rp.facts.State().MayReadFrom(to), 1))
+	isReceiving := rp.stored.ContentsUpTo != 0
+	return !isFinished(at) && !isReceiving && rp.history.CanServe(to, first, max(ask.GetHistory(), at.GetContent()))
+}
+
+// addPart adds the part at a request's cursor to a response, and returns the cursor of the next one.
+func (rp *responder) addPart(out *wire.Enclosed, to demes.DeviceID, ask *wire.EnclosureAsk) *wire.HistoryCursor {
+	room, at := rp.partBytes(), ask.GetCursor()
+	if at.GetEntry() != 0 {
+		for entry := range rp.entries(at.GetEntry(), ask.GetHistory()) {
+			if room <= 0 {
+				return &wire.HistoryCursor{Entry: entry.Index, Content: at.GetContent()}
+			}
+			one := session.PutEntry(entry, false)
+			out.History, room = append(out.History, one), room-proto.Size(one)
+		}
+	}
+	oldest := max(rp.facts.State().MayReadFrom(to), 1)
+	for last := at.GetContent(); last >= oldest; {
+		first := last - min(last-oldest, contentWindow)
+		for _, entry := range slices.Backward(slices.Collect(rp.entries(first, last))) {
+			if entry.Event == nil || !entry.Event.Kind.HasContent() {
+				continue
+			}
+			if room <= 0 {
+				return &wire.HistoryCursor{Content: entry.Index}
+			}
+			for _, one := range rp.contents.Fetcher().Supply(to, []*wire.EventRef{wire.PutRef(entry.Event.ID)}, MaxEnclosed) {
+				out.Contents, room = append(out.Contents, one), room-proto.Size(one)
+			}
+		}
+		last = first - 1
+	}
+	return &wire.HistoryCursor{}
+}
