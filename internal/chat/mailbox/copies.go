@@ -86,8 +86,11 @@ func (m *Mailbox) detectForks(l *letter) {
 	}
 }
 
-// AwaitsMember reports whether this device may not sign until a member has answered a request that a relay has.
+// AwaitsMember reports whether this device may not sign, or cannot reach the newest box, until a member has answered
+// a request that a relay has.
 func (m *Mailbox) AwaitsMember() bool {
 	isPosted := m.stored.Resend != 0 && m.stored.Last >= uint64(m.stored.ResendAt)
-	return m.IsOn() && isPosted && !m.facts.Checked()
+	awaitsCheck := isPosted && !m.facts.Checked()
+	hasHailed := m.isLeftBehind() && slices.ContainsFunc(m.stored.Leads, func(l *lead) bool { return l.isHailPosted })
+	return m.IsOn() && (awaitsCheck || hasHailed)
 }

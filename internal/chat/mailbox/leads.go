@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -26,7 +27,7 @@ type lead struct {
 	Line    uint64 // of its sender
 	Written int64  // Unix ms, by its sender's clock
 
-	hailed bool // in this run
+	hailed, isHailPosted bool // in this run
 }
 
 type expulsion struct {
@@ -126,7 +127,12 @@ func (m *Mailbox) hailLeads() {
 	for _, l := range m.stored.distinctLeads(weekOf(m.wall())) {
 		if !l.hailed {
 			l.hailed = true
-			m.slips[Short].add(m.slipTo(&l.box, &wire.Slip{Head: wire.PutHead(m.facts.State().Head), Kind: &wire.Slip_Hail{Hail: true}}))
+			hail := m.slipTo(&l.box, &wire.Slip{Head: wire.PutHead(m.facts.State().Head), Kind: &wire.Slip_Hail{Hail: true}})
+			hail.onPosted = func() {
+				l.isHailPosted = true
+				m.out.Notify(session.Notice{Kind: session.NoticeMode})
+			}
+			m.slips[Short].add(hail)
 		}
 	}
 }

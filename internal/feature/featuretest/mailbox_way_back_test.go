@@ -70,8 +70,8 @@ func TestAMemberReturnsAfterMonthsAndManyChanges(t *testing.T) {
 		w.weekly(3, cy) // a mere member is left to tell him
 		w.visit(ben, w.says(ben, "Two"), func() {
 			time.Sleep(3 * time.Second)
-			if w.last(ben).Mailed {
-				t.Error("a message in a box that nobody reads is shown as mailed")
+			if w.last(ben).Mailed || !ben.View(w.chat).AwaitsMember {
+				t.Error("a message in a box that nobody reads is not shown as waiting for a member")
 			}
 		})
 		w.visit(cy)
