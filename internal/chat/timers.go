@@ -33,7 +33,7 @@ var otherTimers = slices.Concat(memberTimers, cleanupTimers)
 
 // cleanupTimers delete expired data. They keep running after this device has left the chat.
 var cleanupTimers = []timer{
-	{func(c *Chat) int64 { return byWallClock(c, c.keys.PruneAt()) }, func(c *Chat) { c.keys.Prune() }},
+	{pruneKeysAt, func(c *Chat) { c.keys.Prune() }},
 	{expiryAt, func(c *Chat) { c.contents.Timers().DeleteExpired() }},
 	{func(c *Chat) int64 { return c.contents.ClearAt() }, func(c *Chat) { c.contents.ClearNextBatch() }},
 }
@@ -165,6 +165,15 @@ func moveAt(c *Chat) int64 {
 func noHostAt(c *Chat) int64 {
 	if c.hosts.Raft().LostAt() != 0 && c.facts.Mode() == demes.ModeSettled {
 		return c.hosts.Raft().LostAt() + c.facts.Config().Timing.ProvisionalAfter()
+	}
+	return 0
+}
+
+// pruneKeysAt returns the time to delete the keys of an ended epoch, in monotonic ms, or 0 if there are none. Keys that
+// expired while this device was off first open the letters that were posted meanwhile.
+func pruneKeysAt(c *Chat) int64 {
+	if at := byWallClock(c, c.keys.PruneAt()); at != 0 {
+		return max(at, c.mailbox.FirstReadDeadline())
 	}
 	return 0
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // offerTTL is how long an invitation is retransmitted to a person who has not joined.
-const offerTTL = 28 * 24 * time.Hour
+const offerTTL = 90 * 24 * time.Hour
 
 // mailed is the body of a frame that has arrived through a chat's mailbox.
 type mailed[T any] struct {
@@ -67,6 +67,9 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) 
 	relays := o.mail.Relays(id)
 	// The invitees join through the new chat's mailbox, so nothing is sent unless that chat has one.
 	if len(relays) == 0 {
+		if len(o.carriersTo(to)) > 0 { // there may have been none to inherit when the person was invited
+			_ = o.ensureMailboxFor(ctx, id, to) // the next call retries
+		}
 		return false
 	}
 	link.Contacts[0].Relays = relays

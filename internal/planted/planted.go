@@ -68,4 +68,6 @@ const (
 	Backdated = SameCallKey + 1 + iota // T1: a guest gives receipts for messages from before the join
 	Stateless                          // T3: a prologue has its messages without their amends
 	Untold                             // M1: nobody tells a straggler of the newest box, or of its removal
+	Premature                          // M2: a device deletes the keys of ended epochs before it has read its letters
+	Discreet                           // M3: letters carry no revocations
 )

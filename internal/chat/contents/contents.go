@@ -335,7 +335,9 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 		c.deleteLocally(e)
 	}
 	// Expiry counts from the entry's log timestamp.
-	if len(e.Plain) > 1 {
+	if beginsBox(e) {
+		defer c.timers.expire(e, c.timers.settledExpiry(entry))
+	} else if len(e.Plain) > 1 {
 		c.timers.expire(e, session.Earlier(c.timers.settledExpiry(entry), c.timers.unsettledExpiry(e))) // log time may be ahead of this clock
 	}
 	if e.Kind == demes.KindAmend {

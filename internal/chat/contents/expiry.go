@@ -70,10 +70,16 @@ func (ts *Timers) settledExpiry(entry *journal.Entry) int64 {
 // unsettledExpiry returns the expiry time for an uncommitted disappearing message, in Unix ms: now, plus the
 // message's timer, plus a grace period for committing it. It returns 0 if the message has no timer.
 func (ts *Timers) unsettledExpiry(e *demes.Event) int64 {
-	if after := ts.authorTimer(e); after > 0 {
+	if after := ts.authorTimer(e); after > 0 && !beginsBox(e) {
 		return ts.facts.Now().Wall + after + SettleTimeout
 	}
 	return 0
+}
+
+// beginsBox reports whether e changes the chat's mailbox. Its timer only deletes a secret after use, so it must not
+// cancel the change, however long that takes to settle.
+func beginsBox(e *demes.Event) bool {
+	return e.Kind == demes.KindAmend && wire.AmendIn(e.Plain).GetBoard().GetMailbox() != nil
 }
 
 // expire schedules the deletion of e's content for atMs (Unix ms), or deletes the content now if that time has

@@ -263,6 +263,9 @@ func (m *Mailbox) Restore(values map[string][]byte) error {
 	for _, r := range m.stored.Recipients {
 		r.holds = r.Pending
 	}
+	if m.stored.Vouches { // it used the mailbox in its last run
+		m.inbox.firstReadBy = m.now() + firstReadTimeout
+	}
 	m.version++
 	m.publishStatus()
 	return nil

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -75,6 +76,9 @@ func (m *Mailbox) reviewRevocations() {
 
 // unconfirmedRevocations returns the revocations for the next letter.
 func (m *Mailbox) unconfirmedRevocations() []*wire.Revocation {
+	if m.facts.Config().Planted.Has(planted.Discreet) {
+		return nil
+	}
 	for _, r := range m.stored.Recipients {
 		if !r.KnowsOut && m.revocations.areUnconfirmedBy(r) {
 			return m.revocations.relevant

@@ -9,8 +9,9 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// mailedOfferTimeout is how long a join that another person has offered waits for an answer by mail.
-const mailedOfferTimeout = 28 * 24 * time.Hour
+// mailedOfferTimeout is how long a join that another person has offered waits for an answer by mail: as long as the
+// offer lasts. Its sender does not repeat it once it has admitted this device.
+const mailedOfferTimeout = 90 * 24 * time.Hour
 
 // AcceptOffer starts joining a chat to which another person has offered the user an invite link. It does nothing
 // if this device is already a member or is already joining.

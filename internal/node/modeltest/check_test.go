@@ -199,7 +199,8 @@ func (w *world) checkOutsider(s *snapshot) error {
 
 func (w *world) checkCaughtUp(s, _ *snapshot) error {
 	lacksHost := w.mail == nil && s.chat.Mode != demes.ModeSettled
-	if lacksHost || s.chat.Problem != nil || s.chat.History != nil || s.chat.CatchingUp != nil {
+	isLoading := s.chat.History != nil || s.chat.CatchingUp != nil
+	if lacksHost || isLoading || s.chat.Keys.State != demes.KeysGood || s.chat.Problem != nil {
 		return fmt.Errorf("L2: %s has not caught up", s.name)
 	}
 	return nil
@@ -222,7 +223,7 @@ func (w *world) checkSettled(s, _ *snapshot) error {
 }
 
 func (w *world) checkSameChat(s, ben *snapshot) error {
-	// By mail, a silent chat posts nothing, so a key refresh waits for the next letter.
+	// By mail, a device may refresh its keys while it waits for the checks without a network.
 	mayLackRefresh := w.mail != nil && s.chat.Head != ben.chat.Head
 	if s.chat.EpochCode != ben.chat.EpochCode && !mayLackRefresh {
 		return fmt.Errorf("S9: %s shows another epoch code than Ben", s.name)
@@ -415,7 +416,7 @@ func (w *world) readEverything(s *snapshot, words []string) (map[string]string, 
 func (w *world) checkFiles(s, _ *snapshot) error {
 	for _, m := range w.messages {
 		v := s.byID[m.id]
-		if !s.isOwed(m) || len(v.Files) == 0 || w.mail.isTooOld(v) {
+		if !s.isOwed(m) || len(v.Files) == 0 || !v.Files[0].Here && w.mail.isTooOld(v) {
 			continue
 		}
 		content, err := w.readFile(s, m, v)

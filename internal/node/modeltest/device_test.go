@@ -93,7 +93,7 @@ func (d *device) open() error {
 	clock := node.Clock(0)
 	n, err := node.New(node.Config{
 		Store: profile, Files: files, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
-		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(),
+		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: mailPartBytes,
 		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested},
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {

@@ -8,8 +8,6 @@ import (
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
 	"TestMailWorldsKeepThePromises": "most seeds meet one of the faults below",
-
-	"TestMailUsesSparesInAPrivateChat": "a private chat inherits no spares",
 }
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.

@@ -17,7 +17,7 @@ func (w *mailWorld) check() error {
 	}
 	err = checkEach(members, w.checkComplete, w.checkCaughtUp, w.checkSameChat, w.checkSameRelays, w.checkShownOnce, w.checkGone, w.checkFiles)
 	err = cmp.Or(err, w.checkReceipts(members), w.checkSideMessages(), w.checkOtherChats())
-	if err != nil || !w.settles {
+	if err != nil {
 		return err
 	}
 	err = checkEach(members, w.checkSettled, w.checkSameMessages, w.checkWholeViews)
@@ -36,9 +36,9 @@ func (w *mailWorld) checkSameRelays(s, _ *snapshot) error {
 // maxFileAge is for how long a mailbox carries a file (docs/limits.md).
 const maxFileAge = 30 * day
 
-// isTooOld reports whether a file is missing, and passes maxFileAge before this sync has to end.
+// isTooOld reports whether a file passes maxFileAge before this sync has to end.
 func (w *mailWorld) isTooOld(v demes.MessageView) bool {
-	return w != nil && !v.Files[0].Here && w.syncDeadline.Sub(v.SentAt) > maxFileAge
+	return w != nil && w.syncDeadline.Sub(v.SentAt) > maxFileAge
 }
 
 // finds reports whether a device shows a word in any of its chats.
@@ -78,16 +78,17 @@ func (w *mailWorld) recordNewsOfThefts(d *device) {
 	}
 }
 
-// letThievesRead has each stolen device visit. It must read nothing whose author knew of its revocation.
-func (w *mailWorld) letThievesRead() {
+// checkThieves has each stolen device visit. It must read nothing whose author knew of its revocation.
+func (w *mailWorld) checkThieves() (broken error) {
 	for _, theft := range w.thefts {
 		w.during(theft.stolen, func() {
 			for _, m := range w.messages {
 				since, knows := theft.knownSince[m.sent.by]
 				if knows && m.sent.step >= since && theft.stolen.finds(m.words[0]) {
-					w.fatalf("C2: %s reads %s, which %s wrote after it had news of the revocation", theft.stolen.name, m.words[0], m.sent.by.name)
+					broken = fmt.Errorf("M3: %s reads %s, which %s wrote after it had news of the revocation", theft.stolen.name, m.words[0], m.sent.by.name)
 				}
 			}
 		})
 	}
+	return broken
 }

@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -45,14 +46,16 @@ func (w *mailWorld) drawRelay() *relaytest.Relay {
 	return relay
 }
 
-// closeWhenAllowed kills a device as soon as it says "You can close DeMes", and leaves it off. Each reader must get
-// the message at one visit before the note expires.
 func closeWhenAllowed(w *mailWorld) {
 	w.sync()
-	d := w.drawVisitor()
-	if !d.owner.wantsIn {
-		return
+	if d := w.drawVisitor(); d.owner.wantsIn {
+		w.must(w.checkClosing(d, time.Duration(w.IntN(13*24))*time.Hour))
 	}
+}
+
+// checkClosing kills a device as soon as it says "You can close DeMes", and leaves it off. Each reader must get
+// the message at one visit after the pause.
+func (w *mailWorld) checkClosing(d *device, pause time.Duration) (broken error) {
 	w.arrive(d)
 	word := w.sayPadded(d, 0).words[0]
 	for began := time.Now(); !strings.Contains(d.sign(w.chat), "You can close DeMes"); w.pass(time.Second / 4) {
@@ -61,14 +64,15 @@ func closeWhenAllowed(w *mailWorld) {
 		}
 	}
 	d.kill()
-	w.pass(time.Duration(w.IntN(13*24)) * time.Hour)
+	w.pass(pause)
 	for _, reader := range w.devicesExcept(d) {
 		w.during(reader, func() {
 			if reader.owner.wantsIn && !reader.finds(word) {
-				w.fatalf("T1: %s was told that it can close, and %s does not get %s", d.name, reader.name, word)
+				broken = fmt.Errorf("M2: %s was told that it can close, and %s does not get %s: %s", d.name, reader.name, word, describe(reader))
 			}
 		})
 	}
+	return broken
 }
 
 // writeBulk has somebody write several long texts.
@@ -174,7 +178,7 @@ func stealFromAna(w *mailWorld) {
 	d, stolen := w.ana.devices[kept], w.ana.devices[1-kept]
 	w.during(d, func() { w.revokeStolen(d, stolen) })
 	w.visit(w.drawVisitor(), "say")
-	w.letThievesRead()
+	w.must(w.checkThieves())
 }
 
 // answerPrompts does what the page asks of a user during a sync.

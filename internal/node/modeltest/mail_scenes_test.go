@@ -43,27 +43,29 @@ func TestMailReachesWhoWasAwayForWeeksAfterARemoval(t *testing.T) {
 }
 
 func TestMailTellsOfARevocationWhileACommitWaits(t *testing.T) {
-	mailScene(t, metOnce, func(w *mailWorld, ana, phone, ben, _ *device) {
-		w.inviteGuests(1)
-		w.during(ana, func() {
-			w.pass(time.Minute)
-			w.revokeStolen(ana, phone)
-		})
-		w.visit(ben, "say")
-		if w.thefts[0].knownSince[ben] == 0 {
-			w.fatalf("S6: Ben does not read what Ana wrote after the revocation")
-		}
-		w.letThievesRead()
-	})
+	mailScene(t, metOnce, func(w *mailWorld, _, _, _, _ *device) { w.must(revokeWhileACommitWaits(w)) })
 }
 
-// writeLongChat has Ben write 2.3 MB.
+func revokeWhileACommitWaits(w *mailWorld) error {
+	ana, phone, ben := w.ana.devices[0], w.ana.devices[1], w.founder()
+	w.inviteGuests(1)
+	w.during(ana, func() {
+		w.pass(time.Minute)
+		w.revokeStolen(ana, phone)
+	})
+	w.visit(ben, "say")
+	if w.thefts[0].knownSince[ben] == 0 {
+		w.fatalf("S6: Ben does not read what Ana wrote after the revocation")
+	}
+	return w.checkThieves()
+}
+
+// writeLongChat has Ben write as much as fits into about ten parts of a history.
 func (w *mailWorld) writeLongChat() {
 	w.during(w.founder(), func() {
-		for range 150 {
-			w.sayPadded(w.founder(), 15_000)
+		for range 20 {
+			w.sayPadded(w.founder(), mailPartBytes/2)
 		}
-		w.pass(10 * time.Minute)
 	})
 	w.sync()
 }
@@ -101,19 +103,21 @@ func TestMailAdmitsAllGuestsOfALinkTogether(t *testing.T) {
 }
 
 func TestMailTellsARemovedPersonAfterWeeks(t *testing.T) {
-	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
-		w.visit(ben, "remove")
-		for range 2 {
-			w.takeTurns(1, w.devicesExcept(cy)...)
-			w.pass(7 * day)
-		}
-	})
+	mailScene(t, neverMet, func(w *mailWorld, _, _, _, _ *device) { w.must(removeDuringAbsence(w)) })
+}
+
+func removeDuringAbsence(w *mailWorld) error {
+	w.visit(w.founder(), "remove")
+	for range 2 {
+		w.takeTurns(1, w.devicesExcept(w.cy.devices...)...)
+		w.pass(7 * day)
+	}
+	return w.converge()
 }
 
 func TestMailSettlesTexts(t *testing.T) {
 	mailScene(t, metOnce, func(w *mailWorld, _, _, _, _ *device) {
 		w.takeTurns(3, w.devices()...)
-		w.settles = true
 		for _, d := range w.devices() {
 			w.visit(d, "say")
 		}
@@ -169,4 +173,68 @@ func TestMailPromisesNothingForWhoTurnedMailboxesOff(t *testing.T) {
 			}
 		})
 	})
+}
+
+func TestMailBeginsAPrivateChatWithWhoIsAwayForWeeks(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, _, cy *device) {
+		w.visit(cy, "private")
+		w.pass(40 * day)
+	})
+}
+
+func TestMailBeginsAPrivateChatWhoseFounderIsAwayForWeeks(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
+		w.visit(cy, "private")
+		w.visit(ben)
+		w.visit(cy)
+		w.pass(60 * day)
+	})
+}
+
+func TestMailBringsAGuestWhatWasWrittenWhileTheWelcomeWasLost(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, _ *device) {
+		w.inviteGuests(1)
+		w.visit(ben, "say")
+		w.pass(40 * day)
+		w.visit(ben, "say")
+		w.guests[0].devices[0].needsLink = true
+		w.sync()
+	})
+}
+
+func TestMailBeginsAPrivateChatOnceTheMailboxIsOnAgain(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, _, ben, _ *device) {
+		w.during(ben, func() { w.turnMailboxOff(ben) })
+		w.visit(ana, "private")
+	})
+}
+
+func TestMailMovesAMailboxWhoseVotersTakeWeeks(t *testing.T) {
+	mailScene(t, metOnce, func(w *mailWorld, ana, _, ben, _ *device) {
+		w.during(ben, func() { w.setRelays(ben, 1) })
+		for range 3 {
+			for _, voter := range []*device{ana, ben} {
+				w.pass(12 * day)
+				w.visit(voter)
+			}
+		}
+	})
+}
+
+func TestMailReachesWhoRenewedTheirKeysWithoutANetwork(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, _, _ *device) { w.must(closeAfterUnheardRefresh(w)) })
+}
+
+func closeAfterUnheardRefresh(w *mailWorld) error {
+	ben := w.founder()
+	w.pass(8 * day)
+	w.during(ben, func() {
+		before := ben.view().Epoch
+		ben.setOffline(true)
+		w.pass(12 * time.Minute)
+		if ben.view().Epoch == before {
+			w.fatalf("the scene needs a key refresh")
+		}
+	})
+	return w.checkClosing(w.ana.devices[0], 3*day)
 }

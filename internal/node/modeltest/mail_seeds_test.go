@@ -43,7 +43,7 @@ func runMailSeed(t *testing.T, seed uint64) {
 			w.happen(pick(w.world, mailThemes[count-1]))
 		case n < 98:
 			w.mendRelays()
-			w.letThievesRead()
+			w.must(w.checkThieves())
 		default:
 			w.sync()
 		}

@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -13,6 +14,8 @@ const (
 	day = 24 * time.Hour
 	// A visit lasts readTime before the user acts, and postTime after that.
 	readTime, postTime = 10 * time.Second, 10 * time.Second
+	// mailPartBytes is scaled down, so that the log of a seed takes several letters, and its history several parts.
+	mailPartBytes = 8 << 10
 	// maxRounds is after how many daily visits of each device all promises must hold. A decision of the voters takes
 	// three, and a restore needs two in a row, and then the history.
 	maxRounds = 10
@@ -25,7 +28,6 @@ type mailWorld struct {
 	mailSetup
 	allRelays    []*relaytest.Relay
 	isMeeting    bool      // devices connect now
-	settles      bool      // the checks demand that texts settle
 	chosenRelay  string    // by Ben's last decision; empty: the mailbox is off
 	hasFreshLink bool      // Ben has made one during this sync
 	syncDeadline time.Time // of the latest sync
@@ -129,9 +131,14 @@ func (w *mailWorld) takeTurns(days int, devices ...*device) {
 	}
 }
 
-// sync ends all faults, and fails the test unless all promises hold within maxRounds.
+// sync fails the test unless all promises hold within maxRounds.
 func (w *mailWorld) sync() {
 	w.t.Helper()
+	w.must(w.converge())
+}
+
+// converge ends all faults, and has all devices visit daily. It returns a promise that is broken after maxRounds.
+func (w *mailWorld) converge() error {
 	w.tracef("all visit daily")
 	w.mendRelays()
 	w.hasFreshLink, w.syncDeadline = false, time.Now().Add(maxRounds*day)
@@ -143,7 +150,7 @@ func (w *mailWorld) sync() {
 			break
 		}
 		if round == maxRounds {
-			w.fatalf("%v", err)
+			return fmt.Errorf("M1: %w", err)
 		}
 		w.tracef("after round %d: %.150v", round, err)
 		w.stopAll()
@@ -152,6 +159,7 @@ func (w *mailWorld) sync() {
 	w.recordSync()
 	w.stopAll()
 	w.pass(time.Hour)
+	return nil
 }
 
 // visitAndStayOffline has each device visit. It then runs without a network, so that the checks can read it.
@@ -178,7 +186,7 @@ func (w *mailWorld) mendRelays() {
 func (w *mailWorld) finish() {
 	w.t.Helper()
 	w.sync()
-	w.letThievesRead()
+	w.must(w.checkThieves())
 	w.must(w.checkDisks())
 	w.logTrace()
 }

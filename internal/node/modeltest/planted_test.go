@@ -22,6 +22,28 @@ func TestPlantedBugsOfNodesAreCaught(t *testing.T) {
 			t.Errorf("the check of %s did not catch its bug: %v", promise, err)
 		}
 	}
+	for _, c := range mailBugs {
+		synctest.Test(t, func(t *testing.T) {
+			w := newMailWorld(t, 0, c.setup)
+			w.bugs = planted.Only(c.bug)
+			err := c.story(w)
+			if err == nil || !strings.HasPrefix(err.Error(), c.promise+":") {
+				t.Errorf("the check of %s did not catch its bug: %v", c.promise, err)
+			}
+		})
+	}
+}
+
+// mailBugs has a story for each promise of mail. The scenes play these without a bug.
+var mailBugs = []struct {
+	promise string
+	bug     planted.Bug
+	setup   mailSetup
+	story   func(*mailWorld) error
+}{
+	{"M1", planted.Untold, neverMet, removeDuringAbsence},
+	{"M2", planted.Premature, neverMet, closeAfterUnheardRefresh},
+	{"M3", planted.Discreet, metOnce, revokeWhileACommitWaits},
 }
 
 // checkLateGuest returns the first broken promise after a guest has joined without the history.
