@@ -225,3 +225,14 @@ func TestTheShellSaysFirstThatALinkHasExpired(t *testing.T) {
 		s.wantShown("join "+link, "By this computer's clock, the link expired")
 	})
 }
+
+func TestAnInvitePromisesNothingWhileItsRelaysAreDown(t *testing.T) {
+	withRelay(t, func(s *scene, relay *relaytest.Relay, _ func(*node.Config)) {
+		s.ann.Found("Ducks")
+		s.run("network", "--mailboxes", "on")
+		s.wantShown("invite", "Guests can open this link while you are offline")
+		relay.SetDown(true)
+		time.Sleep(time.Second)
+		s.wantShown("invite", "The mailbox servers in this link do not work now")
+	})
+}

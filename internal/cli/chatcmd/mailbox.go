@@ -84,7 +84,7 @@ func closeMailbox(ctx context.Context, t *task.Task) error {
 	if err := t.Node.Call(ctx, "DELETE", t.InChat("mailbox"), nil, nil); err != nil {
 		return err
 	}
-	t.Warn("Messages now travel only while members are online together", "If you turn the mailbox on again, the others hear of it when you are next online together.")
+	t.Warn("Messages now travel only while members are online together", "To undo that: demes chat mailbox on")
 	return nil
 }
 

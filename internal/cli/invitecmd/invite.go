@@ -144,9 +144,12 @@ func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
 	if err != nil || t.JSON {
 		return err
 	}
-	if byMail {
+	switch {
+	case byMail && t.AreRelaysDown(ctx):
+		t.Warn("The mailbox servers in this link do not work now", "Until they do, guests have to connect to a member. To see why: demes chat mailbox")
+	case byMail:
 		t.Warn("Guests can open this link while you are offline. They are told who has to open DeMes to let them in", "")
-	} else {
+	default:
 		warnAboutReach(ctx, t)
 	}
 	if isWebInvite(made) {

@@ -52,10 +52,7 @@ func printSent(ctx context.Context, t *task.Task, sent demes.MessageView) {
 // isMailboxDown reports whether all relays of the task's chat, with its spares, are unreachable or refuse letters.
 func isMailboxDown(ctx context.Context, t *task.Task) bool {
 	mailbox, err := client.Get[demes.MailboxView](ctx, t.Node, t.InChat("mailbox"))
-	mayWork := func(r demes.RelayView) bool {
-		return r.State != demes.RelayUnreachable && r.State != demes.RelayRefused
-	}
-	return err == nil && len(mailbox.Relays) > 0 && !slices.ContainsFunc(slices.Concat(mailbox.Relays, mailbox.Spares), mayWork)
+	return err == nil && len(mailbox.Relays) > 0 && !slices.ContainsFunc(slices.Concat(mailbox.Relays, mailbox.Spares), wording.MayWork)
 }
 
 // awaitMailed returns a message once a relay or a member has it, or as it is after a timeout. In a chat that

@@ -49,6 +49,12 @@ func (t *Task) UsesMailbox(ctx context.Context) bool {
 	return t.Chat.Mailbox && t.NetworkSettings(ctx).Mailboxes
 }
 
+// AreRelaysDown reports whether all relays of the task's chat fail. Spares do not count, because guests use none.
+func (t *Task) AreRelaysDown(ctx context.Context) bool {
+	mailbox, err := client.Get[demes.MailboxView](ctx, t.Node, t.InChat("mailbox"))
+	return err == nil && len(mailbox.Relays) > 0 && !slices.ContainsFunc(mailbox.Relays, wording.MayWork)
+}
+
 // IsAnybodyOnline reports whether another device of the task's chat was connected when the command began.
 func (t *Task) IsAnybodyOnline() bool {
 	return slices.ContainsFunc(t.Chat.Members, func(m demes.MemberView) bool { return m.Online && m.Device != t.Chat.Me })

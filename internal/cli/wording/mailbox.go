@@ -18,6 +18,11 @@ func IsWorking(relay demes.RelayView) bool {
 	return relay.State == demes.RelayReady || relay.State == demes.RelayIdle || relay.State == demes.RelayLimited
 }
 
+// MayWork reports whether a relay is not known to fail.
+func MayWork(relay demes.RelayView) bool {
+	return relay.State != demes.RelayUnreachable && relay.State != demes.RelayRefused
+}
+
 // RelayState says whether a relay works, and why not.
 func RelayState(relay demes.RelayView) string {
 	detail := strings.TrimSpace(strings.TrimPrefix(relay.Detail, "The relay is ready."))
