@@ -12,7 +12,8 @@ import (
 type memberList struct {
 	devices devices.Members
 	vacant  []demes.AccountID                  // members whose revoked device is or was in the chat
-	active  map[demes.DeviceID]demes.AccountID // the members that are not revoked; nil unless the chat is live
+	active  map[demes.DeviceID]demes.AccountID // the members that are not revoked; nil if this device is out
+	isLive  bool
 }
 
 // cacheMembers stores a snapshot of the chat's members for other goroutines to read. It then wakes two of those
@@ -33,7 +34,8 @@ func (r *runner) cacheMembers() {
 	if !c.Facts().Gone() && !c.Facts().IsKeeper() {
 		next.vacant = c.Roster().PeopleWhoRevoked()
 	}
-	if c.Facts().Phase() == demes.PhaseLive {
+	next.isLive = c.Facts().Phase() == demes.PhaseLive
+	if next.isLive || c.Facts().Phase() == demes.PhaseLobby {
 		next.active = activeMembers(c)
 	}
 	r.members.Store(next)
@@ -58,10 +60,20 @@ func activeMembers(c *chat.Chat) map[demes.DeviceID]demes.AccountID {
 // goroutine may call it.
 func (r *runner) mailReaders() map[demes.DeviceID]demes.AccountID {
 	in := r.members.Load()
-	if in == nil || len(r.mail.Relays(r.id)) == 0 {
+	if in == nil || !in.isLive || len(r.mail.Relays(r.id)) == 0 {
 		return nil
 	}
 	return in.active
+}
+
+// accountOfMember returns the account of a device that shares a chat with this one, and is not revoked.
+func (cs *chats) accountOfMember(d demes.DeviceID) (account demes.AccountID, known bool) {
+	for _, r := range cs.runners() {
+		if in := r.members.Load(); in != nil && !known {
+			account, known = in.active[d]
+		}
+	}
+	return account, known
 }
 
 // cacheSleepers stores which members and keepers save power, for other goroutines to read.

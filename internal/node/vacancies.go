@@ -83,8 +83,8 @@ func (r *runner) vacancyFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat
 func (a *announcer) handleVacancy(from demes.DeviceID, place *wire.AddedChat) []byte {
 	// The peer must share another chat with this device. It cannot trick the user into a new chat, because the join
 	// succeeds only if the revoked device was a member.
-	joins, known := a.joins.Load(), false
-	a.chats.forEachMember(func(m demes.MemberView) { known = known || m.Device == from.String() })
+	joins := a.joins.Load()
+	sender, known := a.chats.accountOfMember(from)
 	id := demes.ChatID(wire.HashOf(place.GetChat()))
 	mayAccept := known && joins != nil && a.chats.hasRevokedOwn()
 	if !mayAccept || a.chats.runner(id) != nil || a.chats.isDeleted(id) {
@@ -97,6 +97,9 @@ func (a *announcer) handleVacancy(from demes.DeviceID, place *wire.AddedChat) []
 	}
 	one := profile.NewReturn(place)
 	one.Offered = true
+	if a.chats.consent.IsBlocked(sender) { // its relays would see this device's address
+		one.Relays = nil
+	}
 	if err := joins.Return(one); err != nil {
 		a.chats.log.Warn("a chat of a revoked device cannot be joined", "err", err)
 		return refusal(demes.CodeTooMany)

@@ -2,6 +2,7 @@ package featuretest
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -118,4 +119,30 @@ func TestARestoredFounderDoesNotWaitForTheDeviceThatSheHasRevoked(t *testing.T) 
 			}
 		})
 	})
+}
+
+func TestThePlaceOfARevokedDeviceComesByMailExceptFromABlockedPerson(t *testing.T) {
+	longtest.OrRace(t)
+	for blocks, wantChats := range map[bool]int{false: 2, true: 1} {
+		t.Run(fmt.Sprint("blocked ", blocks), func(t *testing.T) {
+			inMailWorld(t, func(w *mailWorld) {
+				people := w.apart("Ann", "Bo")
+				ann, lost := people[0], people[1]
+				file := w.backUp(lost)
+				w.visit(ann, func() {
+					w.chat = ann.Found("Geese")
+					w.turnOn(ann)
+				})
+				w.joinByMail(ann, lost)
+				bo := w.restored("Bo's new phone", file)
+				w.visit(bo, func() {
+					w.agree(bo, true)
+					w.must(bo.RevokeDevice(ctx, lost.DeviceID))
+					w.must(bo.SetBlocked(ctx, ann.AccountID, blocks))
+				})
+				w.visitInTurn(3, ann, bo)
+				w.visit(bo, w.hasChats(bo, wantChats))
+			})
+		})
+	}
 }

@@ -933,6 +933,7 @@ schema = {
     [81] = { name = "offer", form = "message", encoding = 2, inner = "link" },
     [82] = { name = "ways", form = "message", encoding = 2, inner = "ways" },
     [83] = { name = "account_sync", form = "message", encoding = 2, inner = "account_sync" },
+    [84] = { name = "place", form = "message", encoding = 2, inner = "added_chat" },
     [90] = { name = "forward", form = "message", encoding = 2, inner = "forward" },
     [91] = { name = "forwarded", form = "message", encoding = 2, inner = "forwarded" },
     [92] = { name = "hint", form = "message", encoding = 2, inner = "hint" },
@@ -1141,6 +1142,7 @@ schema = {
     [5] = { name = "index", form = "uint", encoding = 0 },
     [6] = { name = "seen", form = "uint", encoding = 0 },
     [7] = { name = "spares", form = "size", encoding = 2, repeated = true },
+    [8] = { name = "unread", form = "bool", encoding = 0 },
   },
   ["mark"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
