@@ -3,6 +3,7 @@ import { useStore } from '../shell/context'
 import { harmlessFileName } from '../text/harmless'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { later } from '../ui/later'
 import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 import { isVideo } from './kinds'
@@ -12,8 +13,9 @@ import { LARGE, sizeText } from './size'
 import { attach, changeUpload, detach, type Upload, useUploads } from './uploads'
 import { usePicture } from './usePicture'
 import { VoicePlayer } from './VoicePlayer'
-import { LeftOut } from './Waits'
 import type { Sound } from './waveform'
+
+const LeftOut = later(async () => (await import('./LeftOut')).LeftOut)
 
 /** What the user should know before sending a file. */
 function note(upload: Upload, limit: number): string {

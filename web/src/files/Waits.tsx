@@ -1,47 +1,9 @@
-/** Puts into words what the node says that files wait for. */
 import type { ChatFile } from '../api/types'
-import { useCan, usePersonName, useStore } from '../shell/context'
-import { later } from '../ui/later'
-import { t } from '../words/words'
-import { isOnlyPreview } from './Original'
+import { soon } from '../ui/later'
 
-export const LeftOut = later(async () => (await import('./LeftOut')).LeftOut)
+const WaitLine = soon(async () => (await import('./WaitLine')).WaitLine)
 
-/** Of several files, the one whose wait comes first here is told. */
-const ORDER = ['posting', 'later', 'tomorrow', 'mailbox', 'connection'] as const
-
-function sentWait({ waits, reduced }: ChatFile): string {
-  if (waits === 'posting') return t('Not in the mailbox yet')
-  if (waits === 'tomorrow') return t('Goes out tomorrow: today’s limit for the mailbox is reached')
-  if (waits === 'later') return t('Goes out in a few days: the mailbox has a daily limit')
-  return reduced === undefined ? t('Too large for the mailbox. Goes out when you can connect') : t('Sent as a smaller copy. The original follows when you can connect')
-}
-
-function arrival(file: ChatFile, name: string | undefined): string {
-  if (file.waits === 'mailbox') return name === undefined ? t('Arrives by mailbox, or when a device that has it can connect') : t('Arrives by mailbox, or when you and {name} can connect', { name })
-  if (isOnlyPreview(file) || file.reduced?.here === true) {
-    return name === undefined ? t('The original arrives when a device that has it can connect') : t('The original arrives when you and {name} can connect', { name })
-  }
-  return name === undefined ? t('Arrives when a device that has it can connect') : t('Arrives when you and {name} can connect', { name })
-}
-
-function withoutConnections(file: ChatFile): string {
-  return file.reduced?.here !== true ? t('Too large or too old for the mailbox. Ask for a new or smaller one') : t('A smaller copy')
-}
-
-/** One line for all the files; nothing if none waits. */
+/** Says what files wait for, if any does. The words are no part of the first load. */
 export function Waits({ chat, files }: { chat: string; files: readonly ChatFile[] }) {
-  const file = ORDER.flatMap((wait) => files.filter(({ waits }) => waits === wait))[0]
-  const large = files.find(({ lacked_by: lacking, reduced }) => lacking !== undefined && reduced === undefined)
-  if (large !== undefined && file?.waits === 'connection') return <LeftOut chat={chat} size={large.size} among={large.lacked_by} />
-  return file === undefined ? null : <Wait file={file} />
-}
-
-function Wait({ file }: { file: ChatFile }) {
-  const nameOf = usePersonName()
-  const holder = file.waits === 'connection' ? file.waits_for?.device : undefined
-  const isCutOff = useStore(({ rooms }) => holder !== undefined && Object.values(rooms).some(({ chat }) => chat.members.some((member) => member.device === holder && member.unreachable === true)))
-  const neverConnects = !useCan('connections') && file.waits === 'connection'
-  const words = neverConnects ? withoutConnections(file) : file.here ? sentWait(file) : arrival(file, file.waits_for && nameOf(file.waits_for))
-  return <p className="file-original" dir="auto">{isCutOff ? `${words}. ${t('That needs another network, or an always-on computer.')}` : words}</p>
+  return files.some(({ waits }) => waits !== undefined) && <WaitLine chat={chat} files={files} />
 }
