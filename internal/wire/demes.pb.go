@@ -11380,6 +11380,7 @@ type FileLetter struct {
 	Wants         [][]byte               `protobuf:"bytes,5,rep,name=wants,proto3" json:"wants,omitempty"`    // ids of files that its sender lacks
 	Part          *FilePart              `protobuf:"bytes,6,opt,name=part,proto3" json:"part,omitempty"`
 	HeldParts     []uint32               `protobuf:"varint,7,rep,packed,name=held_parts,json=heldParts,proto3" json:"held_parts,omitempty"` // for each of wants: bit i is set if its sender has chunk i
+	Unconfirmed   [][]byte               `protobuf:"bytes,8,rep,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`                      // ids of its sender's files for which it lacks a receipt
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -11459,6 +11460,13 @@ func (x *FileLetter) GetPart() *FilePart {
 func (x *FileLetter) GetHeldParts() []uint32 {
 	if x != nil {
 		return x.HeldParts
+	}
+	return nil
+}
+
+func (x *FileLetter) GetUnconfirmed() [][]byte {
+	if x != nil {
+		return x.Unconfirmed
 	}
 	return nil
 }
@@ -15225,7 +15233,7 @@ const file_demes_proto_rawDesc = "" +
 	"notAfterMs\"R\n" +
 	"\vAccountSync\x12\x18\n" +
 	"\aconsent\x18\x01 \x03(\fR\aconsent\x12)\n" +
-	"\x05chats\x18\x02 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\"\xc3\x01\n" +
+	"\x05chats\x18\x02 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\"\xe5\x01\n" +
 	"\n" +
 	"FileLetter\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -15235,7 +15243,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x05wants\x18\x05 \x03(\fR\x05wants\x12&\n" +
 	"\x04part\x18\x06 \x01(\v2\x12.demes.v1.FilePartR\x04part\x12\x1d\n" +
 	"\n" +
-	"held_parts\x18\a \x03(\rR\theldParts\"`\n" +
+	"held_parts\x18\a \x03(\rR\theldParts\x12 \n" +
+	"\vunconfirmed\x18\b \x03(\fR\vunconfirmed\"`\n" +
 	"\bFilePart\x12\x12\n" +
 	"\x04list\x18\x01 \x01(\fR\x04list\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\rR\x04size\x12\x14\n" +

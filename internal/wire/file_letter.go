@@ -29,7 +29,7 @@ func OpenFileLetter(raw []byte, chat demes.ChatID) (OpenedFileLetter, error) {
 		return OpenedFileLetter{}, fmt.Errorf("file letter: %w", ErrSignature)
 	}
 	err := Unmarshal(m.GetBody(), body)
-	tooManyIDs := max(len(body.GetHolds()), len(body.GetWants())) > MaxFileIDs
+	tooManyIDs := max(len(body.GetHolds()), len(body.GetWants()), len(body.GetUnconfirmed())) > MaxFileIDs
 	if err != nil || tooManyIDs || demes.ChatID(HashOf(body.GetChat())) != chat {
 		return OpenedFileLetter{}, fmt.Errorf("file letter: %w", ErrInvalid)
 	}

@@ -175,3 +175,20 @@ func TestAnOldImportOfSeveralPartsReachesAGuestByMail(t *testing.T) {
 		})
 	}
 }
+
+func TestAFileReceiptThatHasExpiredIsPostedAgain(t *testing.T) {
+	longtest.OrRace(t)
+	atOneRelay(t, func(w *mailWorld, ana, ben *nodetest.Person) {
+		w.visit(ana, w.shares(ana, "a", noise(100)))
+		w.visit(ben)
+		time.Sleep(40 * day)
+		w.visit(ben)
+		w.visit(ana)
+		w.visit(ben)
+		w.visit(ana, func() {
+			if copies := w.file(ana, "a").Copies; copies != 2 {
+				t.Errorf("Ana knows of %d copies, want 2", copies)
+			}
+		})
+	})
+}

@@ -140,6 +140,11 @@ func (m *fileMail) apply(l wire.OpenedFileLetter) {
 	for _, id := range l.GetHolds() {
 		holds = append(holds, wire.HashOf(id))
 	}
+	for _, raw := range l.GetUnconfirmed() {
+		if id := wire.HashOf(raw); m.drive.Blobs.Has(id) {
+			m.edit(id).Queried = max(m.get(id).Queried, number)
+		}
+	}
 	held := make([]uint32, len(l.GetWants())) // earlier releases list none
 	copy(held, l.GetHeldParts())
 	for i, raw := range l.GetWants() {

@@ -30,6 +30,9 @@ const (
 // requestBackoff spaces the requests for a file of which no part arrives.
 var requestBackoff = timing.Backoff[time.Duration]{Min: time.Hour, Max: 7 * day}
 
+// queryBackoff spaces the requests for receipts, which may have been lost or have expired.
+var queryBackoff = timing.Backoff[time.Duration]{Min: 2 * day, Max: 7 * day}
+
 // dueFile is a small file with its message.
 type dueFile struct {
 	replicate.SmallFile
@@ -46,7 +49,8 @@ type agenda struct {
 	posts    []dueFile // in order: first posts before repetitions, then the fewest parts, then the newest message
 	receipts []demes.Hash
 	requests []demes.Hash
-	reviewAt time.Time // when time alone adds to the agenda; zero: not within an hour
+	queries  []demes.Hash // own files whose receipts are requested
+	reviewAt time.Time    // when time alone adds to the agenda; zero: not within an hour
 }
 
 // isInvolved reports whether this device may have to post or request a file, so that its origin is needed.
@@ -63,13 +67,16 @@ func (m *fileMail) travels(o origin) bool {
 func (m *fileMail) plan(files []replicate.SmallFile, origins map[demes.Hash]origin) (a agenda) {
 	for _, small := range files {
 		f, r := dueFile{SmallFile: small, origin: origins[small.ID]}, m.get(small.ID)
-		if f.Here && r.lastPosted() > r.Confirmed && len(a.receipts) < wire.MaxFileIDs {
+		if f.Here && r.lastPrompt() > r.Confirmed && len(a.receipts) < wire.MaxFileIDs {
 			a.receipts = append(a.receipts, f.ID)
 		}
 		switch {
 		case !m.travels(f.origin):
 		case f.Here:
 			m.addPost(&a, f, r)
+			if len(a.queries) < wire.MaxFileIDs && m.needsQuery(f, r) {
+				a.queries = append(a.queries, f.ID)
+			}
 		case m.needsRequest(f, r):
 			a.addRequest(f)
 		}
@@ -103,7 +110,8 @@ func (a *agenda) addRequest(f dueFile) {
 func (m *fileMail) addPost(a *agenda, f dueFile, r fileRecord) {
 	parts := r.parts()[:chunks.Count(f.size)]
 	isRequested := slices.ContainsFunc(parts, partRecord.isRequested)
-	if !isRequested && len(f.readers) == 0 {
+	mayBeOwed := len(f.readers) > 0 && (f.isRecent() || f.isImport)
+	if !isRequested && !mayBeOwed {
 		return
 	}
 	lacking := m.drive.OfflineWithout(m.chat, f.ID, f.original)
@@ -138,6 +146,19 @@ func (f dueFile) isOwedTo(d demes.DeviceID, posted time.Time) bool {
 }
 
 func weekOf(t time.Time) int64 { return t.UnixMilli() / secretLifetime.Milliseconds() }
+
+// needsQuery reports whether the receipt of a reader is overdue, for a file that this device has sent and posted.
+func (m *fileMail) needsQuery(f dueFile, r fileRecord) bool {
+	wasPosted := f.Message.Device == m.self && r.Confirmed != 0
+	if !wasPosted || time.Since(time.UnixMilli(max(r.Confirmed, r.Asked))) < queryBackoff.Delay(r.Asks) {
+		return false
+	}
+	return slices.ContainsFunc(m.drive.OfflineWithout(m.chat, f.ID, f.original), func(d demes.DeviceID) bool {
+		reader := f.readers[d]
+		wantsIt := f.isImport || reader.joined.Before(f.sentAt.Add(maxFileAge))
+		return reader.readsMail && reader.limit > demes.MaxMailedFile && wantsIt // earlier releases do not respond
+	})
+}
 
 // needsRequest reports whether a missing file has to be requested by mail.
 func (m *fileMail) needsRequest(f dueFile, r fileRecord) bool {

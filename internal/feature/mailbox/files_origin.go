@@ -29,8 +29,9 @@ type origin struct {
 
 // fileReader is a device that may read the message of a file.
 type fileReader struct {
-	joined time.Time // zero if it was a member when the message settled
-	limit  int64     // the largest file that its release reads in letters
+	joined    time.Time // zero if it was a member when the message settled
+	readsMail bool
+	limit     int64 // the largest file that its release reads in letters
 }
 
 // isRecent reports whether the message is younger than maxFileAge.
@@ -66,7 +67,7 @@ func (of originFinder) find(f replicate.SmallFile) origin {
 	self := facts.State().Members[facts.Self()]
 	o.isHistory = self == nil || o.sentAt.UnixMilli() < self.SinceMs
 	o.out = v.Mailed || v.HeldBy > 1 || f.Message.Device != facts.Self()
-	if f.Message.Device != facts.Self() || !o.isRecent() && !o.isImport {
+	if f.Message.Device != facts.Self() {
 		return o
 	}
 	o.readers = of.readersOf(f.Message, cmp.Or(entry.Index, facts.State().Head.Index))
@@ -96,13 +97,14 @@ func originIn(v demes.MessageView, id demes.Hash) origin {
 func (of originFinder) readersOf(message demes.EventID, index uint64) map[demes.DeviceID]fileReader {
 	state, readers := of.chat.Facts().State(), map[demes.DeviceID]fileReader{}
 	for d, member := range state.Members {
-		limit := of.chat.Mailbox().FileLimit(d)
+		reader := fileReader{limit: of.chat.Mailbox().FileLimit(d), readsMail: of.chat.Mailbox().IsReadBy(d)}
 		switch {
 		case member.Leaving:
 		case member.SinceIndex <= index:
-			readers[d] = fileReader{limit: limit}
+			readers[d] = reader
 		case state.MayReadFrom(d) <= index || of.isInPrologueOf(d, message):
-			readers[d] = fileReader{joined: time.UnixMilli(member.SinceMs), limit: limit}
+			reader.joined = time.UnixMilli(member.SinceMs)
+			readers[d] = reader
 		}
 	}
 	return readers

@@ -25,6 +25,7 @@ var fileBackoff = timing.Backoff[time.Duration]{Min: 30 * time.Second, Max: time
 type filePoster struct {
 	origins map[demes.Hash]origin             // cached once the message is out
 	peers   map[demes.DeviceID]replicate.Peer // the members for whom origins is valid
+	wasRead bool                              // origins reflects the letters that were waiting at the relays
 	timer   *time.Timer                       // wakes the courier
 	results chan func()                       // the continuation of the running post
 
@@ -60,8 +61,9 @@ func (co *Courier) reviewFiles(ctx context.Context) {
 	if m == nil || !co.snapshot().hasMailbox() {
 		return
 	}
-	if peers := m.drive.Network.Chat(co.id).Peers; !maps.Equal(peers, p.peers) {
-		p.peers = peers
+	peers := m.drive.Network.Chat(co.id).Peers
+	if !maps.Equal(peers, p.peers) || p.wasRead != co.reported.read {
+		p.peers, p.wasRead = peers, co.reported.read
 		maps.DeleteFunc(p.origins, func(_ demes.Hash, o origin) bool { return o.readers != nil })
 	}
 	files, ok := co.currentFiles()
@@ -151,7 +153,7 @@ func (co *Courier) isReadyForFiles() bool {
 // file that may go now.
 func (co *Courier) postNextFileLetter(ctx context.Context, a agenda) {
 	p, left := &co.poster, co.ms.budget.left()
-	if hasElapsed(&p.receiptsAt, len(a.receipts)+len(a.requests) > 0, receiptDelay) {
+	if hasElapsed(&p.receiptsAt, len(a.receipts)+len(a.requests)+len(a.queries) > 0, receiptDelay) {
 		co.postReceipts(ctx, a)
 		return
 	}
@@ -183,18 +185,21 @@ func hasElapsed(at *time.Time, condition bool, delay time.Duration) bool {
 func (co *Courier) postReceipts(ctx context.Context, a agenda) {
 	m, body, confirmed := co.files, &wire.FileLetter{}, map[demes.Hash]int64{}
 	for _, id := range a.receipts {
-		body.Holds, confirmed[id] = append(body.Holds, id[:]), m.get(id).lastPosted()
+		body.Holds, confirmed[id] = append(body.Holds, id[:]), m.get(id).lastPrompt()
 	}
 	for _, id := range a.requests {
 		body.Wants = append(body.Wants, id[:])
 		body.HeldParts = append(body.HeldParts, m.drive.HeldParts(id))
+	}
+	for _, id := range a.queries {
+		body.Unconfirmed = append(body.Unconfirmed, id[:])
 	}
 	co.poster.receiptsAt = time.Time{}
 	co.postFileLetter(ctx, demes.Hash{}, body, func(number int64) {
 		for id, posted := range confirmed {
 			m.edit(id).Confirmed = posted
 		}
-		for _, id := range a.requests {
+		for _, id := range slices.Concat(a.requests, a.queries) {
 			r := m.edit(id)
 			r.Asked = number
 			r.Asks++
@@ -222,7 +227,7 @@ func (co *Courier) postPart(ctx context.Context, f dueFile, index int) bool {
 		r := m.edit(f.ID)
 		p := r.editPart(index)
 		p.Posted = max(p.Posted, p.Requested, number)
-		r.Confirmed = r.lastPosted()
+		r.Confirmed = r.lastPrompt()
 	})
 	return true
 }

@@ -19,8 +19,9 @@ type fileRecord struct {
 	partRecord              // of the first part, where earlier releases stored it
 	Rest       []partRecord `json:",omitempty"` // of the other parts, as far as anything is known
 
-	Confirmed int64 `json:",omitempty"` // the value of lastPosted for which this device owes no receipt
-	Asked     int64 `json:",omitempty"` // this device's last request
+	Confirmed int64 `json:",omitempty"` // the value of lastPrompt for which this device owes no receipt
+	Queried   int64 `json:",omitempty"` // the author's newest request for receipts
+	Asked     int64 `json:",omitempty"` // this device's last request: for the file or, as its author, for receipts
 	Asks      int   `json:",omitempty"` // its requests since a part last arrived
 }
 
@@ -53,8 +54,9 @@ func (r *fileRecord) editPart(index int) *partRecord {
 	return &r.Rest[index-1]
 }
 
-// lastPosted returns the newest letter that has any part of the file.
-func (r fileRecord) lastPosted() (number int64) {
+// lastPrompt returns the newest letter that calls for a receipt: it has a part of the file, or requests one.
+func (r fileRecord) lastPrompt() int64 {
+	number := r.Queried
 	for _, p := range r.parts() {
 		number = max(number, p.Posted)
 	}
