@@ -82,7 +82,8 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 		settled = append(settled, more...)
 	}
 	c.signer.requeueDropped(c.inheritEvents(saved, before, settled))
-	c.contents.Fetcher().ScheduleMissedDeletions(c.endOfLog(min(before.GetIndex(), keep), keep))
+	stored := max(before.GetIndex(), first.GetIndex()+1) // the state with which it joined has no entry
+	c.contents.Fetcher().ScheduleMissedDeletions(c.endOfLog(min(stored, keep), keep))
 	c.inheritOutbox(saved, stayed)
 	c.outbox.Restore()
 	c.outbox.RestoreSent(saved.Values)

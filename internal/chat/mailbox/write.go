@@ -282,7 +282,8 @@ func (m *Mailbox) Posted(l *Letter) {
 	}
 	isCurrent := l.body.GetBox() == k.newest().Index && bytes.Equal(l.body.GetRevoked(), m.revocations.hash)
 	isCurrent = isCurrent && len(l.body.GetAccepted()) >= len(m.joinBoxes.Accepted())
-	k.OwesLetter = k.OwesLetter && (l.parcel.isOld || !isCurrent)
+	isOrderCut := l.body.GetOrder() != nil && l.parcel.to < l.parcel.signed.Index // it counts only with the rest
+	k.OwesLetter = isOrderCut || k.OwesLetter && (l.parcel.isOld || !isCurrent)
 	for _, one := range l.body.GetEnclosures() {
 		m.recordAnswer(facts.Self(), one)
 	}

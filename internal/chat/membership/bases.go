@@ -24,6 +24,8 @@ type joinBase struct {
 	Tree  []byte // nil until it is persisted
 	Index uint64
 	Epoch uint64
+	// LastSeq is the device's last event in State. Only a former member has one.
+	LastSeq uint64 `json:",omitempty"`
 
 	group     *mls.Observer // nil after a restart
 	persisted bool
@@ -91,7 +93,7 @@ func (js *JoinServer) SaveBase() {
 	isStoreOutdated := false
 	for device, at := range js.bases {
 		member := js.facts.State().Members[device]
-		unneeded := member == nil || member.LastSeq > 0 || js.peers.IsConnected(device)
+		unneeded := member == nil || member.LastSeq > at.LastSeq || js.peers.IsConnected(device)
 		rolledBack := at.Index > js.facts.State().Head.Index
 		if unneeded || rolledBack {
 			delete(js.bases, device)
@@ -117,6 +119,7 @@ func (js *JoinServer) SaveBase() {
 func (js *JoinServer) cacheBase(device demes.DeviceID, encoded []byte) {
 	if old := js.bases[device]; old == nil || !bytes.Equal(old.State, encoded) {
 		js.bases[device] = js.newBase(encoded)
+		js.bases[device].LastSeq = js.facts.State().Members[device].LastSeq
 	}
 }
 
@@ -150,7 +153,7 @@ func (js *JoinServer) storeBases() {
 	for _, d := range demes.SortedDevices(all) {
 		index := all[d].Index
 		if written[index] {
-			all[d] = &joinBase{Index: index}
+			all[d] = &joinBase{Index: index, LastSeq: all[d].LastSeq}
 		}
 		written[index] = true
 	}
@@ -175,7 +178,7 @@ func (js *JoinServer) restoreBases(raw []byte) error {
 	}
 	for device, stored := range all {
 		at := full[stored.Index]
-		at.persisted = true
+		at.LastSeq, at.persisted = stored.LastSeq, true
 		js.bases[device] = &at
 	}
 	return err

@@ -63,6 +63,7 @@ func (w *mailWorld) checkClosing(d *device, pause time.Duration) (broken error) 
 			w.fatalf("L2: the relays work, and %s is told %q", d.name, d.sign(w.chat))
 		}
 	}
+	w.tracef("    it shows %s", describe(d))
 	d.kill()
 	w.pass(pause)
 	for _, reader := range w.devicesExcept(d) {

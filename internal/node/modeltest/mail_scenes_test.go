@@ -226,15 +226,73 @@ func TestMailReachesWhoRenewedTheirKeysWithoutANetwork(t *testing.T) {
 }
 
 func closeAfterUnheardRefresh(w *mailWorld) error {
-	ben := w.founder()
+	w.renewKeysOffline(w.founder())
+	return w.checkClosing(w.ana.devices[0], 3*day)
+}
+
+func (w *mailWorld) renewKeysOffline(d *device) {
 	w.pass(8 * day)
-	w.during(ben, func() {
-		before := ben.view().Epoch
-		ben.setOffline(true)
+	w.during(d, func() {
+		before := d.view().Epoch
+		d.setOffline(true)
 		w.pass(12 * time.Minute)
-		if ben.view().Epoch == before {
+		if d.view().Epoch == before {
 			w.fatalf("the scene needs a key refresh")
 		}
 	})
-	return w.checkClosing(w.ana.devices[0], 3*day)
+}
+
+// renewKeys has a device visit for long enough to renew keys that are a week old.
+func (w *mailWorld) renewKeys(d *device) { w.during(d, func() { w.pass(12 * time.Minute) }) }
+
+func TestMailWelcomesAReturnedMemberWhereTheyWereAdmitted(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
+		w.visit(cy, "say")
+		w.visit(ben, "remove")
+		inviteCyAgain(w)
+		w.visit(ben, "say")
+		w.pass(16 * day)
+		w.renewKeys(ben)
+	})
+}
+
+func TestMailBringsMissedDeletionsToWhoReturnsByASecondLink(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, _ *device) {
+		for _, step := range []string{"say", "remove", "delete"} {
+			w.visit(ben, step)
+			w.sync()
+		}
+		inviteCyAgain(w)
+		w.visit(ben)
+		w.pass(40 * day)
+	})
+}
+
+func TestMailBringsAKeyRenewalAtTheNextVisit(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, _, ben, _ *device) {
+		w.renewKeysOffline(ben)
+		w.pass(day)
+		w.visit(ben)
+		w.must(w.checkClosing(ana, 3*day))
+	})
+}
+
+func TestMailBeginsAPrivateChatAfterItsFoundingDeviceIsRevoked(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, phone, ben, _ *device) {
+		w.visit(phone, "private")
+		w.takeTurns(2, ana, phone)
+		w.visit(ben)
+		w.during(ana, func() { w.revokeStolen(ana, phone) })
+		w.visit(ana, "private")
+	})
+}
+
+func TestMailLetsBackInWhoLeftWithoutKnowingOfTheirRemoval(t *testing.T) {
+	mailScene(t, metOnce, func(w *mailWorld, _, _, ben, cy *device) {
+		w.during(ben, func() { w.turnMailboxOff(ben) })
+		w.visit(ben, "remove")
+		w.visit(cy, "say")
+		w.visit(cy, "leave")
+		inviteCyAgain(w)
+	})
 }

@@ -3,10 +3,13 @@ package modeltest
 import (
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 const mailRunTime = 90 * day
@@ -67,7 +70,9 @@ func (w *mailWorld) drawVisitor() *device {
 }
 
 func TestMailWorldsKeepThePromises(t *testing.T) {
-	skipIfKnown(t)
+	if os.Getenv("DEMES_SEED")+os.Getenv("DEMES_SEEDS") == "" {
+		longtest.Only(t)
+	}
 	first, last := seedRange(t, uint64(len(mailThemes)-1))
 	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -83,6 +83,7 @@ func (w *mailWorld) inviteGuests(count int) {
 func (w *mailWorld) replaceByBackup(d *device) *device {
 	w.tracef("%s is lost, and restored", d.name)
 	next := w.restoreFrom(d, d.owner.backup)
+	next.needsLink = next.needsLink || w.hasChangedMailbox // the backup may name no relay in use
 	w.during(next, func() { w.decide(next, next.RevokeDevice(ctx, d.id)) })
 	return next
 }
@@ -105,13 +106,13 @@ func (w *mailWorld) setRelays(d *device, relay int, spares ...int) {
 	}
 	_, err := d.SetMailbox(ctx, w.chat, []string{w.allRelays[relay].URL}, urls...)
 	if w.decide(d, err) != nil {
-		w.chosenRelay = w.allRelays[relay].URL
+		w.chosenRelay, w.hasChangedMailbox = w.allRelays[relay].URL, true
 	}
 }
 
 func (w *mailWorld) turnMailboxOff(d *device) {
 	w.tracef("%s turns the mailbox off", d.name)
 	if w.decide(d, d.DeleteMailbox(ctx, w.chat)) != nil {
-		w.chosenRelay = ""
+		w.chosenRelay, w.hasChangedMailbox = "", true
 	}
 }

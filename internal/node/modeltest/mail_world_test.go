@@ -26,13 +26,14 @@ const (
 type mailWorld struct {
 	*world
 	mailSetup
-	allRelays    []*relaytest.Relay
-	isMeeting    bool      // devices connect now
-	chosenRelay  string    // by Ben's last decision; empty: the mailbox is off
-	hasFreshLink bool      // Ben has made one during this sync
-	syncDeadline time.Time // of the latest sync
-	thefts       []*theft
-	others       []*otherChat
+	allRelays         []*relaytest.Relay
+	isMeeting         bool   // devices connect now
+	chosenRelay       string // by Ben's last decision; empty: the mailbox is off
+	hasChangedMailbox bool
+	hasFreshLink      bool      // Ben has made one during this sync
+	syncDeadline      time.Time // of the latest sync
+	thefts            []*theft
+	others            []*otherChat
 }
 
 // mailSetup says how a mail world begins.

@@ -203,7 +203,7 @@ func (w *world) fatalf(format string, args ...any) {
 
 func describe(d *device) string {
 	v := d.view()
-	text := fmt.Sprintf("%s %s line %d at %d, problem %v, apart %v, keys %s %v, waiting %q, members", v.Phase, v.Mode, v.Generation, v.Head.Index, v.Problem, v.Apart, v.Keys.State, v.Keys.Missing, v.WaitingText)
+	text := fmt.Sprintf("%s %s line %d at %d, epoch %d, problem %v, apart %v, keys %s %v, waiting %q, members", v.Phase, v.Mode, v.Generation, v.Head.Index, v.Epoch, v.Problem, v.Apart, v.Keys.State, v.Keys.Missing, v.WaitingText)
 	if v.History != nil {
 		text = fmt.Sprint("the history ", *v.History, ", ", text)
 	}
