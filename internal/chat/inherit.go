@@ -115,7 +115,7 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 	var refused []journal.Entry
 	var aside, wereSettled []*demes.Event
 	for _, entry := range entries {
-		if endsEarlierMembership(c.facts.State(), entry.Event) {
+		if endsEarlierMembership(c.facts, entry.Event) {
 			entry.Void = ledger.VoidRight // so that its sequence number gets a no-op
 			refused = append(refused, entry)
 			continue
@@ -153,14 +153,16 @@ func (c *Chat) inheritEvents(saved *journal.Saved, before *wire.State, settled [
 
 // endsEarlierMembership reports whether e is a stale, uncommitted request to leave the chat, written before its
 // author rejoined. Committing it would make the author leave again.
-func endsEarlierMembership(state *ledger.State, e *demes.Event) bool {
+func endsEarlierMembership(facts *session.Facts, e *demes.Event) bool {
+	state := facts.State()
 	// Such events arise when a person leaves on two devices at once.
 	author := state.Members[e.ID.Device]
 	isUnsettled := author != nil && e.ID.Seq > author.LastSeq
 	if !isUnsettled || !ledger.LeavesAsPerson(e) {
 		return false
 	}
-	return e.Seen.Line == state.Head.Line && e.Seen.Index < author.SinceIndex
+	seen := min(e.Seen.Index, facts.Lines().SharedUpTo(e.Seen.Line, state.Head.Line))
+	return seen < author.SinceIndex
 }
 
 // reviveAside retries the events that were rejected earlier because their dependencies were missing. It queues the

@@ -210,6 +210,12 @@ func describe(d *device) string {
 	for _, m := range v.Members {
 		text += fmt.Sprintf(" %s/%.8s", m.Name, m.Device) + map[bool]string{true: " (leaving)"}[m.Leaving] + map[bool]string{true: " (voter)"}[m.Council]
 	}
+	chats, _ := d.Chats(ctx) // none if it was killed
+	for _, other := range chats {
+		if other.ID != v.ID {
+			text += fmt.Sprintf(", chat %.6s (%s, %d members, %d invited, waiting %q)", other.ID, other.Phase, len(other.Members), len(other.Invited), other.WaitingText)
+		}
+	}
 	for _, join := range slices.Concat(d.WaitingJoins(ctx), d.FailedJoins(ctx), d.Returns(ctx)) {
 		text += fmt.Sprintf(", join %s %v", join.State, join.Problem)
 	}
