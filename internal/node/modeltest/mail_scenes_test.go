@@ -84,7 +84,15 @@ func TestMailBringsALongHistoryToABrowser(t *testing.T) {
 		w.writeLongChat()
 		w.linksShareHistory = true
 		w.inviteGuests(1)
-		w.guests[0].inSince = 0 // she is owed everything
+		w.sync()
+		guest := w.guests[0].devices[0]
+		w.during(guest, func() {
+			for _, m := range w.messages {
+				if !guest.finds(m.words[0]) {
+					w.fatalf("S6: %s lacks %s", guest.name, m.words[0])
+				}
+			}
+		})
 	})
 }
 

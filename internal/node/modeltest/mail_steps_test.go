@@ -2,8 +2,12 @@ package modeltest
 
 import (
 	"encoding/base64"
+	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // theft is a revoked device that goes on visiting.
@@ -24,11 +28,20 @@ type otherChat struct {
 func (w *mailWorld) revokeStolen(d, stolen *device) {
 	w.tracef("%s revokes %s", d.name, stolen.name)
 	w.destroy(stolen)
+	w.must(stolen.prepare(stolen.ignoreRevocations))
 	w.t.Cleanup(stolen.kill)
 	w.must(d.RevokeDevice(ctx, stolen.id))
 	w.step++
 	notice := w.sayPadded(d, 0).words[0]
 	w.thefts = append(w.thefts, &theft{stolen, notice, map[*device]int{d: w.step}})
+}
+
+// ignoreRevocations fills a profile's quota for revocations of its account. Otherwise a stolen device would stop by
+// itself when it hears of its own, and the checks would not show what it can decrypt.
+func (d *device) ignoreRevocations(s *store.Store) error {
+	nobody := &wire.DeviceCert{Account: d.owner.account[:], Device: make([]byte, len(d.id))}
+	filler := slices.Repeat([]*wire.Revocation{{Revoked: nobody, By: nobody}}, max(profile.MaxRevocations, wire.MaxNews+1))
+	return s.SetValue("revocations", wire.Marshal(&wire.AccountNews{Revocations: filler}))
 }
 
 // sayPadded sends a word, followed by random text of some length.
