@@ -264,3 +264,28 @@ func TestTheFourthReleaseFollowsADecisionByMail(t *testing.T) {
 	untilAllRead(g, "Together again", g.Nodes...)
 	g.UntilEqual()
 }
+
+// TestTheFifthReleaseVotesAndJoinsByMail has it read letters with slips, and follow a new box.
+func TestTheFifthReleaseVotesAndJoinsByMail(t *testing.T) {
+	fifth := released(t, compat.All()[4])
+	t.Parallel()
+	g := newGroup(t)
+	ann, bo, old := agrees(g.Add(localMailboxes)), agrees(g.Add(localMailboxes)), agrees(g.AddWith(fifth, localMailboxes))
+	f := meetOnce(t, g)
+	f.visit(bo, func() { cli(t, bo, "node", "network", "--mailboxes", "off") })
+	var invite demes.InviteView
+	f.visit(ann, func() { ann.Must("POST", "/chats/"+g.Chat+"/invites", map[string]any{"history": true}, &invite) })
+	guest := agrees(g.AddWith(fifth, localMailboxes))
+	asksByMail(g, guest, invite.Link)
+	leaves(guest)
+	f.inTurns("the join", f.hasDevices(4), ann, old)
+	f.inTurns("the history", reads(g.Chat, "We have met"), ann, guest)
+	f.visit(ann, func() { ann.Must("DELETE", "/chats/"+g.Chat+"/members/"+bo.Device, nil, nil) })
+	f.inTurns("the removal", f.hasDevices(3), ann, old, guest)
+	f.visit(old, func() {
+		old.Send("From the fifth")
+		untilMailed(g, old)
+	})
+	f.inTurns("its message", reads(g.Chat, "From the fifth"), ann, guest, old)
+	f.oneHead(ann, old, guest)
+}

@@ -354,3 +354,18 @@ func TestAVoterFollowsALeaderWhoseVotesAreLost(t *testing.T) {
 		}
 	})
 }
+
+func TestTextsDoNotHoldUpTheReplacementOfAVoter(t *testing.T) {
+	p := partedChat(t, 1, 4, lan.Planted)
+	founder := p.Nodes[0]
+	out := p.voters[slices.IndexFunc(p.voters, func(n *Node) bool { return n != founder })]
+	p.visit(founder, func() { removes(t, founder, out) })
+	for _, n := range slices.Repeat(slices.DeleteFunc(slices.Clone(p.Nodes), func(n *Node) bool { return n == out }), 8) {
+		p.visit(n, func() { _ = n.Say("hello") })
+	}
+	p.visit(founder, func() {
+		if voters := founder.chat.Hosts().Raft().Group().Voters(); len(founder.chat.Facts().State().Council) != 3 || slices.Contains(voters, out.ID) {
+			t.Errorf("the removed voter is not replaced\n%s", p.Describe())
+		}
+	})
+}

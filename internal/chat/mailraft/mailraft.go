@@ -223,7 +223,7 @@ func (r *Raft) campaign() {
 	r.mail().Campaign()
 }
 
-// lead makes the leader's next move: it opens its term, commits, appends events, or changes the voters.
+// lead makes the leader's next move: it opens its term, commits, changes the voters, or appends events.
 func (r *Raft) lead(isActive func(demes.DeviceID) bool) {
 	mail := r.mail()
 	own := mail.State()
@@ -235,9 +235,9 @@ func (r *Raft) lead(isActive func(demes.DeviceID) bool) {
 		r.finishPassingVote(own)
 	case own.GetLastTerm() != own.GetTerm():
 		r.proposeCouncil(r.hosts.Raft().Group().Voters())
-	case mail.Commit() || r.proposePending():
-	case mail.IsSettled():
-		r.adjustCouncil(isActive)
+	case mail.Commit():
+	case mail.IsSettled() && r.adjustCouncil(isActive): // first, because a lively chat always has events
+	case r.proposePending() || mail.IsSettled():
 	default:
 		r.repostForStraggler()
 	}
