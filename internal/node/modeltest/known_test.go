@@ -8,7 +8,6 @@ import (
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
 	"TestMailBeginsAPrivateChatAfterItsFoundingDeviceIsRevoked": "the invitee waits for the revoked device that invited them",
-	"TestMailWorldsKeepThePromises/67":                          "nothing settles after one of three voters was revoked and another removed",
 }
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
