@@ -139,9 +139,11 @@ func mailTicks(s *stage) {
 		s.record("until %s sees the tick: %.1f s", author.name, seconds)
 	}
 	time.Sleep(time.Minute) // for the last receipts
-	notes, err := r.countNotes(mailSilence)
-	s.must(err)
-	s.record("notes in %v of silence: %d", mailSilence, notes)
+	for _, period := range []string{"first", "second", "third"} {
+		notes, err := r.countNotes(mailSilence)
+		s.must(err)
+		s.record("notes in the %s %v of silence: %d", period, mailSilence, notes)
+	}
 }
 
 // showsTick says why the node does not show a text as settled and delivered to everybody.
