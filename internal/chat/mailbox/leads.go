@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
@@ -59,6 +60,7 @@ func (m *Mailbox) isKnownOut(d demes.DeviceID) bool { return m.facts.Knows(d) &&
 func (m *Mailbox) addLead(from demes.DeviceID, s *wire.Slip) {
 	k, info, isMember := &m.stored, s.GetPointer(), m.facts.Knows(from)
 	if info.GetIndex() <= k.newest().Index {
+		m.correctRelays(from, info)
 		missedConfirmation := isMember && s.GetWrittenMs() > int64(k.Last)
 		k.OwesLetter = k.OwesLetter || missedConfirmation
 		return
@@ -77,6 +79,25 @@ func (m *Mailbox) addLead(from demes.DeviceID, s *wire.Slip) {
 	b.deleteOldSecrets(weekOf(m.wall()))
 	k.Leads = slices.DeleteFunc(k.Leads, func(l *lead) bool { return l.From == from })
 	k.Leads = append(k.Leads[max(0, len(k.Leads)+1-maxLeads):], &lead{box: b, From: from, Line: s.GetHead().GetLine(), Written: s.GetWrittenMs()})
+	m.leadsChanged()
+}
+
+// correctRelays takes the relays of the newest box from a pointer, if this device could not read an entry before that
+// box. A renewal names no relays, so it may have kept ones that this entry had replaced.
+func (m *Mailbox) correctRelays(from demes.DeviceID, info *wire.Mailbox) {
+	k, b, unread := &m.stored, m.stored.newest(), m.contents.Unopened()
+	mayHaveMissed := !unread.Empty() && unread.From < b.Index
+	isSameBox := wire.ValidMailbox(info) && info.GetIndex() == b.Index && len(b.Relays) > 0
+	namesOthers := len(info.GetRelays()) > 0 && !slices.Equal(info.GetRelays(), b.Relays)
+	mayChoose := m.facts.State().IsMember(from) && m.roster.MayChooseRelays(from, 0) && m.contents.Standing(from).Allows(policy.Arrange)
+	isCorrection := mayHaveMissed && isSameBox && namesOthers
+	if !isCorrection || !mayChoose {
+		return
+	}
+	before := *b
+	b.Relays, b.Spares, b.Cursor = info.GetRelays(), wire.SparesOf(info), nil
+	k.recordRelayChange(&before, b)
+	k.Reposted, k.Asked, k.OwesLetter = 0, nil, true
 	m.leadsChanged()
 }
 

@@ -172,7 +172,7 @@ func (m *Mailbox) wantsResend() bool {
 		return false
 	}
 	mayRequest := !isUnderWay || s.resendRequestedAt != 0
-	needsConfirmation := !facts.Checked() && m.stored.Resend == 0
+	needsConfirmation := !facts.Checked() && !isUnderWay // a request is answered once, and that answer may be lost
 	return m.hasGap() && mayRequest || needsConfirmation
 }
 

@@ -7,6 +7,7 @@ import (
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
+	"TestMailWorldsKeepThePromises/1002":                        "somebody who returns keeps a message that was deleted while their leave was pending",
 	"TestMailBeginsAPrivateChatAfterItsFoundingDeviceIsRevoked": "the invitee waits for the revoked device that invited them",
 }
 

@@ -61,7 +61,9 @@ func (d *device) sign(chat demes.ChatID) string {
 func (w *mailWorld) checkOtherChats() error {
 	for _, other := range w.others {
 		reads := slices.ContainsFunc(other.guest.devices, func(d *device) bool { return d.finds(other.word) })
-		if !reads {
+		// A chat that a backup lacks comes back only through one that is shared.
+		hasNoWayBack := other.guest.hasReturned && len(other.guest.lost) > 0
+		if !reads && !hasNoWayBack {
 			return fmt.Errorf("L6: no device of %s has the second chat with %s", other.guest.name, other.word)
 		}
 	}

@@ -304,3 +304,41 @@ func TestMailLetsBackInWhoLeftWithoutKnowingOfTheirRemoval(t *testing.T) {
 		inviteCyAgain(w)
 	})
 }
+
+func TestMailWelcomesAGuestWhoseRequestTheInviterNeverSaw(t *testing.T) {
+	mailScene(t, metOnce, func(w *mailWorld, ana, _, ben, cy *device) {
+		w.inviteGuests(1)
+		w.takeTurns(3, ana, cy)
+		w.visit(ana, "say")
+		w.pass(30 * day)
+		w.takeTurns(2, ana, cy, ben)
+		w.renewKeys(ben)
+		w.takeTurns(3, ana, cy, ben)
+		w.guests[0].devices[0].needsLink = true
+	})
+}
+
+func TestMailConfirmsADeviceAgainWhoseAnswerWasLost(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, _, _, _ *device) {
+		w.during(ana, func() { w.setConsent(ana, false) })
+		w.during(ana, func() {
+			w.setConsent(ana, true)
+			w.play(ana, "say")
+		})
+		w.takeTurns(1, w.devicesExcept(ana)...)
+		w.allRelays[0].Forget()
+	})
+}
+
+// Ben moves the mailbox while a removal waits, so the change is encrypted for nobody. The renewal after it is readable.
+func TestMailCorrectsTheRelaysOfWhoReadOnlyARenewal(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, phone, ben, _ *device) {
+		w.during(ana, func() { w.revokeStolen(ana, phone) })
+		w.allRelays[0].SetDown(true)
+		w.pass(15 * day)
+		w.visit(ben, "remove", "say")
+		w.visit(ana, "say")
+		w.pass(15 * day)
+		w.during(ben, func() { w.setRelays(ben, 2, 1) })
+	})
+}

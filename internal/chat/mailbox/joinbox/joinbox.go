@@ -88,6 +88,9 @@ func (b *Boxes) Update(lastOwn uint64) {
 	if b.invitesAt.onlyOwn != version.onlyOwn {
 		b.owner.Replan()
 	}
+	if b.invitesAt.head != version.head {
+		b.persistBases()
+	}
 	b.invitesAt = version
 	state := b.facts.State()
 	for _, open := range b.membership.Invites() {
@@ -106,6 +109,19 @@ func (b *Boxes) Update(lastOwn uint64) {
 	}
 	b.evictInvites()
 	b.dropAcceptances()
+}
+
+// persistBases stores the join snapshots of the members that may still wait for a welcome by mail. This device may have
+// to welcome one whose request it has not seen yet.
+func (b *Boxes) persistBases() {
+	if b.peers.AnyMemberConnected() || !b.ReadsAll() {
+		return
+	}
+	for _, d := range demes.SortedDevices(b.facts.State().Members) {
+		if !b.owner.HasArrived(d) {
+			b.membership.JoinServer().PersistBase(d)
+		}
+	}
 }
 
 // Settled starts reading the box of the invite that a settled entry creates, if any. The same letter may
