@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -234,5 +236,25 @@ func TestAnInvitePromisesNothingWhileItsRelaysAreDown(t *testing.T) {
 		relay.SetDown(true)
 		time.Sleep(time.Second)
 		s.wantShown("invite", "The mailbox servers in this link do not work now")
+	})
+}
+
+func TestATextPromisesNothingWhileAnEarlierFileIsUnposted(t *testing.T) {
+	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+		bo := s.Add("Bo", canMail)
+		s.must(bo.ChangeNetworkSettings(s.t.Context(), demes.NetworkChange{Mailboxes: new(true)}))
+		s.Group("Ducks", s.ann, bo)
+		s.run("network", "--mailboxes", "on")
+		s.run("chat", "mailbox", "on")
+		time.Sleep(5 * time.Second)
+		bo.Stop()
+		time.Sleep(5 * time.Second)
+		path := filepath.Join(s.t.TempDir(), "large.bin")
+		s.must(os.WriteFile(path, make([]byte, demes.MaxMailedInParts), 0o600))
+		s.run("send", "--file", path)
+		s.run("send", "--file", path)
+		s.wantShown("send Hello", "Keep DeMes open")
+		time.Sleep(time.Hour)
+		s.wantShown("send Again", "You can close DeMes")
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -115,13 +116,26 @@ func (fr *Fetcher) storeSuppliedEntry(from demes.DeviceID, entry *journal.Entry,
 	return fr.storeRevealed(from, entry, plain) == nil
 }
 
+// SkipUnneeded stops waiting for plaintexts that are here or have expired. Over a link the response to a request does
+// that, but by mail they are never requested. The committed log must be on disk.
+func (fr *Fetcher) SkipUnneeded() {
+	if fr.missing().Empty() {
+		return
+	}
+	fr.skipSupplied(nil)
+	if fr.missing().Empty() {
+		fr.out.Notify(session.Notice{Kind: session.NoticeMode})
+	}
+}
+
 // skipSupplied moves the start of the next plaintext request past the log entries whose plaintext has arrived. The
 // given map holds new arrivals that may not be stored yet.
 func (fr *Fetcher) skipSupplied(taken map[demes.EventID][]byte) {
 	for fr.RetryDeferred(); !fr.noKeys.Empty(); {
 		entries, _ := fr.facts.Store().Settled(fr.facts.ChatID(), fr.noKeys.From, wire.MaxBatch) // an error ends the chat
 		lacks := slices.IndexFunc(entries, func(at journal.Entry) bool {
-			return at.Void == "" && fr.lacksContent(at.Event) && taken[at.Event.ID] == nil
+			isMissing := at.Void == "" && fr.lacksContent(at.Event) && taken[at.Event.ID] == nil
+			return isMissing && !fr.eraseIfDue(&at)
 		})
 		if lacks == 0 || len(entries) == 0 {
 			return
@@ -131,6 +145,15 @@ func (fr *Fetcher) skipSupplied(taken map[demes.EventID][]byte) {
 		}
 		fr.skipNoKeys(entries[lacks-1].Index)
 	}
+}
+
+// eraseIfDue stores the tombstone of an entry that has expired or was cleared, and reports whether it has.
+func (fr *Fetcher) eraseIfDue(entry *journal.Entry) bool {
+	mark := fr.contents.dueTombstone(entry)
+	if mark != nil {
+		fr.contents.eraseEvent(entry.Event, mark)
+	}
+	return mark != nil
 }
 
 // ForNobody returns the plaintexts of those among the given events that this device has encrypted for nobody

@@ -324,6 +324,7 @@ func (m *Mailbox) Unsettle(to uint64) {
 	for _, r := range k.Recipients {
 		r.Index, r.Box = min(r.Index, to), min(r.Box, to)
 	}
+	k.Cut = cutOrder{}
 	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)
 	k.Order, k.Settled, k.Signed = min(k.Order, to), min(k.Settled, to), signedHead{}
 	m.readers.recent, m.inbox.order, k.changed = recentMessages{}, 0, len(k.Boxes) > 0

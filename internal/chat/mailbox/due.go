@@ -138,6 +138,9 @@ func (m *Mailbox) scheduleLetter() {
 	}
 	if s.gapCheckAt != 0 && s.gapCheckAt <= now {
 		s.gapCheckAt = 0
+		if !m.peers.AnyMemberConnected() {
+			m.contents.Fetcher().SkipUnneeded()
+		}
 		wantsEnclosure := m.requester.wantsEnclosure() && !m.nextRange().isOld
 		s.due = s.due || wantsEnclosure || m.wantsResend()
 		m.hailLeads()

@@ -136,6 +136,7 @@ type storedState struct {
 	Settled  uint64                  // the events that have settled up to this index
 	Posted   map[demes.DeviceID]span // further events, by author
 	Signed   signedHead              // the newest signed head that matches the local log
+	Cut      cutOrder                `json:",omitzero"`
 	Reposted int64                   // Unix ms when unacknowledged data was last scheduled for reposting
 
 	Recipients map[demes.DeviceID]*recipient

@@ -69,6 +69,7 @@ func (m *Mailbox) checkLastLetter() {
 	}
 	m.inbox.wasRead = true
 	if m.inbox.lastOwn < m.stored.Last {
+		m.stored.ResendAt, m.stored.Asked = 0, nil // its requests are gone too
 		m.repostUnacknowledged()
 	}
 	// If the previous read was long ago, other members' letters may have expired unread.

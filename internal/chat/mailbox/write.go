@@ -52,6 +52,13 @@ func (m *Mailbox) storeSignedHead(signed *wire.SignedHead) {
 	}
 }
 
+// cutOrder describes an order in an old box that has not reached its signed head. Its readers can verify it, and so
+// learn of the next box, only with the rest.
+type cutOrder struct {
+	Box  uint64 // ID
+	UpTo uint64 // index of the signed head
+}
+
 // parcel is the part of the log that goes into one letter.
 type parcel struct {
 	box      *box // nil: the mailbox is off, and nobody asks
@@ -76,7 +83,11 @@ func (m *Mailbox) nextRange() parcel {
 		p.from, p.signed = k.Order+1, k.Signed
 	}
 	at := 0
-	isPassed := func(next *box) bool { return next.Index < p.from || m.skipsOldBoxes && len(next.Relays) > 0 }
+	isPassed := func(next *box) bool {
+		awaitsRest := k.Boxes[at].ID == k.Cut.Box && p.from <= min(k.Cut.UpTo, p.signed.Index)
+		isSkipped := m.skipsOldBoxes && len(next.Relays) > 0
+		return isSkipped || next.Index < p.from && !awaitsRest
+	}
 	for at+1 < len(k.Boxes) && isPassed(k.Boxes[at+1]) {
 		at++
 	}
@@ -283,6 +294,9 @@ func (m *Mailbox) Posted(l *Letter) {
 	isCurrent := l.body.GetBox() == k.newest().Index && bytes.Equal(l.body.GetRevoked(), m.revocations.hash)
 	isCurrent = isCurrent && len(l.body.GetAccepted()) >= len(m.joinBoxes.Accepted())
 	isOrderCut := l.body.GetOrder() != nil && l.parcel.to < l.parcel.signed.Index // it counts only with the rest
+	if isOrderCut && l.parcel.isOld {
+		k.Cut = cutOrder{l.Box, l.parcel.signed.Index}
+	}
 	k.OwesLetter = isOrderCut || k.OwesLetter && (l.parcel.isOld || !isCurrent)
 	for _, one := range l.body.GetEnclosures() {
 		m.recordAnswer(facts.Self(), one)

@@ -167,7 +167,9 @@ func (m *Membership) leaves() map[demes.DeviceID]mls.LeafIndex {
 // addAdmitted adds the admitted devices, whose join requests were accepted, to an MLS commit. It discards requests
 // that are no longer valid. trial is a scratch copy of the chat state, used to detect conflicting adds.
 func (m *Membership) addAdmitted(commit *wire.Commit, order *mls.Commit, leaves map[demes.DeviceID]mls.LeafIndex, trial *ledger.State) {
-	for _, d := range demes.SortedDevices(m.admitted) {
+	devices := demes.SortedDevices(m.admitted)
+	slices.SortStableFunc(devices, func(a, b demes.DeviceID) int { return m.admitted[a].rank - m.admitted[b].rank })
+	for _, d := range devices {
 		who := m.admitted[d]
 		body, device, err := m.facts.Checker().OpenJoin(who.request)
 		if err != nil || !m.isStillAdmissible(d, device, body, who.beganMs) {

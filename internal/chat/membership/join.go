@@ -26,6 +26,7 @@ type JoinServer struct {
 	membership *Membership
 
 	open            bool                              // knocks from this machine and private networks are admitted without asking
+	mailed          int                               // how many requests by mail were admitted
 	knocks          map[demes.DeviceID]*knock         // requests without an invite that wait for a decision
 	keepers         map[demes.DeviceID]uint64         // keepers that this device is adding: the sequence number of the event
 	keeperAddresses map[demes.DeviceID]*advertisement // the addresses that keepers advertise
@@ -52,6 +53,10 @@ func (js *JoinServer) HandleJoin(from demes.DeviceID, address string, ask *wire.
 	answer := js.handleVerified(device, address, body, ask)
 	if who := js.membership.admitted[device]; who != nil {
 		who.beganMs = ask.GetBeganMs()
+		if address == MailAddress {
+			js.mailed++
+			who.rank = js.mailed
+		}
 	}
 	if isOutdated && answer.GetState() == wire.JoinAnswer_WELCOME {
 		answer.Out = true // it was added while its owner left, and only it can remove itself

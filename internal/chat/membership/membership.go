@@ -61,6 +61,7 @@ type applicant struct {
 	keys     *mls.KeyPackage
 	replaces demes.DeviceID // the device of the same account that it replaces; zero: none
 	beganMs  int64          // see wire.JoinAsk
+	rank     int            // among the requests by mail, which get the last uses of an invite in this order
 }
 
 // New returns the component that adds devices to a chat and removes them.

@@ -196,6 +196,9 @@ can unlock it can still act as you: then you need a new account.`,
 		err := changeDevice(ctx, t, "DELETE", nil)
 		if err == nil && !t.JSON {
 			t.Printf("\nThe device is revoked. Keep DeMes running until your contacts have been online:\neach stops sending to it when they hear of it.\n")
+			if t.NetworkSettings(ctx).Mailboxes {
+				t.Printf("In chats with a mailbox, some seconds are enough: the news waits there.\n")
+			}
 		}
 		return err
 	})

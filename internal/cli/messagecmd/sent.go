@@ -42,7 +42,7 @@ func printSent(ctx context.Context, t *task.Task, sent demes.MessageView) {
 			t.Warn("Not sent yet: no server of the mailbox works", "The message is saved, and DeMes keeps trying while it runs. To see why: demes chat mailbox")
 			return
 		}
-		reportMailStatus(t, sent)
+		reportMailStatus(ctx, t, sent)
 		if !sent.Mailed || wording.HasFileWaiting(sent, demes.WaitsForConnection) {
 			t.WarnOfUnreachable(ctx)
 		}
@@ -87,14 +87,22 @@ func isSentReduced(f demes.FileView) bool {
 	return f.Reduced != nil && f.Waits == demes.WaitsForConnection
 }
 
+// hasUnpostedFile reports whether a file of the chat's newest messages is about to be posted.
+func hasUnpostedFile(ctx context.Context, t *task.Task) bool {
+	page, err := client.Get[demes.PageView](ctx, t.Node, t.InChat("messages"))
+	return err == nil && slices.ContainsFunc(page.Messages, func(m demes.MessageView) bool { return wording.HasFileWaiting(m, demes.WaitsForPosting) })
+}
+
 // reportMailStatus prints whether a waiting message has reached the chat's mailbox.
-func reportMailStatus(t *task.Task, m demes.MessageView) {
+func reportMailStatus(ctx context.Context, t *task.Task, m demes.MessageView) {
 	switch sign := wording.MailSign(t.Chat, m); {
 	case sign == "":
 	case wording.AwaitsInvited(t.Chat):
 		t.Warn(sign, "Your messages follow when you open DeMes again after they have.")
 	case !m.Mailed || isUnposted(m):
 		t.Warn(sign, "The message is saved. To see whether the mailbox has it: demes chat mailbox")
+	case hasUnpostedFile(ctx, t):
+		t.Warn("An earlier file is not sent yet. Keep DeMes open", "The mailbox has this message. To see when it has all: demes chat mailbox")
 	case slices.ContainsFunc(m.Files, isSentReduced):
 		t.Warn(sign, "Large files follow in full when you can connect. Until then, a photo arrives as a smaller copy.")
 	default:

@@ -3,6 +3,7 @@ package nodecmd
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
@@ -19,7 +20,7 @@ func testRelays(ctx context.Context, node *client.Client) []check {
 
 // checkProxy says what uses the node's proxy and what does not, if a relay is reached through one.
 func checkProxy(relays []demes.RelayView) []check {
-	at := slices.IndexFunc(relays, func(r demes.RelayView) bool { return r.Proxy != "" })
+	at := slices.IndexFunc(relays, func(r demes.RelayView) bool { return r.Proxy != "" && wording.IsWorking(r) })
 	if at < 0 {
 		return nil
 	}
@@ -73,6 +74,9 @@ func checkRelays(relays []demes.RelayView, dispensable ...string) (checks []chec
 		default:
 			c.OK, c.Detail = false, relay.URL+" does not work. "+relay.Detail
 			c.Advice = "A chat needs one relay that works. If this lasts, choose others: demes chat mailbox on [RELAY...]"
+			if strings.HasPrefix(relay.Detail, "The proxy") {
+				c.Advice = "Check HTTPS_PROXY and ALL_PROXY where the node starts: http://HOST:PORT or socks5h://HOST:PORT."
+			}
 			if slices.Contains(dispensable, relay.URL) {
 				c.OK, c.Advice = true, "Its chats use another relay meanwhile."
 			}

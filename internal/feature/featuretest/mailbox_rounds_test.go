@@ -76,3 +76,21 @@ func TestWaitingForAGuestExpiresNoMessageEarly(t *testing.T) {
 		w.visit(ann, w.sees(ann, "For a day"))
 	})
 }
+
+func TestALinksLastPlacesGoToWhoAskedFirst(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann := w.founder("Ann")
+		var link string
+		w.visit(ann, func() { link = w.invite(ann, 3) })
+		var guests []*nodetest.Person
+		for i := range 6 {
+			guests = append(guests, w.offline(fmt.Sprint("Guest ", i)))
+			w.visit(guests[i], func() { w.join(guests[i], link) })
+		}
+		w.visit(ann)
+		for _, guest := range guests[:3] {
+			w.visit(guest, w.hasChats(guest, 1))
+		}
+	})
+}

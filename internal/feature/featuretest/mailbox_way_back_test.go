@@ -210,3 +210,27 @@ func TestARevokedDeviceIsToldAfterWeeks(t *testing.T) {
 		w.visit(phone, w.isInPhase(phone, demes.PhaseRemoved), w.sees(phone))
 	})
 }
+
+func TestALostRequestForConfirmationIsRepeatedAtTheNextVisit(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		people := w.apart("Ann", "Bo")
+		ann, bo := people[0], people[1]
+		w.visit(bo, func() { w.agree(bo, false) })
+		w.visit(bo, w.says(bo, "One"), func() { w.agree(bo, true) })
+		w.forget()
+		w.visitInTurn(2, bo, ann)
+		w.visit(ann, w.sees(ann, "One"))
+	})
+}
+
+func TestAnOrderOfSeveralLettersEndsInTheBoxWhereItBegan(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		people := w.apart("Ann", "Bo")
+		ann, bo := people[0], people[1]
+		ann.Config.MailPartBytes = 1
+		w.visit(ann, func() { w.turnOn(ann, w.relays[0].URL) }, w.says(ann, "One"), w.says(ann, "Two"), func() { time.Sleep(50 * time.Second) })
+		w.visit(bo, w.sees(bo, "One", "Two"))
+	})
+}

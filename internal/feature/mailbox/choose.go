@@ -41,7 +41,7 @@ func (o Operations) applyAndView(ctx context.Context, id demes.ChatID, do func(*
 			case !o.ms.Allowed():
 				one.State = demes.RelayOff
 			case awaitsMembers(c, slices.Contains(inUse, url), testResults != nil):
-				one.Detail = "It is used once the members have been online together, and have heard of the change."
+				one.Detail = "It is used once the members have heard of the change, which can take a day, a meeting or a new invite link."
 			case at >= 0:
 				one = known[at]
 			}

@@ -1,6 +1,7 @@
 package mailbox
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"math"
@@ -167,8 +168,8 @@ func (co *Courier) awaitsRequests(isReading bool) bool {
 	return time.Since(g.readingSince) < requestsTimeout
 }
 
-// due returns the devices whose requests should be submitted: after each change of the chat's state, and in between
-// with backoff.
+// due returns the devices whose requests should be submitted, oldest first: after each change of the chat's state,
+// and in between with backoff.
 func (g *guests) due(members membershipVersion) (devices []demes.DeviceID) {
 	for _, d := range demes.SortedDevices(g.open) {
 		one := g.open[d]
@@ -179,6 +180,9 @@ func (g *guests) due(members membershipVersion) (devices []demes.DeviceID) {
 			devices = append(devices, d)
 		}
 	}
+	slices.SortStableFunc(devices, func(a, b demes.DeviceID) int {
+		return cmp.Compare(g.open[a].letter.GetNumber(), g.open[b].letter.GetNumber())
+	})
 	g.submittedAt = members
 	return devices
 }

@@ -8,8 +8,6 @@ import (
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
 	"TestMailWorldsKeepThePromises/1002":                        "somebody who returns keeps a message that was deleted while their leave was pending",
-	"TestMailWorldsKeepThePromises/2017":                        "two members show different states of one message (T3); the cause is unknown",
-	"TestMailWorldsKeepThePromises/2045":                        "a message never reaches the founder (S6); the cause is unknown",
 	"TestMailWorldsKeepThePromises/2062":                        "a private message never arrives (S6); the cause is unknown",
 	"TestMailBeginsAPrivateChatAfterItsFoundingDeviceIsRevoked": "the invitee waits for the revoked device that invited them",
 }
