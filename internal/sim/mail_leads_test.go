@@ -67,7 +67,7 @@ func TestAFalsePointerGetsNoLetter(t *testing.T) {
 		_ = n.Say("hello")
 	})
 	for _, l := range p.relay.letters {
-		if l.secret == secret {
+		if l.secret == secret && l.body != nil { // a hail may go there
 			t.Errorf("%s has posted to the false box", l.from.Name)
 		}
 	}

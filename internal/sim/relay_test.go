@@ -29,8 +29,8 @@ type relay struct {
 
 type stored struct {
 	secret demes.Hash
-	raw    []byte // nil: it is forgotten
-	body   *wire.LetterBody
+	raw    []byte           // nil: it is forgotten
+	body   *wire.LetterBody // nil for a slip
 	from   *Node
 	at     int64 // by its author's clock
 }
@@ -43,6 +43,7 @@ type reader struct {
 	read    bool
 	letter  *mailbox.Letter // composed, and not posted yet
 	busy    bool
+	posting [mailbox.Lanes]bool // a slip is under way
 }
 
 // addRelay gives a world a relay, and has the founder turn the mailbox on.
@@ -84,6 +85,9 @@ func (r *relay) serve(n *Node) {
 		r.learn(n, rd)
 		r.fetch(n, rd)
 	}
+	for lane := range mailbox.Lanes {
+		r.postSlip(n, rd, lane)
+	}
 	switch l := rd.letter; {
 	case l != nil:
 		rd.letter = nil
@@ -95,6 +99,24 @@ func (r *relay) serve(n *Node) {
 			rd.busy = rd.letter != nil
 		})
 	}
+}
+
+// postSlip takes, loses or refuses the next slip of a lane.
+func (r *relay) postSlip(n *Node, rd *reader, lane mailbox.Lane) {
+	s := n.chat.Mailbox().Slips(lane).Next()
+	if s == nil || rd.posting[lane] || r.down {
+		return
+	}
+	rd.posting[lane] = true
+	isTaken := !r.happens()
+	if isTaken && n != r.unreadable && !r.happens() {
+		r.store(stored{secret: s.Secret, raw: s.Raw, from: n, at: n.clock().Wall})
+	}
+	r.trace(n, "posts", "a slip")
+	r.later(n, rd, func(m *mailbox.Mailbox) {
+		rd.posting[lane] = false
+		m.Slips(lane).Done(n.clock(), s, isTaken)
+	})
 }
 
 func (r *relay) learn(n *Node, rd *reader) {
@@ -114,15 +136,19 @@ func (r *relay) learn(n *Node, rd *reader) {
 // fetch brings a device the letters that it has not read.
 func (r *relay) fetch(n *Node, rd *reader) {
 	r.later(n, rd, func(m *mailbox.Mailbox) {
-		var found [][]byte
+		var found, personal [][]byte
 		for _, b := range rd.plan.Boxes {
 			if r.down {
 				break
 			}
 			for _, l := range r.letters[rd.cursors[b.ID]["relay"]:] {
-				if l.raw != nil && slices.Contains(b.Secrets, l.secret) && n.clock().Wall-l.at < 14*day {
+				isKept := l.raw != nil && n.clock().Wall-l.at < 14*day
+				if isKept && slices.Contains(b.Personal, l.secret) {
+					personal = append(personal, l.raw)
+				}
+				if isKept && slices.Contains(b.Secrets, l.secret) {
 					found = append(found, l.raw)
-					if r.faults > 0 { // a faultless relay leaves an old copy no excuse
+					if r.faults > 0 && l.body != nil { // a faultless relay leaves an old copy no excuse
 						r.check.signed.recordFrame(n, haveFor(n, l.body))
 					}
 				}
@@ -136,6 +162,7 @@ func (r *relay) fetch(n *Node, rd *reader) {
 			r.trace(n, "reads", fmt.Sprint(len(found), " letters"))
 			m.Step(found)
 		}
+		m.StepPersonal(personal)
 		if version := rd.plan.Version; rd.read == r.down {
 			rd.read = !r.down
 			r.later(n, rd, func(m *mailbox.Mailbox) {
