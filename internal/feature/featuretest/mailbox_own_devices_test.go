@@ -8,11 +8,14 @@ import (
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
+// longVisit prolongs a visit to just under a minute. After that, a device may renew its keys at a random time.
+const longVisit = 45 * time.Second
+
 // visitInTurn lets devices visit one after the other, for some rounds.
 func (w *mailWorld) visitInTurn(rounds int, devices ...*nodetest.Person) {
 	for range rounds {
 		for _, p := range devices {
-			w.visit(p, func() { time.Sleep(time.Minute) })
+			w.visit(p, func() { time.Sleep(longVisit) })
 		}
 	}
 }
@@ -21,7 +24,7 @@ func TestALaterChatReachesTheOtherDeviceByMail(t *testing.T) {
 	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		laptop, phone, bo := w.twoDevices()
-		w.visit(laptop, w.begins(laptop, "Geese", "Hello", bo), func() { time.Sleep(time.Minute) })
+		w.visit(laptop, w.begins(laptop, "Geese", "Hello", bo), func() { time.Sleep(longVisit) })
 		w.visitInTurn(2, phone, bo, laptop)
 		w.visit(phone, w.sees(phone, "Hello"))
 	})
@@ -33,7 +36,7 @@ func TestAnOfferedChatIsARequestOnEveryDevice(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
 				laptop, phone, bo := w.twoDevices()
-				w.visit(bo, w.begins(bo, "", "A secret", laptop), func() { time.Sleep(time.Minute) })
+				w.visit(bo, w.begins(bo, "", "A secret", laptop), func() { time.Sleep(longVisit) })
 				w.visitInTurn(1, laptop)
 				if bothAsk {
 					w.visitInTurn(1, phone)
@@ -66,10 +69,10 @@ func TestABlockFollowsItsPersonByMailAndIsPostedOnce(t *testing.T) {
 		for _, blocked := range []bool{true, false} {
 			w.visit(laptop, func() {
 				w.must(laptop.SetBlocked(ctx, w.accountOf(bo), blocked))
-				time.Sleep(time.Minute)
+				time.Sleep(longVisit)
 			})
 			w.visit(phone, func() {
-				time.Sleep(time.Minute)
+				time.Sleep(longVisit)
 				if got := len(phone.Blocked(ctx)) == 1; got != blocked {
 					t.Errorf("Bo is blocked on the phone: %t, want %t", got, blocked)
 				}
