@@ -102,6 +102,10 @@ func (a *announcer) applySync(ctx context.Context, from demes.DeviceID, in *wire
 		}
 	}
 	for _, one := range in.GetChats()[:min(len(in.GetChats()), maxSyncedChats)] {
+		if a.joins.Load().IsJoining(demes.ChatID(wire.HashOf(one.GetChat()))) { // that join may yet be refused
+			a.chats.mailedSyncs.add(from, &wire.AccountSync{Chats: []*wire.AddedChat{one}}, maxSyncedChats)
+			continue
+		}
 		a.handleOwnChat(ctx, from, one)
 	}
 	return nil
