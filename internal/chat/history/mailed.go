@@ -18,24 +18,24 @@ func (h *History) MissingUpTo() uint64 {
 }
 
 // ReadWhole returns the whole log up to the given index, for sending to a member in one message of at most
-// maxBytes. It also returns the number of bytes left over. The entries are nil if they cannot all be sent.
-func (h *History) ReadWhole(to demes.DeviceID, last uint64, maxBytes int) (entries []journal.Entry, room int) {
+// maxBytes. The entries are nil if they cannot all be sent.
+func (h *History) ReadWhole(to demes.DeviceID, last uint64, maxBytes int) (entries []journal.Entry) {
 	// The member must be entitled to the history, this device must have all of it, and it must fit in maxBytes.
 	if !h.CanServe(to, 1, last) {
-		return nil, maxBytes
+		return nil
 	}
-	for room = maxBytes; uint64(len(entries)) < last; {
+	for room := maxBytes; uint64(len(entries)) < last; {
 		part, _ := h.facts.Store().Settled(h.facts.ChatID(), uint64(len(entries))+1, wire.MaxBatch) // an error ends the chat
 		part = part[:min(uint64(len(part)), last-uint64(len(entries)))]
 		for _, entry := range part {
 			room -= len(wire.Marshal(session.PutEntry(entry, false)))
 		}
 		if len(part) == 0 || room < 0 {
-			return nil, maxBytes
+			return nil
 		}
 		entries = append(entries, part...)
 	}
-	return entries, room
+	return entries
 }
 
 // CanServe reports whether a member is entitled to the history, and this device has the entries from first to last.

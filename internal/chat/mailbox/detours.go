@@ -69,7 +69,7 @@ func (m *Mailbox) isListening() bool {
 	since := m.wall() - k.LookedAt
 	expectsNews := m.wall() < k.ListensUntil || len(k.Leads) > 0 || members[m.facts.Self()].IsBrowser()
 	isDue := expectsNews || since >= lookInterval || since < 0
-	return isDue && len(members) > 1 && len(m.peers.ConnectedMembers()) == 0
+	return isDue && len(members) > 1 && !m.peers.AnyMemberConnected()
 }
 
 // endLook records that a mailbox that is off was read to its end.

@@ -131,7 +131,7 @@ func (m *Mailbox) scheduleLetter() {
 		return // the next output follows at once
 	}
 	m.repeatIfDue()
-	m.stragglers.tell()
+	m.stragglers.queueSlips()
 	m.queuePart()
 	if s.scanAt != 0 && s.scanAt <= now {
 		m.scan()
@@ -208,7 +208,8 @@ func (m *Mailbox) needsReceipt() bool {
 		return false
 	}
 	orderUnposted := m.stored.Order < facts.Log().Durable() && m.stored.Order+1 >= facts.Log().First()
-	hasRecords := m.schedule.scanAt == 0 && m.isLastHost() && orderUnposted && m.areRecordsNews()
+	isIdleHost := m.schedule.scanAt == 0 && m.isLastHost()
+	hasRecords := isIdleHost && orderUnposted && m.areRecordsNews()
 	neverPosted := m.stored.Last == 0
 	if neverPosted || m.hasUnannouncedEvent() || hasRecords {
 		return true

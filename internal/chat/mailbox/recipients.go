@@ -72,9 +72,11 @@ func (m *Mailbox) checkLastLetter() {
 		m.stored.ResendAt, m.stored.Asked = 0, nil // its requests are gone too
 		m.repostUnacknowledged()
 	}
-	// If the previous read was long ago, other members' letters may have expired unread.
-	m.inbox.mayHaveMissed = m.stored.ReadAt != 0 && m.wall()-m.stored.ReadAt > letterTTL-day
+	m.inbox.mayHaveMissed = m.stored.wasAway(m.wall())
 }
+
+// wasAway reports whether the last read is so long before a Unix time in ms that letters may have expired unread.
+func (k *storedState) wasAway(now int64) bool { return k.ReadAt != 0 && now-k.ReadAt > letterTTL-day }
 
 // recordRead persists that the box is read, so that a silent chat does not look like an absence. A device that still
 // waits for what it has missed keeps the earlier time, and so asks again.
@@ -82,7 +84,7 @@ func (m *Mailbox) recordRead() {
 	k := &m.stored
 	awaitsResend := m.inbox.mayHaveMissed || k.Resend != 0
 	if !awaitsResend && m.wall()-k.ReadAt > day/2 {
-		m.inbox.mayHaveMissed = k.ReadAt != 0 && m.wall()-k.ReadAt > letterTTL-day // the computer was suspended
+		m.inbox.mayHaveMissed = k.wasAway(m.wall()) // the computer was suspended
 		k.ReadAt, k.changed = m.wall(), true
 		m.schedule.scheduleGapCheck(m.now())
 	}

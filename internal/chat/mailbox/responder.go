@@ -61,7 +61,7 @@ func (rp *responder) answer(to demes.DeviceID, request []byte) *wire.Enclosure {
 // addWholeHistory adds the log up to an index to the response for an earlier release, if it fits. It returns the events
 // there that have contents, newest first.
 func (rp *responder) addWholeHistory(out *wire.Enclosed, to demes.DeviceID, last uint64) (refs []*wire.EventRef) {
-	entries, _ := rp.history.ReadWhole(to, last, MaxEnclosed-proto.Size(out))
+	entries := rp.history.ReadWhole(to, last, MaxEnclosed-proto.Size(out))
 	for _, entry := range entries {
 		out.History = append(out.History, session.PutEntry(entry, false))
 	}

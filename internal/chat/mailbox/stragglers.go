@@ -96,8 +96,8 @@ func (st *stragglers) isStraggler(d demes.DeviceID, r *recipient) bool {
 	return !st.roster.IsOut(d) && !st.hosts.Online(d) && !r.reads(st.stored.newest())
 }
 
-// tell queues the slips that are scheduled, once the earlier ones are posted.
-func (st *stragglers) tell() {
+// queueSlips queues the slips that are scheduled, once the earlier ones are posted.
+func (st *stragglers) queueSlips() {
 	k := st.stored
 	if len(k.Untold) == 0 || !st.slips.isEmpty() || st.facts.Config().Planted.Has(planted.Untold) {
 		return

@@ -291,13 +291,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	if l.parcel.isClosed { // the member who has asked may be turning the mailbox on
 		k.ListensUntil = m.wall() + letterTTL
 	}
-	isCurrent := l.body.GetBox() == k.newest().Index && bytes.Equal(l.body.GetRevoked(), m.revocations.hash)
-	isCurrent = isCurrent && len(l.body.GetAccepted()) >= len(m.joinBoxes.Accepted())
-	isOrderCut := l.body.GetOrder() != nil && l.parcel.to < l.parcel.signed.Index // it counts only with the rest
-	if isOrderCut && l.parcel.isOld {
-		k.Cut = cutOrder{l.Box, l.parcel.signed.Index}
-	}
-	k.OwesLetter = isOrderCut || k.OwesLetter && (l.parcel.isOld || !isCurrent)
+	m.updateOwesLetter(l)
 	for _, one := range l.body.GetEnclosures() {
 		m.recordAnswer(facts.Self(), one)
 	}
@@ -338,6 +332,20 @@ func (m *Mailbox) Posted(l *Letter) {
 	s.urgent, s.hasNewMessage = false, s.hasNewMessage && !bytes.Equal(s.lastHave, wire.Marshal(m.have()))
 	s.scheduleGapCheck(m.now())
 	m.publishStatus()
+}
+
+// updateOwesLetter records whether the others need a further letter after one that was posted.
+func (m *Mailbox) updateOwesLetter(l *Letter) {
+	k := &m.stored
+	isOrderCut := l.body.GetOrder() != nil && l.parcel.to < l.parcel.signed.Index // it counts only with the rest
+	if isOrderCut && l.parcel.isOld {
+		k.Cut = cutOrder{l.Box, l.parcel.signed.Index}
+	}
+	confirmsBox := !l.parcel.isOld && l.body.GetBox() == k.newest().Index
+	hasRevocations := bytes.Equal(l.body.GetRevoked(), m.revocations.hash)
+	hasAcceptances := len(l.body.GetAccepted()) >= len(m.joinBoxes.Accepted())
+	saysAll := confirmsBox && hasRevocations && hasAcceptances
+	k.OwesLetter = isOrderCut || k.OwesLetter && !saysAll
 }
 
 // Failed records that no relay accepted a letter (store-and-forward message), and schedules a retry with backoff.

@@ -10,6 +10,16 @@ import (
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
+// twoOfAChatWith returns the founder and a member of a chat with one voter or three.
+func (w *mailWorld) twoOfAChatWith(voters int) (ann, bo *nodetest.Person) {
+	if voters == 3 {
+		ann, bo, _ = w.settledFamily()
+		return ann, bo
+	}
+	people := w.apart("Ann", "Bo")
+	return people[0], people[1]
+}
+
 func TestTwelveGuestsAreInAfterThreeVisitsOfEachVoter(t *testing.T) {
 	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
@@ -34,13 +44,7 @@ func TestALinkExpiresForWhoNoMemberHasSeenInTime(t *testing.T) {
 	for _, voters := range []int{1, 3} {
 		t.Run(fmt.Sprint(voters, " voters"), func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
-				var ann, bo *nodetest.Person
-				if voters == 3 {
-					ann, bo, _ = w.settledFamily()
-				} else {
-					people := w.apart("Ann", "Bo")
-					ann, bo = people[0], people[1]
-				}
+				ann, bo := w.twoOfAChatWith(voters)
 				first, second, late := w.offline("Di"), w.offline("Ed"), w.offline("Fay")
 				var link string
 				w.visit(ann, func() { link = w.invite(ann, 3) })

@@ -89,13 +89,7 @@ func TestANewLinkMendsAChatWhoseRelaysAreDead(t *testing.T) {
 	for _, voters := range []int{1, 3} {
 		t.Run(fmt.Sprint(voters, " voters"), func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
-				var ann, bo *nodetest.Person
-				if voters == 3 {
-					ann, bo, _ = w.settledFamily()
-				} else {
-					people := w.apart("Ann", "Bo")
-					ann, bo = people[0], people[1]
-				}
+				ann, bo := w.twoOfAChatWith(voters)
 				w.setDown(true)
 				own := w.network.Add("wss://own.example")
 				var link string

@@ -59,8 +59,9 @@ func (c *Client) updateActiveReaders() {
 			awaitsChosen := rd.active && !covered
 			// The others may still post to a relay that refuses only this device.
 			servesOthers := usesSpare && !rd.isSpare && rd.relay.fault == nil
+			isNeeded := isChosen || awaitsChosen || servesOthers
 			// Every relay is read once before it is turned off.
-			active := isChosen || !rd.tried || awaitsChosen || servesOthers
+			active := isNeeded || !rd.tried
 			changed = rd.setActive(active) || changed
 		}
 		if changed {
