@@ -83,7 +83,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	}
 	c.signer.requeueDropped(c.inheritEvents(saved, before, settled))
 	stored := max(before.GetIndex(), first.GetIndex()+1) // the state with which it joined has no entry
-	c.contents.Fetcher().ScheduleMissedDeletions(c.endOfLog(min(stored, keep), keep))
+	c.contents.Fetcher().ScheduleMissedDeletions(c.lastReadMessage(c.endOfLog(min(stored, keep), keep)))
 	c.inheritOutbox(saved, stayed)
 	c.outbox.Restore()
 	c.outbox.RestoreSent(saved.Values)
@@ -226,6 +226,23 @@ func (c *Chat) endOfLog(from, to uint64) (end demes.Head) {
 			return end
 		}
 	}
+}
+
+// maxUnreadEntries bounds the entries that lastReadMessage searches.
+const maxUnreadEntries = 256
+
+// lastReadMessage returns the head at the last message up to end whose content this device has, or else end. A device
+// reads nothing while it goes out of a chat, so the entries after that message may have deletions that it has missed.
+func (c *Chat) lastReadMessage(end demes.Head) demes.Head {
+	from := end.Index - min(end.Index, maxUnreadEntries) + 1
+	entries, _ := c.facts.Store().From(c.facts.ChatID(), from, maxUnreadEntries) // an error ends the chat
+	for _, entry := range slices.Backward(entries) {
+		isRead := entry.Event != nil && entry.Event.Kind == demes.KindMessage && len(entry.Event.Plain) > 1
+		if isRead && entry.Index <= end.Index {
+			return demes.Head{Line: entry.Line, Index: entry.Index, Hash: entry.Hash}
+		}
+	}
+	return end
 }
 
 // batchWrites reports whether a write to the named storage key is already queued.

@@ -86,3 +86,25 @@ func TestWhoReturnsWithoutHistoryGetsTheMissedDeletionsByMail(t *testing.T) {
 		w.visit(cy, w.sees(cy, ""))
 	})
 }
+
+func TestWhoReturnsLosesWhatWasDeletedWhileTheirLeaveWaited(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		people := w.apart("Ann", "Bo", "Cy")
+		ann, bo, cy := people[0], people[1], people[2]
+		w.visit(bo, w.says(bo, "Oops"))
+		w.visit(ann)
+		w.visit(cy, w.sees(cy, "Oops"), func() { w.must(cy.LeaveChat(ctx, w.chat)) })
+		w.visit(bo, func() { w.must(bo.DeleteMessage(ctx, w.chat, w.idOf(w.last(bo)))) })
+		w.visitInTurn(2, ann, cy)
+		var link string
+		w.visit(ann, func() {
+			var err error
+			link, _, err = ann.Invite(ctx, w.chat, 1, 0, false)
+			w.must(err)
+		})
+		w.visit(cy, func() { w.join(cy, link) })
+		w.visitInTurn(2, ann, cy)
+		w.visit(cy, w.sees(cy, ""))
+	})
+}
