@@ -16,7 +16,7 @@ const hour = 3_600_000
 func boxesOf(s *ledgertest.Script, member *ledgertest.Author) (*sessiontest.Device, *Boxes) {
 	d := sessiontest.As(s, member)
 	members := membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, d.NewOutbox(), d.Keys())
-	b := New(d.Facts, d.Peers, members, &Stored{}, Owner{Persist: func() {}, Replan: func() {}, Announce: func() {}})
+	b := New(d.Facts, d.Peers, members, &Stored{}, Owner{Persist: func() {}, Replan: func() {}, Announce: func() {}, HasArrived: func(demes.DeviceID) bool { return true }})
 	b.Update(0)
 	return d, b
 }
