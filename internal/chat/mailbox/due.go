@@ -24,6 +24,7 @@ const (
 	minReceiptDelay    = 2_000
 	maxReceiptDelay    = 600_000
 	maxMarkDelay       = 60_000 // if it names a new event of this device
+	maxOrderDelay      = 30_000 // from the last letter, if the device has no link and acknowledges only the order
 	maxTickDelay       = 4_000  // if it acknowledges an event or says that the user has read one,
 	tickDelayPerMember = 500    // or this much for each member, because all of them answer
 
@@ -264,10 +265,15 @@ func (m *Mailbox) scheduleReceipt() {
 	if m.hasUnannouncedEvent() {
 		pause = min(pause, maxMarkDelay)
 	}
+	spread := int64(len(m.facts.State().Members)) * tickDelayPerMember
 	if isAwaited {
-		pause = min(pause, max(maxTickDelay, int64(len(m.facts.State().Members))*tickDelayPerMember))
+		pause = min(pause, max(maxTickDelay, spread))
 	}
-	s.receiptAt = session.Earlier(s.receiptAt, max(now+minReceiptDelay/2, s.receiptedAt+pause, s.postedAt+postBackoff.Delay(s.failures)))
+	at := s.receiptedAt + pause
+	if s.received && !m.peers.AnyMemberConnected() { // the last letter of a conversation follows it soon
+		at = min(at, s.postedAt+max(maxOrderDelay, spread))
+	}
+	s.receiptAt = session.Earlier(s.receiptAt, max(now+minReceiptDelay/2, at, s.postedAt+postBackoff.Delay(s.failures)))
 	if s.receiptAt > now {
 		return
 	}

@@ -271,11 +271,26 @@ func (m *Membership) RefreshKeys() {
 }
 
 // shouldDeferRefresh reports whether this newly joined device should postpone its first MLS key update. It does so
-// while another member is in low-power sleep, because the update would wake that member.
+// while another member is in low-power sleep, because the update would wake that member, and while the update would
+// have to be mailed to one.
 func (m *Membership) shouldDeferRefresh() bool {
 	self := m.facts.State().Members[m.facts.Self()]
 	// The delay is at most the regular update interval, a week.
-	return self != nil && m.facts.Now().Wall < self.SinceMs+keys.RefreshInterval && m.hosts.AnybodySleeps()
+	isNew := self != nil && m.facts.Now().Wall < self.SinceMs+keys.RefreshInterval
+	return isNew && (m.hosts.AnybodySleeps() || m.needsMail())
+}
+
+// needsMail reports whether an event of this device would be posted to the mailbox, because a member is offline.
+func (m *Membership) needsMail() bool {
+	if !m.facts.Mail().Open {
+		return false
+	}
+	for d := range m.facts.State().Members {
+		if d != m.facts.Self() && !m.hosts.Online(d) {
+			return true
+		}
+	}
+	return false
 }
 
 // RequestRefresh requests an update of this device's MLS keys with the next commit.

@@ -173,6 +173,7 @@ func TestByMailTooTheUserIsAskedAboutASideOfStrangers(t *testing.T) {
 		people := w.apart("Ann", "Ben", "Cy")
 		ann, ben, cy := people[0], people[1], people[2]
 		eve, fay := w.offline("Eve"), w.offline("Fay")
+		time.Sleep(7 * day) // until Cy's keys are due
 		w.visit(ben, w.continues(ben, ann), func() {
 			time.Sleep(5 * time.Second)
 			w.setDown(true)
