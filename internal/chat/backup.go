@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/chat/mailraft"
 	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 )
@@ -31,7 +32,7 @@ var ErrMoved = errors.New("the log has changed while it was read")
 // to the device that wrote them, or only together with its secrets and its unverified entries.
 var deviceLocalKeys = []string{
 	"raft.hard", "raft.config", "raft.mail", "raft.compacted", "raft.applied", "raft.from", "left", "signed", "admission", "sent",
-	"leaf.", "past.", "history.", session.ValueStale, session.ValueRestored, mailbox.Value, mailraft.Value, membership.ValueBases,
+	"leaf.", "past.", "history.", session.ValueStale, session.ValueRestored, mailbox.Value, mailraft.Value, membership.ValueBases, replication.ValueCarried,
 }
 
 // Backup reads a stored chat as a series of batches that write it into another profile. The chat may keep running:

@@ -242,5 +242,6 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	c.outbox.RestoreSent(values)
 	c.contents.Features().Restore(values)
 	c.upgrader.final = readFinal(values["final.indices"])
-	return errors.Join(c.owner.Restore(values), c.metadata.RestoreTitle(values), c.metadata.Restore(values), c.membership.Restore(values), c.mailRaft.Restore(values), c.mailbox.Restore(values))
+	return errors.Join(c.owner.Restore(values), c.metadata.RestoreTitle(values), c.metadata.Restore(values), c.membership.Restore(values), c.mailRaft.Restore(values), c.mailbox.Restore(values),
+		c.replication.RestoreCarried(values))
 }

@@ -87,6 +87,8 @@ func (c *Chat) stepEvents(from demes.DeviceID, m *wire.Events) error {
 		case ledger.Missing:
 			c.facts.Pending().Buffer(e)
 			c.replication.RecordGap(from)
+		case ledger.Stranger:
+			c.replication.Carry(e)
 		case ledger.Forked:
 			c.saveForkProof(e)
 			c.hosting.Sequencer().ProposeFork(e, from)
@@ -104,6 +106,25 @@ func (c *Chat) stepEvents(from demes.DeviceID, m *wire.Events) error {
 		c.onAccepted(e, from)
 	}
 	return problem
+}
+
+// acceptCarried makes the carried events pending whose authors have become members.
+func (c *Chat) acceptCarried() {
+	known := c.replication.ReviewCarried()
+	if len(known) == 0 {
+		return
+	}
+	for _, e := range known {
+		switch c.facts.Pending().Accept(c.facts.State(), e) {
+		case ledger.Accepted:
+			c.onAccepted(e, c.facts.Self())
+		case ledger.Missing:
+			c.facts.Pending().Buffer(e)
+		}
+	}
+	for _, e := range c.facts.Pending().AcceptBuffered(c.facts.State()) {
+		c.onAccepted(e, c.facts.Self())
+	}
 }
 
 // onAccepted stores, decrypts, displays and replicates an event that has just become pending. from is the device

@@ -3,7 +3,9 @@ package sim
 import (
 	"testing"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 )
@@ -148,13 +150,17 @@ func TestSettledMessagesReachWhoDoesNotKnowTheHost(t *testing.T) {
 	}
 }
 
-// A known limit of P5: the carrier does not know the guest, so it takes the answer without the guest's question. The
-// reader knows the guest, and waits for the question.
-func TestAnAnswerToAGuestWaitsIfItsCarrierDoesNotKnowTheGuest(t *testing.T) {
-	w := live(t, 522, 5, lan)
+// The carriers do not know the guest, so they take the answer without showing the guest's question. The reader knows
+// the guest, and takes the answer only after the question.
+func TestAnAnswerToAGuestTravelsThroughCarriersWhoDoNotKnowTheGuest(t *testing.T) {
+	w := live(t, 522, 7, lan)
 	w.Run(20_000)
-	author, carrier, reader := w.Nodes[0], w.Nodes[1], w.Nodes[2]
-	carrier.Crash()
+	author, reader := w.Nodes[0], w.Nodes[1]
+	carriers := w.Nodes[5:7]
+	for _, n := range carriers {
+		n.Crash()
+	}
+	w.Run(5_000)
 	guest := admitGuest(t, w)
 	meet := func(pair ...*Node) {
 		for _, n := range w.Nodes {
@@ -169,15 +175,31 @@ func TestAnAnswerToAGuestWaitsIfItsCarrierDoesNotKnowTheGuest(t *testing.T) {
 		_ = n.Say("hello")
 		w.Run(1_000)
 	}
-	answer := author.Sent[0]
-	meet(author, carrier)
-	meet(carrier, reader)
-	if reader.chat.Facts().Pending().Buffered[answer] == nil {
-		t.Fatalf("the answer does not wait: update docs/limits.md\n%s", w.Describe())
+	question, answer := guest.Sent[0], author.Sent[0]
+	meet(author, carriers[0])
+	meet(carriers...)
+	for _, n := range carriers {
+		if n.knows(guest) || !w.check.hasHad(n, answer) {
+			t.Fatalf("the scene needs %s to have the answer, and not to know the guest\n%s", n.Name, w.Describe())
+		}
 	}
-	meet(author, reader)
-	if !w.check.hasHad(reader, answer) {
-		t.Fatalf("the answer does not arrive with the question\n%s", w.Describe())
+	meet(carriers[1], reader)
+	for name, id := range map[string]demes.EventID{"question": question, "answer": answer} {
+		if !w.check.hasHad(reader, id) {
+			t.Errorf("the reader lacks the %s\n%s", name, w.Describe())
+		}
+	}
+
+	// The others settle both, although neither author comes back.
+	meet(w.Nodes[1:5]...)
+	startAll(t, carriers)
+	if !w.Until(60_000, w.Settled) {
+		t.Fatalf("the messages do not settle\n%s", w.Describe())
+	}
+	for _, n := range carriers {
+		if stored := n.disk.Values[replication.ValueCarried]; len(stored) > 0 {
+			t.Errorf("%s still carries %d bytes", n.Name, len(stored))
+		}
 	}
 }
 

@@ -30,6 +30,7 @@ func (r *Replication) StepHave(from demes.DeviceID, m *wire.Have) {
 	} else if me := r.facts.State().Members[r.facts.Self()]; me != nil && m.GetRemembered() <= me.LastSeq {
 		p.RecordHeld(demes.EventID{Device: r.facts.Self(), Seq: m.GetRemembered()}) // a move may make it pending again
 	}
+	r.sendCarried(from, theirs)
 	r.push(from, theirs)
 	if !bytes.Equal(m.GetLines(), r.facts.Lines().Digest()) && len(r.facts.Lines().Known) > 0 {
 		r.peers.Send(from, &wire.Frame{Kind: &wire.Frame_Lines{Lines: r.facts.Lines().Wire()}})

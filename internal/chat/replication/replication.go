@@ -10,8 +10,9 @@
 //	receipts.go  acknowledging events
 //	retry.go     resending events that the host has not acknowledged
 //	gaps.go      requesting the missing dependencies of events that arrived early
+//	carried.go   passing on the dependencies whose authors this device does not know
 //
-// The caller reports what is Accepted and Settled, and calls Relay and SendReceipts in each turn.
+// The caller reports what is Accepted and Settled, and calls ReviewCarried, Relay and SendReceipts in each turn.
 package replication
 
 import (
@@ -35,6 +36,7 @@ type Replication struct {
 	*serving
 	*receipts
 	*gaps
+	*carried
 	progress session.PerPeer[progress]
 	retry    retry
 }
@@ -81,6 +83,7 @@ func New(
 		serving:  &serving{facts: facts, roster: roster, peers: peers, hosts: hosts, progress: of, audit: a},
 		receipts: &receipts{facts: facts, peers: peers, hosts: hosts, out: out, queued: map[demes.DeviceID]map[demes.DeviceID]bool{}},
 		gaps:     &gaps{facts: facts, peers: peers, from: map[demes.DeviceID]bool{}},
+		carried:  &carried{facts: facts, peers: peers, out: out},
 	}
 }
 
