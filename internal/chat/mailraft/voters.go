@@ -35,7 +35,7 @@ func (r *Raft) wantedVoters(isActive func(demes.DeviceID) bool) []demes.DeviceID
 		return []demes.DeviceID{self}
 	}
 	voters := r.hosts.Raft().Group().Voters()
-	var active, browsers, spare, silent []demes.DeviceID
+	var active, browsers, spare, silent, absent []demes.DeviceID
 	for _, d := range slices.Concat(state.Council, r.peers.Succession()) {
 		takesPart := r.stateOf(d) != nil && isActive(d)
 		switch votes := slices.Contains(voters, d); {
@@ -48,6 +48,8 @@ func (r *Raft) wantedVoters(isActive func(demes.DeviceID) bool) []demes.DeviceID
 			silent = append(silent, d)
 		case takesPart:
 			spare = append(spare, d)
+		default:
+			absent = append(absent, d)
 		}
 	}
 	want := r.onePerPerson([]demes.DeviceID{self}, active)
@@ -59,6 +61,11 @@ func (r *Raft) wantedVoters(isActive func(demes.DeviceID) bool) []demes.DeviceID
 		want = r.onePerPerson(want, added, browsers, silent)
 	}
 	size := 3
+	// A voter that is out cannot be removed from the chat while it has a vote.
+	if len(want) < size && len(added) == 0 && slices.ContainsFunc(voters, r.roster.IsOut) {
+		withAbsent := r.onePerPerson(want, absent)
+		want = withAbsent[:min(len(withAbsent), len(want)+1)]
+	}
 	if len(want) >= council.MaxVoters && r.hosts.Raft().Group().Size() == council.MaxVoters {
 		size = council.MaxVoters
 	}
