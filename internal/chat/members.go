@@ -31,7 +31,8 @@ func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, as
 	}
 	answer.Card = card
 	if base := answer.GetBase(); base != nil && c.facts.State().IsMember(from) {
-		if card != nil && !c.closeGap(base, from, wire.GetHead(ask.GetCard().GetHead())) {
+		mayHaveGap := card != nil || c.skipsEntries(base, from)
+		if mayHaveGap && !c.closeGap(base, from, wire.GetHead(ask.GetCard().GetHead())) {
 			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Card: card}
 		}
 		base.Board, base.Mailboxes = c.metadata.Proofs(), c.mailbox.ForBase(base.GetState().GetIndex())
@@ -42,6 +43,13 @@ func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, as
 		}
 	}
 	return answer
+}
+
+// skipsEntries reports whether a base is later than the addition of a member that has not written yet, and so may
+// never have entered.
+func (c *Chat) skipsEntries(base *wire.Base, d demes.DeviceID) bool {
+	member := c.facts.State().Members[d]
+	return member.LastSeq == 0 && base.GetState().GetIndex() > member.SinceIndex
 }
 
 // Decide answers a device that has asked to join without an invite: it admits the device if in is true, and

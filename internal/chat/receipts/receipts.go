@@ -47,10 +47,23 @@ func (r *Receipts) ownLacks() session.Positions {
 	if fetch := r.history.Progress(); fetch != nil {
 		unopened = contents.Span{From: 1, To: max(fetch.Total, unopened.To)}
 	}
+	if skipped := r.skippedUpTo(); skipped != 0 {
+		unopened = contents.Span{From: 1, To: max(skipped, unopened.To)}
+	}
 	if unopened.Empty() {
 		return session.Positions{}
 	}
 	return session.Positions{From: r.positionAt(unopened.From-1) + 1, To: r.positionAt(unopened.To)}
+}
+
+// skippedUpTo returns the last index that this device may see and that precedes its log, or 0 if there is none. A late
+// welcome leaves such a gap.
+func (r *Receipts) skippedUpTo() uint64 {
+	last := r.facts.Log().First() - 1
+	if last <= r.facts.State().MayReadFrom(r.facts.Self()) {
+		return 0
+	}
+	return last
 }
 
 // positionAt returns the position of the last message at or below a log index. The log must be stored above it.

@@ -15,6 +15,9 @@ const (
 	// yieldDelay is how long a member leaves a welcome to a connected member whom the joiner names before it. Each
 	// welcome is followed by a copy of the history.
 	yieldDelay = 5 * time.Second
+	// partialWelcomeDelay is how long after a request a member whose log begins after the joiner's addition leaves the
+	// welcome to those who were there.
+	partialWelcomeDelay = 3 * 24 * time.Hour
 	// attemptsBeforeWaiting is how many submissions, about three seconds, must leave a request open before the joiner
 	// is told whom it waits for.
 	attemptsBeforeWaiting = 2
@@ -118,7 +121,7 @@ func (co *Courier) welcome(c *chat.Chat, d demes.DeviceID, one *guest, reply *wi
 	if one.yieldUntil.IsZero() && slices.ContainsFunc(namedEarlier, c.Peers().IsConnected) {
 		one.yieldUntil = time.Now().Add(yieldDelay)
 	}
-	if time.Now().Before(one.yieldUntil) {
+	if time.Now().Before(one.yieldUntil) || yieldsToOlder(c, d, one) {
 		return nil, false
 	}
 	answer, isDone = encloseResponse(one.letter, reply)
@@ -126,6 +129,20 @@ func (co *Courier) welcome(c *chat.Chat, d demes.DeviceID, one *guest, reply *wi
 		c.Mailbox().Welcomed(d, one.letter.GetAsk(), reply.GetBase().GetState().GetIndex())
 	}
 	return answer, isDone
+}
+
+// yieldsToOlder reports whether this device joined too late to give d a base without a gap and with its MLS welcome,
+// and a member whom d believes may still do so.
+func yieldsToOlder(c *chat.Chat, d demes.DeviceID, one *guest) bool {
+	members := c.Facts().State().Members
+	joiner := members[d]
+	wasThere := func(other demes.DeviceID) bool {
+		return !c.Roster().IsOut(other) && members[other].SinceIndex < joiner.SinceIndex
+	}
+	age := time.Since(time.UnixMilli(int64(one.letter.GetNumber())))
+	isRecent := age.Abs() < partialWelcomeDelay
+	isPartial := joiner.LastSeq == 0 && !wasThere(c.Facts().Self())
+	return isRecent && isPartial && slices.ContainsFunc(one.believes(), wasThere)
 }
 
 // isFinal reports whether a response ends a join. A member that is behind may not know the account of a returning

@@ -235,5 +235,7 @@ func (j *join) timeoutError() error {
 	if j.offered && len(j.responses.positive) == 0 {
 		return demes.Problem(demes.CodeUnreachable, "No member of this chat can be reached", "Ask a member for an invite link.")
 	}
-	return demes.Problem(demes.CodeInviteExpired, "The invite link expired before you could join", "Ask for a new one.")
+	return demes.Problem(demes.CodeInviteExpired, expiredTitle, expiredDetail)
 }
+
+const expiredTitle, expiredDetail = "The invite link expired before you could join", "Ask for a new one."

@@ -125,6 +125,8 @@ func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 	case j.returns:
 		detail += " If nothing happens, the chat may use other servers by now: ask a member for an invite link."
 	case j.offered: // the user has never seen a link
+	case j.joins.cfg.Now().Wall > j.until+wire.InviteBoxMs: // no member reads the box any more
+		return &demes.ProblemView{Code: demes.CodeInviteExpired, Title: expiredTitle, Detail: expiredDetail}
 	case j.joins.cfg.Now().Wall > j.until:
 		detail = "The link has expired. If a member has seen your request before that, you will join when a member next opens DeMes."
 	default:

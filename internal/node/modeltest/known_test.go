@@ -8,11 +8,8 @@ import (
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
 	"TestMailWorldsKeepThePromises/2062":                        "a private message never arrives, because relays refuse notes until its invitation has expired",
-	"TestMailWorldsKeepThePromises/3026":                        "a message counts as delivered for a guest who lacks it (T1); the cause is unknown",
 	"TestMailWorldsKeepThePromises/3036":                        "a message never reaches the founder (S6); the cause is unknown",
 	"TestMailWorldsKeepThePromises/3093":                        "a message never reaches the founder (S6); the cause is unknown",
-	"TestMailWorldsKeepThePromises/3154":                        "a guest does not get in (L6); the cause is unknown",
-	"TestMailWorldsKeepThePromises/3161":                        "a message counts as delivered for a guest who lacks it (T1); the cause is unknown",
 	"TestMailBeginsAPrivateChatAfterItsFoundingDeviceIsRevoked": "the invitee waits for the revoked device that invited them",
 }
 

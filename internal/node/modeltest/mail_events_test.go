@@ -213,7 +213,8 @@ func (w *mailWorld) answerFoundersPrompts(ben *device) {
 		w.tracef("Ben continues without %v", v.CanContinue)
 		w.decide(ben, ben.ContinueChat(ctx, w.chat, nil))
 	}
-	mayInvite := v.Mailbox && len(v.Removing) == 0
+	awaitsRemoval := len(v.Removing) > 0 && w.cy.wantsIn // only then can he return
+	mayInvite := v.Mailbox && !awaitsRemoval
 	if !w.hasFreshLink && mayInvite && slices.ContainsFunc(w.devices(), (*device).mayNeedLink) {
 		w.hasFreshLink = w.renewLink() == nil
 	}
