@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -53,6 +54,33 @@ func TestAnOfferedChatIsARequestOnEveryDevice(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Both devices ask with one offer, which admits only the first. The second reads of the chat in the first one's sync
+// before it reads its own refusal.
+func TestAChatOfTheOtherDeviceIsJoinedAfterAnOfferForItFails(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		laptop, phone, bo := w.twoDevices()
+		ownRelay := w.network.Add("wss://geese.example")
+		w.visit(bo, func() {
+			ann := w.accountOf(laptop)
+			w.chat = bo.Found("Geese")
+			w.turnOn(bo, ownRelay.URL)
+			w.must(bo.AddPeople(ctx, w.chat, []demes.AccountID{ann}, true))
+			bo.Say(w.chat, "Hello")
+			time.Sleep(longVisit)
+		})
+		w.visitInTurn(1, laptop, bo, phone, laptop, bo, laptop)
+		ownRelay.SetDown(true)
+		w.visit(phone, func() {
+			time.Sleep(longVisit)
+			ownRelay.SetDown(false)
+			time.Sleep(5 * time.Minute)
+		})
+		w.visitInTurn(2, laptop, bo, phone)
+		w.visit(phone, w.sees(phone, "Hello"))
+	})
 }
 
 func TestABlockFollowsItsPersonByMailAndIsPostedOnce(t *testing.T) {
