@@ -34,7 +34,6 @@ type announcer struct {
 	consentVersions map[demes.DeviceID]uint64    // the version of the blocks and chat requests that each own device has acknowledged
 	syncStates      map[demes.DeviceID]syncState // what was last queued for each own device that has no link
 	placesMailed    map[vacancy]demes.ChatID     // the chat in whose mailbox each offer is queued
-	views           uint64                       // how many chat views had been built when own was cached
 
 	joins atomic.Pointer[join.Joins] // nil: the node is still opening
 }

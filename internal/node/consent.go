@@ -176,7 +176,7 @@ func (a *announcer) sendConsent(ctx context.Context, device demes.DeviceID) bool
 // the chats that await the user's acceptance. It returns the encoded response. If the sender is not yet known to
 // belong to the user, the response tells it to retry.
 func (cs *chats) handleConsent(ctx context.Context, from demes.DeviceID, part []byte) []byte {
-	if !slices.Contains(cs.devicesOf(cs.me.Account.String()), from) {
+	if !slices.Contains(cs.devicesOf(cs.me.Account), from) {
 		return refusal(demes.CodeTooMany)
 	}
 	if err := cs.mergeConsent(ctx, part); err != nil {

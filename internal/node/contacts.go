@@ -14,8 +14,9 @@ import (
 // connect and disconnect, and tells the manager which peers the chat needs.
 type contacts struct {
 	links   *links.Chat
-	stale   bool   // the chat's members may have changed since SetContacts
-	line    uint64 // the chat's line (log branch) at that time
+	stale   bool        // the chat's members may have changed since SetContacts
+	line    uint64      // the chat's line (log branch) at that time
+	phase   demes.Phase // its phase at that time
 	former  former
 	surveys uint64 // how many round-trip surveys the chat has requested
 
@@ -71,6 +72,9 @@ func msToMicros(ms float64) int64 { return int64(math.Round(ms * 1000)) }
 func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (changed bool) {
 	if line := c.Facts().State().Head.Line; line != t.line {
 		t.line, t.stale = line, true
+	}
+	if phase := c.Facts().Phase(); phase != t.phase {
+		t.phase, t.stale = phase, true
 	}
 	if next := t.former.next; next != 0 && next <= now.Mono {
 		t.stale = true

@@ -31,7 +31,7 @@ type mailboxStatus struct{ isOn, wasOn, mayChange bool }
 // ensureMailboxFor turns on a chat's mailbox for an invitee who is not connected, unless somebody has turned it off.
 // It returns an error if the invitee could never join.
 func (cs *chats) ensureMailboxFor(ctx context.Context, id demes.ChatID, account demes.AccountID) error {
-	if len(cs.onlineDevicesOf(account.String())) > 0 {
+	if len(cs.onlineDevicesOf(account)) > 0 {
 		return nil
 	}
 	status, err := readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) (mailboxStatus, error) {
@@ -52,11 +52,6 @@ func (cs *chats) ensureMailboxFor(ctx context.Context, id demes.ChatID, account 
 
 // usesOnlyBrowsers reports whether all known devices of a person run in a browser.
 func (cs *chats) usesOnlyBrowsers(account demes.AccountID) bool {
-	var isBrowser []bool
-	cs.forEachMember(func(m demes.MemberView) {
-		if m.Account == account.String() && !m.Revoked {
-			isBrowser = append(isBrowser, m.Browser)
-		}
-	})
-	return len(isBrowser) > 0 && !slices.Contains(isBrowser, false)
+	all := slices.Collect(cs.sharedDevices(account))
+	return len(all) > 0 && !slices.ContainsFunc(all, func(d memberDevice) bool { return !d.isBrowser })
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -13,7 +14,14 @@ type memberList struct {
 	devices devices.Members
 	vacant  []demes.AccountID                  // members whose revoked device is or was in the chat
 	active  map[demes.DeviceID]demes.AccountID // the members that are not revoked; nil if this device is out
+	people  map[demes.AccountID][]memberDevice // likewise, and also those that are leaving
 	isLive  bool
+}
+
+// memberDevice is a device in a memberList.
+type memberDevice struct {
+	id        demes.DeviceID
+	isBrowser bool
 }
 
 // cacheMembers stores a snapshot of the chat's members for other goroutines to read. It then wakes two of those
@@ -36,7 +44,7 @@ func (r *runner) cacheMembers() {
 	}
 	next.isLive = c.Facts().Phase() == demes.PhaseLive
 	if next.isLive || c.Facts().Phase() == demes.PhaseLobby {
-		next.active = activeMembers(c)
+		next.active, next.people = activeMembers(c), devicesByAccount(c)
 	}
 	r.members.Store(next)
 	r.deviceUpdates.Wake()
@@ -54,6 +62,40 @@ func activeMembers(c *chat.Chat) map[demes.DeviceID]demes.AccountID {
 		}
 	}
 	return active
+}
+
+func devicesByAccount(c *chat.Chat) map[demes.AccountID][]memberDevice {
+	members, people := c.Facts().State().Members, map[demes.AccountID][]memberDevice{}
+	for _, d := range demes.SortedDevices(members) {
+		if m := members[d]; !c.Roster().IsRevoked(d) {
+			people[m.Account] = append(people[m.Account], memberDevice{id: d, isBrowser: m.IsBrowser()})
+		}
+	}
+	return people
+}
+
+// isLive reports whether this device is in the chat, and the chat has started. Any goroutine may call it.
+func (r *runner) isLive() bool {
+	in := r.members.Load()
+	return in != nil && in.isLive
+}
+
+// sharedDevices yields an account's devices that share a chat with this device, once for each chat. It skips revoked
+// devices and keepers.
+func (cs *chats) sharedDevices(account demes.AccountID) iter.Seq[memberDevice] {
+	return func(yield func(memberDevice) bool) {
+		for _, r := range cs.runners() {
+			in := r.members.Load()
+			if in == nil {
+				continue
+			}
+			for _, d := range in.people[account] {
+				if !yield(d) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // mailReaders returns the devices that can get a dispatch through this chat's mailbox, with their accounts. Any
@@ -97,7 +139,8 @@ func (r *runner) applyRevocations(now demes.Now) {
 	r.revoked, r.contacts.stale = len(all), true
 	r.chat.Mailbox().SetRevocations(r.revocations.All())
 	if r.chat.SetRevoked(now, all) {
-		r.feed.Build(r.chat) // offers rely on the last view
+		r.cacheMembers() // before this turn's operations complete: offers rely on it
+		r.feed.Build(r.chat)
 	}
 }
 

@@ -59,7 +59,7 @@ func (o offerer) Offer(ctx context.Context, to demes.AccountID, question []byte)
 			}
 		}
 	}
-	for _, device := range o.onlineDevicesOf(to.String()) {
+	for _, device := range o.onlineDevicesOf(to) {
 		raw, _, err := o.transport.Join(ctx, wire.Target{Device: device[:]}, question)
 		answer := &wire.JoinAnswer{}
 		if err == nil && wire.Unmarshal(raw, answer) == nil && answer.GetCode() != string(demes.CodeTooMany) {
@@ -72,18 +72,17 @@ func (o offerer) Offer(ctx context.Context, to demes.AccountID, question []byte)
 // handleOffer starts joining a chat to which a member of another shared chat has invited the user, and returns the
 // encoded response. It refuses if the inviter is blocked, or if the user has left or deleted the offered chat.
 func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *wire.Link) []byte {
-	shared, account := 0, ""
-	a.chats.forEachMember(func(m demes.MemberView) {
-		if m.Device == from.String() {
-			shared, account = shared+1, m.Account
-		}
-	})
 	id := demes.ChatID(wire.HashOf(link.GetChat()))
 	r := a.chats.runner(id)
 	by := demes.AccountID(wire.HashOf(link.GetAccount()))
-	isKnownInviter := shared > 0 && account == by.String()
-	mayOffer := isKnownInviter && shared < MaxBrought && !a.chats.consent.IsBlocked(by)
-	wasLeft := r != nil && r.feed.Last().Phase != demes.PhaseLive || a.chats.isDeleted(id)
+	shared := 0
+	for d := range a.chats.sharedDevices(by) {
+		if d.id == from {
+			shared++
+		}
+	}
+	mayOffer := shared > 0 && shared < MaxBrought && !a.chats.consent.IsBlocked(by)
+	wasLeft := r != nil && !r.isLive() || a.chats.isDeleted(id)
 	if !mayOffer || wasLeft {
 		return refusal(demes.CodeRefused)
 	}

@@ -11,25 +11,23 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// ownOnline returns the user's other devices that are connected. It caches the list of the user's devices until a
-// chat changes.
+// ownOnline lists the user's devices anew, and returns the other ones that are connected.
 func (a *announcer) ownOnline() []demes.DeviceID {
-	if views := a.chats.feeds.RebuildCount(); views != a.views {
-		a.views, a.own = views, a.chats.devicesOf(a.chats.me.Account.String())
-	}
+	a.own = a.chats.devicesOf(a.chats.me.Account)
 	return slices.DeleteFunc(slices.Clone(a.own), func(d demes.DeviceID) bool { return !a.chats.links.IsUp(d) })
 }
 
 // announceChat prompts the user's other devices to join r's chat, for which they need no invite. It skips devices
 // that are members already, or that left the chat together with this one.
 func (a *announcer) announceChat(ctx context.Context, r *runner, own []demes.DeviceID) {
-	v := r.feed.Last()
-	if v.Phase != demes.PhaseLive {
+	in := r.members.Load()
+	if in == nil || !in.isLive {
 		return
 	}
 	for _, device := range own {
-		name := v.ID + " " + device.String()
-		if slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Device == device.String() }) || !a.isDue(name, device, reannounceInterval) {
+		name := r.id.String() + " " + device.String()
+		_, isMember := in.devices[device]
+		if isMember || !a.isDue(name, device, reannounceInterval) {
 			continue
 		}
 		a.sent.Sent(name, a.chats.now().Mono)
@@ -68,7 +66,7 @@ func (cs *chats) joinInfoFor(ctx context.Context, id demes.ChatID, device demes.
 // handleOwnChat starts joining a chat at the prompting of another of the user's devices, and returns the encoded
 // response.
 func (a *announcer) handleOwnChat(ctx context.Context, from demes.DeviceID, one *wire.AddedChat) []byte {
-	wanted := slices.Contains(a.chats.devicesOf(a.chats.me.Account.String()), from)
+	wanted := slices.Contains(a.chats.devicesOf(a.chats.me.Account), from)
 	id := demes.ChatID(wire.HashOf(one.GetChat()))
 	if r := a.chats.runner(id); r != nil {
 		wanted = one.GetAgain() && r.acceptsRejoinFrom(ctx, from, wanted)

@@ -24,20 +24,17 @@ func (cs *chats) forEachMember(do func(m demes.MemberView)) {
 }
 
 // devicesOf returns an account's devices that share a chat with this device.
-func (cs *chats) devicesOf(account string) (out []demes.DeviceID) {
-	cs.forEachMember(func(m demes.MemberView) {
-		if m.Account != account {
-			return
+func (cs *chats) devicesOf(account demes.AccountID) (out []demes.DeviceID) {
+	for d := range cs.sharedDevices(account) {
+		if !slices.Contains(out, d.id) {
+			out = append(out, d.id)
 		}
-		if d, err := demes.ParseDeviceID(m.Device); err == nil && !slices.Contains(out, d) {
-			out = append(out, d)
-		}
-	})
+	}
 	return out
 }
 
 // onlineDevicesOf returns an account's devices that share a chat with this device and are connected.
-func (cs *chats) onlineDevicesOf(account string) []demes.DeviceID {
+func (cs *chats) onlineDevicesOf(account demes.AccountID) []demes.DeviceID {
 	return slices.DeleteFunc(cs.devicesOf(account), func(d demes.DeviceID) bool { return !cs.links.IsUp(d) })
 }
 

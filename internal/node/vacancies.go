@@ -25,7 +25,7 @@ func (a *announcer) offerVacancies(ctx context.Context) {
 			continue
 		}
 		for _, account := range in.vacant {
-			for _, device := range a.chats.onlineDevicesOf(account.String()) {
+			for _, device := range a.chats.onlineDevicesOf(account) {
 				if _, there := in.devices[device]; !there && account != a.chats.me.Account {
 					a.offerVacancy(ctx, r, wire.AccountDevice{Account: account, Device: device})
 				}

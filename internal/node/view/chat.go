@@ -51,7 +51,6 @@ func (f *Feed) SetLast(v demes.ChatView) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.last = v
-	f.all.views.Add(1)
 }
 
 // Last returns the chat's most recently cached UI state. It is safe for concurrent use.

@@ -61,7 +61,6 @@ type Feeds struct {
 	cfg            Config
 	lastSeen       *lastSeen
 	notifySettings notifyConfig
-	views          atomic.Uint64
 	settled        atomic.Uint64
 }
 
@@ -91,10 +90,6 @@ func (all *Feeds) New(id demes.ChatID, onRebuild func(*chat.Chat)) *Feed {
 
 // LastSeen returns when a device was last online; nil if never.
 func (all *Feeds) LastSeen(device demes.DeviceID) *time.Time { return all.lastSeen.of(device) }
-
-// RebuildCount returns how many times the UI state of any chat has been rebuilt. While the count stays the same, no
-// chat's cached state has changed.
-func (all *Feeds) RebuildCount() uint64 { return all.views.Load() }
 
 // SettledCount returns the number of committed messages published to the UI so far.
 func (all *Feeds) SettledCount() uint64 { return all.settled.Load() }
