@@ -72,7 +72,7 @@ func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier de
 		canReturnByMail := one != nil && !one.GetAgain()
 		if canReturnByMail && len(out.Chats) < maxSyncedChats {
 			out.Chats = append(out.Chats, one)
-			version = append(version, one.GetChat())
+			version = append(version, slices.Concat(one.GetChat(), one.GetInvitee()))
 		}
 	}
 	cs.inMailbox(ctx, carrier, func(m *dispatch.Queue) {

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -245,7 +246,11 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 				one.Name = c.Facts().State().Members[d].Name
 			}
 		}
-		added := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: r.feed.Build(c).Title, Contacts: contacts}
+		view := r.feed.Build(c)
+		added := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: view.Title, Contacts: contacts}
+		if invitee, isPrivate := invites.PrivateInvitee(view); isPrivate {
+			added.Invitee = invitee[:]
+		}
 		if relays := c.Mailbox().Relays(); len(relays) > 0 {
 			added.Relays, added.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 		}

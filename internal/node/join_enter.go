@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/node/join"
+	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -51,6 +53,20 @@ func (e *joinChats) FollowLink(ctx context.Context, id demes.ChatID, relays []st
 // Leave removes the user from a chat.
 func (e *joinChats) Leave(ctx context.Context, id demes.ChatID) error {
 	return e.mutate(ctx, id, (*chat.Chat).Leave)
+}
+
+// InheritOffer shares the duty to invite the other person of a private chat to which this device has returned. Only
+// the user's own devices can name that person.
+func (e *joinChats) InheritOffer(ctx context.Context, id demes.ChatID, one profile.Return) error {
+	account, isNamed := wire.Bytes32(one.Invitee)
+	if !isNamed || one.Offered {
+		return nil
+	}
+	invitee := demes.PersonView{Account: demes.AccountID(account).String()}
+	invitee.Name = cmp.Or(e.nameOf(invitee.Account), one.Title) // a private chat is named after its invitee
+	err := e.offers.Inherit(id, invitee)
+	e.publishMembers(ctx, id)
+	return err
 }
 
 // isMemberAnd reports whether this device is a member of the given chat and the chat satisfies the given

@@ -123,9 +123,16 @@ func TestAChatOfTwoIsNeverCalledAfterItsUser(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.until("the laptop, which does not know who is invited, has an empty chat", func() bool { return laptop.titled(demes.EmptyTitle) != nil })
+		w.until("the laptop names the chat after the invitee", func() bool { return laptop.titled("Cleo") != nil })
+		if _, err := ben.FoundLive(t.Context(), ""); err != nil {
+			t.Fatal(err)
+		}
+		w.until("the laptop calls a chat without an invitee empty", func() bool { return laptop.titled(demes.EmptyTitle) != nil })
 		cleo.open()
-		w.until("Cleo is in", func() bool { return cleo.titled("Ben") != nil && laptop.titled("Cleo") != nil })
+		w.until("Cleo is in", func() bool {
+			c := laptop.titled("Cleo")
+			return cleo.titled("Ben") != nil && c != nil && len(c.Members) == 3
+		})
 		id, _ := demes.ParseChatID(v.ID)
 		if err := cleo.LeaveChat(t.Context(), id); err != nil {
 			t.Fatal(err)

@@ -2,9 +2,11 @@ package node
 
 import (
 	"context"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -40,6 +42,54 @@ func (o offerer) Status(ctx context.Context, id demes.ChatID, key [32]byte, invi
 		}
 		return invites.Cancelled, nil
 	})
+}
+
+// InheritedStatus is like Status for the invites that the user's other devices have made for a private chat. They are
+// renewable once all have expired, or their devices are revoked. That holds for a used one too, because its guest
+// believes only the devices that the link names.
+func (o offerer) InheritedStatus(ctx context.Context, id demes.ChatID, invited demes.AccountID) (invites.Status, error) {
+	return readChat(ctx, o.chats, id, func(_ *runner, c *chat.Chat) (invites.Status, error) {
+		isByUser := func(why *wire.CancelledInvite) bool { return !why.GetRemoval() }
+		isForGuest := func(i membership.Invite) bool { return !i.Keeper }
+		wasMember := c.Roster().HasLeftSince(invited, 0, demes.DeviceID{}) || c.Roster().WasRemoved(invited)
+		awaitsWelcome := isAdmitted(c, invited) && !hasRevokedDevice(c)
+		switch {
+		case wasMember:
+			return invites.Cancelled, nil
+		case awaitsWelcome || slices.ContainsFunc(c.Membership().Invites(), isForGuest):
+			return invites.Valid, nil
+		case slices.ContainsFunc(c.Roster().Excluded().GetInvites(), isByUser):
+			return invites.Cancelled, nil
+		}
+		return invites.Renewable, nil
+	})
+}
+
+// isAdmitted reports whether an account has a device among a chat's members.
+func isAdmitted(c *chat.Chat, account demes.AccountID) bool {
+	for _, m := range c.Facts().State().Members {
+		if m.Account == account {
+			return true
+		}
+	}
+	return false
+}
+
+// hasRevokedDevice reports whether a present or former member of a chat is revoked.
+func hasRevokedDevice(c *chat.Chat) bool {
+	for _, gone := range c.Facts().State().Gone {
+		if gone.Revoked {
+			return true
+		}
+	}
+	return slices.ContainsFunc(demes.SortedDevices(c.Facts().State().Members), c.Roster().IsRevoked)
+}
+
+// CancelUnused cancels an invite link of this device, if it is still open.
+func (o offerer) CancelUnused(ctx context.Context, id demes.ChatID, link string) {
+	if err := o.CancelInvite(ctx, id, o.InviteID(link)); err != nil {
+		o.log.Debug("the link of an offer is not cancelled", "chat", id.Short(), "err", err)
+	}
 }
 
 // Show refreshes a chat and its member list in the UI.

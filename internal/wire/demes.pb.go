@@ -12703,6 +12703,7 @@ type AddedChat struct {
 	Again         bool                   `protobuf:"varint,5,opt,name=again,proto3" json:"again,omitempty"`                         // the receiver has left it with its person, who is back
 	Relays        []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`                        // of its mailbox
 	ReturnKey     []byte                 `protobuf:"bytes,7,opt,name=return_key,json=returnKey,proto3" json:"return_key,omitempty"` // with relays: gives the secrets of its return box
+	Invitee       []byte                 `protobuf:"bytes,8,opt,name=invitee,proto3" json:"invitee,omitempty"`                      // of a private chat: the account that has not joined yet
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12782,6 +12783,13 @@ func (x *AddedChat) GetRelays() []string {
 func (x *AddedChat) GetReturnKey() []byte {
 	if x != nil {
 		return x.ReturnKey
+	}
+	return nil
+}
+
+func (x *AddedChat) GetInvitee() []byte {
+	if x != nil {
+		return x.Invitee
 	}
 	return nil
 }
@@ -15360,7 +15368,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12)\n" +
 	"\x05chats\x18\x03 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\x12\x1a\n" +
 	"\bverified\x18\x04 \x01(\fR\bverified\x12\x18\n" +
-	"\aconsent\x18\x05 \x01(\fR\aconsent\"\xc7\x01\n" +
+	"\aconsent\x18\x05 \x01(\fR\aconsent\"\xe1\x01\n" +
 	"\tAddedChat\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05suite\x18\x02 \x01(\rR\x05suite\x12\x14\n" +
@@ -15369,7 +15377,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x05again\x18\x05 \x01(\bR\x05again\x12\x16\n" +
 	"\x06relays\x18\x06 \x03(\tR\x06relays\x12\x1d\n" +
 	"\n" +
-	"return_key\x18\a \x01(\fR\treturnKey\"\xb1\x01\n" +
+	"return_key\x18\a \x01(\fR\treturnKey\x12\x18\n" +
+	"\ainvitee\x18\b \x01(\fR\ainvitee\"\xb1\x01\n" +
 	"\aContact\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\x12\x12\n" +

@@ -21,7 +21,7 @@ const (
 	valueOffers = "offers"
 	// maxOffers limits the open offers: a chat cannot have more open invites either.
 	maxOffers = 256
-	// offerLifetime is how long an offer waits for a person who is offline.
+	// offerLifetime is how long an offer waits for a person who is offline. That of a private chat is then renewed.
 	offerLifetime = 90 * 24 * time.Hour
 	// offerRetryInterval is the time until an offer is resent to a device that accepted it but has not joined yet.
 	offerRetryInterval = time.Minute
@@ -34,7 +34,7 @@ type Status int
 const (
 	Valid     Status = iota
 	Cancelled        // permanently
-	Renewable        // cancelled by the removal of somebody else, and this device may still invite
+	Renewable        // lapsed without the user's doing, as by the removal of somebody else, and this device may still invite
 )
 
 // Chats gives access to the chats that this device is in.
@@ -45,6 +45,10 @@ type Chats interface {
 	Invite(ctx context.Context, id demes.ChatID, uses int, validFor time.Duration, history bool) (link string, expires time.Time, err error)
 	// Status returns the state of the invite with the given key, which was created for the invited account.
 	Status(ctx context.Context, id demes.ChatID, key [32]byte, invited demes.AccountID) (Status, error)
+	// InheritedStatus returns the state of the invites that the user's other devices have made for a private chat.
+	InheritedStatus(ctx context.Context, id demes.ChatID, invited demes.AccountID) (Status, error)
+	// CancelUnused cancels an invite link of this device, if it is still open.
+	CancelUnused(ctx context.Context, id demes.ChatID, link string)
 	// Offer sends a join protocol request to a person who shares a chat with this device. It returns nil if all their
 	// devices are offline or busy.
 	Offer(ctx context.Context, to demes.AccountID, question []byte) *wire.JoinAnswer
@@ -72,8 +76,10 @@ type offer struct {
 	Chat    string `json:"chat"`
 	Account string `json:"account"`
 	Name    string `json:"name"`
-	Link    string `json:"link"`
+	Link    string `json:"link"`              // empty: inherited, and another device's link is in use
 	History bool   `json:"history,omitempty"` // the link shares the history
+
+	IsRenewed bool `json:"renewed,omitempty"` // the link is not the first one
 }
 
 // Offers is the persisted queue of direct invitations, each of which is delivered once a device of its invitee is
@@ -112,6 +118,39 @@ func (o *Offers) Add(ctx context.Context, id demes.ChatID, to demes.PersonView, 
 	})
 }
 
+// Inherit records that another of the user's devices has invited a person to a private chat. This device renews that
+// invitation if it lapses. Inherit does nothing if the chat has an offer already.
+func (o *Offers) Inherit(id demes.ChatID, to demes.PersonView) error {
+	one := offer{Chat: id.String(), Account: to.Account, Name: to.Name, History: true}
+	return o.update(func(all []offer) []offer {
+		if slices.ContainsFunc(all, func(old offer) bool { return old.Chat == one.Chat }) {
+			return all
+		}
+		return append(all, one)
+	})
+}
+
+// PrivateInvitee returns the person for whom a private chat waits. isPrivate is false if the chat has a title, another
+// person as a member, or not exactly one invitee.
+func PrivateInvitee(v demes.ChatView) (invitee demes.AccountID, isPrivate bool) {
+	if len(v.Invited) != 1 || !isPrivateWith(v, v.Invited[0].Account) {
+		return invitee, false
+	}
+	invitee, err := demes.ParseAccountID(v.Invited[0].Account)
+	return invitee, err == nil
+}
+
+// isPrivateWith reports whether a chat has no title, and no person but the user and the given account as a member.
+func isPrivateWith(v demes.ChatView, account string) bool {
+	others := map[string]bool{}
+	for _, m := range v.Members {
+		if !m.Keeper && m.Account != account {
+			others[m.Account] = true
+		}
+	}
+	return v.Untitled && len(others) <= 1
+}
+
 // Forget deletes the queued invitations to a deleted chat.
 func (o *Offers) Forget(id demes.ChatID) error {
 	return o.drop(func(one offer) bool { return one.Chat == id.String() })
@@ -135,7 +174,7 @@ func (o *Offers) all() []offer {
 	return slices.Clone(o.open)
 }
 
-// Of returns the people who were directly invited to a chat and have not joined yet.
+// Of returns the people whose direct invitation to a chat is open. One may be a member already, who has not entered.
 func (o *Offers) Of(chat demes.ChatID) (out []demes.PersonView) {
 	for _, one := range o.all() {
 		if one.Chat == chat.String() {
@@ -173,13 +212,21 @@ func (o *Offers) update(change func([]offer) []offer) error {
 	return nil
 }
 
-// Send delivers the queued invitations to invitees who are online. It deletes invitations that are used, refused,
-// cancelled or expired. It must be called periodically, from one goroutine.
+// Send delivers the queued invitations to invitees who are online. It deletes invitations that are used, refused or
+// cancelled, and expired ones unless their chat is private. It must be called periodically, from one goroutine.
 func (o *Offers) Send(ctx context.Context) error {
 	for _, one := range o.all() {
 		id, _ := demes.ParseChatID(one.Chat) // an invalid id matches no chat
-		if v, runs := o.cfg.Chats.View(id); runs && !one.isObsolete(v, o.cfg.Now()) && o.advance(ctx, id, one) {
+		v, runs := o.cfg.Chats.View(id)
+		isPrivate := isPrivateWith(v, one.Account) && len(o.Of(id)) == 1
+		hasJoined := one.hasJoined(v, isPrivate)
+		inviterIsOut := v.Phase == demes.PhaseLeft || v.Phase == demes.PhaseRemoved
+		isOpen := runs && !hasJoined && !inviterIsOut
+		if isOpen && o.advance(ctx, id, one, isPrivate) {
 			continue
+		}
+		if hasJoined && one.IsRenewed { // the person may have joined by an earlier link
+			o.cfg.Chats.CancelUnused(ctx, id, one.Link)
 		}
 		if err := o.drop(func(other offer) bool { return other == one }); err != nil {
 			return err
@@ -193,33 +240,35 @@ func (o *Offers) Send(ctx context.Context) error {
 	return nil
 }
 
-// isObsolete reports whether a queued invitation can be deleted: the invitee has joined, the invite has expired,
-// or the inviter is no longer a member.
-func (one offer) isObsolete(v demes.ChatView, now demes.Now) bool {
-	link, err := wire.GetLink(one.Link)
-	expired := err != nil || now.Wall > link.GetNotAfterMs()
-	inviterIsOut := v.Phase == demes.PhaseLeft || v.Phase == demes.PhaseRemoved
-	joined := slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == one.Account })
-	return expired || inviterIsOut || joined
+// hasJoined reports whether the invitee is in the chat. In a private chat that takes a sign of life: a person who was
+// admitted by mail may never get a welcome that they believe.
+func (one offer) hasJoined(v demes.ChatView, isPrivate bool) bool {
+	return slices.ContainsFunc(v.Members, func(m demes.MemberView) bool {
+		hasEntered := m.Online || m.ByMail || m.Held > 0
+		return m.Account == one.Account && (hasEntered || !isPrivate)
+	})
 }
 
 // advance tries to deliver a queued invitation, and reports whether it should stay queued. If the invitation's
 // link needs renewing, advance renews it and leaves the delivery to the next call.
-func (o *Offers) advance(ctx context.Context, id demes.ChatID, one offer) bool {
-	key, _ := Key(one.Link)                         // isObsolete has validated it
+func (o *Offers) advance(ctx context.Context, id demes.ChatID, one offer, isPrivate bool) bool {
 	account, _ := demes.ParseAccountID(one.Account) // this device wrote it
-	if o.cfg.IsBlocked(account) {
+	// A new link to a private chat has a whole lifetime. Any other ends when the first one would.
+	lifetime := offerLifetime
+	if !isPrivate {
+		lifetime = min(lifetime, one.timeLeft(o.cfg.Now()))
+	}
+	if lifetime <= 0 || o.cfg.IsBlocked(account) {
 		return false
 	}
-	status, err := o.cfg.Chats.Status(ctx, id, key, account)
+	status, err := o.status(ctx, id, one, account)
 	switch {
 	case err != nil:
 		return true
 	case status == Valid:
-		return !o.sendOffer(ctx, account, one)
+		return one.isInherited() || !o.sendOffer(ctx, account, one)
 	case status == Renewable:
-		// Removing a member from a chat can cancel the invite links of other people.
-		if err := o.renew(ctx, id, one); err != nil {
+		if err := o.renew(ctx, id, one, lifetime); err != nil {
 			o.cfg.Log.Warn("an offer has no new link yet", "err", err)
 		}
 		return true
@@ -227,11 +276,34 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, one offer) bool {
 	return false
 }
 
-// renew replaces the link in a queued invitation by a new invite link with the same expiry.
-func (o *Offers) renew(ctx context.Context, id demes.ChatID, one offer) error {
-	old, _ := wire.GetLink(one.Link) // isObsolete has validated it
-	left := time.Duration(old.GetNotAfterMs()-o.cfg.Now().Wall) * time.Millisecond
-	link, _, err := o.cfg.Chats.Invite(ctx, id, 1, min(left, offerLifetime), one.History)
+// isInherited reports whether this device has no link of its own for an offer.
+func (one offer) isInherited() bool { return one.Link == "" }
+
+// timeLeft returns the time until an offer's link expires. It is not positive if the offer has no valid link.
+func (one offer) timeLeft(now demes.Now) time.Duration {
+	link, err := wire.GetLink(one.Link)
+	if err != nil {
+		return 0
+	}
+	return time.Duration(link.GetNotAfterMs()-now.Wall) * time.Millisecond
+}
+
+// status returns the state of an offer's invite. One that has only expired is renewable.
+func (o *Offers) status(ctx context.Context, id demes.ChatID, one offer, invited demes.AccountID) (Status, error) {
+	if one.isInherited() {
+		return o.cfg.Chats.InheritedStatus(ctx, id, invited)
+	}
+	key, _ := Key(one.Link) // an invalid link has no time left
+	status, err := o.cfg.Chats.Status(ctx, id, key, invited)
+	if status == Valid && one.timeLeft(o.cfg.Now()) <= 0 {
+		return Renewable, err
+	}
+	return status, err
+}
+
+// renew replaces the link in a queued invitation by a new invite link.
+func (o *Offers) renew(ctx context.Context, id demes.ChatID, one offer, lifetime time.Duration) error {
+	link, _, err := o.cfg.Chats.Invite(ctx, id, 1, lifetime, one.History)
 	if err != nil {
 		return err
 	}
@@ -239,7 +311,7 @@ func (o *Offers) renew(ctx context.Context, id demes.ChatID, one offer) error {
 	o.mailed.Forget(one.Link)
 	return o.update(func(all []offer) []offer {
 		if at := slices.Index(all, one); at >= 0 {
-			all[at].Link = link
+			all[at].Link, all[at].IsRenewed = link, true
 		}
 		return all
 	})
@@ -251,7 +323,7 @@ func (o *Offers) sendOffer(ctx context.Context, to demes.AccountID, one offer) b
 	if !o.sent.IsDue(one.Link, o.cfg.Now().Mono, offerRetryInterval, o.cfg.Sleeps(to)) {
 		return false
 	}
-	link, _ := wire.GetLink(one.Link) // isObsolete has validated it
+	link, _ := wire.GetLink(one.Link) // status has validated it
 	answer := o.cfg.Chats.Offer(ctx, to, wire.Marshal(&wire.JoinAsk{Offer: link}))
 	if answer == nil { // the next Send retries
 		o.mail(ctx, to, one, link)

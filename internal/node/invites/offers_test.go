@@ -31,6 +31,8 @@ type inviter struct {
 	links   byte                        // made so far
 	status  map[[32]byte]invites.Status // of those that are not valid
 
+	inherited invites.Status // of the links that other devices have made
+
 	blocked bool             // Bo
 	answer  *wire.JoinAnswer // of Bo; nil: offline
 	got     []*wire.Link     // by Bo
@@ -75,6 +77,7 @@ func (i *inviter) cancel(how invites.Status) {
 func (i *inviter) View(demes.ChatID) (demes.ChatView, bool)                { return i.view, !i.deleted }
 func (i *inviter) Mail(context.Context, demes.AccountID, *wire.Link) bool  { return false }
 func (i *inviter) Withdraw(context.Context, demes.ChatID, demes.AccountID) {}
+func (i *inviter) CancelUnused(context.Context, demes.ChatID, string)      {}
 func (i *inviter) Show(context.Context, demes.ChatID)                      {}
 
 func (i *inviter) Invite(_ context.Context, id demes.ChatID, _ int, validFor time.Duration, _ bool) (string, time.Time, error) {
@@ -88,6 +91,10 @@ func (i *inviter) Invite(_ context.Context, id demes.ChatID, _ int, validFor tim
 
 func (i *inviter) Status(_ context.Context, _ demes.ChatID, key [32]byte, _ demes.AccountID) (invites.Status, error) {
 	return i.status[key], nil
+}
+
+func (i *inviter) InheritedStatus(context.Context, demes.ChatID, demes.AccountID) (invites.Status, error) {
+	return i.inherited, nil
 }
 
 func (i *inviter) Offer(_ context.Context, _ demes.AccountID, question []byte) *wire.JoinAnswer {
@@ -147,6 +154,41 @@ func TestARenewedOfferEndsWhenTheFirstWould(t *testing.T) {
 	i.after(time.Second)
 	if len(i.got) != 2 || string(i.got[0].GetSecret()) == string(i.got[1].GetSecret()) || i.got[0].GetNotAfterMs() != i.got[1].GetNotAfterMs() {
 		t.Errorf("Bo has got %v, want two links with the same end", i.got)
+	}
+}
+
+func TestTheOfferOfAPrivateChatIsRenewedWhenItExpires(t *testing.T) {
+	i := newInviter(t)
+	i.view.Untitled = true
+	i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+	i.after(91 * 24 * time.Hour)
+	i.after(time.Second)
+	if len(i.got) != 1 || i.got[0].GetNotAfterMs() < i.now.Wall+(89*24*time.Hour).Milliseconds() {
+		t.Errorf("Bo has got %v, want one link for 90 more days", i.got)
+	}
+}
+
+func TestAnInheritedOfferIsSentOnlyOnceTheFirstHasLapsed(t *testing.T) {
+	for name, want := range map[string]struct {
+		first        invites.Status
+		got, invited int
+	}{
+		"valid": {invites.Valid, 0, 1}, "lapsed": {invites.Renewable, 1, 1}, "cancelled": {invites.Cancelled, 0, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			i := newInviter(t)
+			i.view.Untitled, i.inherited = true, want.first
+			i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+			if err := errors.Join(i.offers.Forget(ducks), i.offers.Inherit(ducks, bo)); err != nil {
+				t.Fatal(err)
+			}
+			i.restart()
+			i.after(time.Second)
+			i.after(time.Second)
+			if invited := len(i.offers.Of(ducks)); len(i.got) != want.got || invited != want.invited {
+				t.Errorf("Bo has got %d links and is invited %d times, want %d and %d", len(i.got), invited, want.got, want.invited)
+			}
+		})
 	}
 }
 

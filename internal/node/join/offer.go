@@ -14,17 +14,25 @@ import (
 const mailedOfferTimeout = 90 * 24 * time.Hour
 
 // AcceptOffer starts joining a chat to which another person has offered the user an invite link. It does nothing
-// if this device is already a member or is already joining.
+// if this device is already a member or is already joining. A renewed offer is tried beside the earlier one, whose
+// inviter may never answer, or may have admitted this device already.
 //
 // Such an offer is sent directly to this device, through a chat that both people share.
 func (s *Joins) AcceptOffer(ctx context.Context, link *wire.Link) error {
-	if s.IsJoining(demes.ChatID(wire.HashOf(link.GetChat()))) {
+	id := demes.ChatID(wire.HashOf(link.GetChat()))
+	isRedundant := func(j *join) bool { return j.isActiveFor(id) && !j.isEarlierOffer(link) }
+	if len(s.list(isRedundant)) > 0 {
 		return nil
 	}
 	j := s.newJoin(rand.Text(), s.cfg.Profile.Name())
 	j.offered = true
 	_, err := s.begin(ctx, j, wire.PutLink(link))
 	return err
+}
+
+// isEarlierOffer reports whether j was started by an offer whose link expires before the given one.
+func (j *join) isEarlierOffer(link *wire.Link) bool {
+	return j.offered && j.link != nil && j.link.GetNotAfterMs() < link.GetNotAfterMs()
 }
 
 // hasOtherDevice reports whether the given chat snapshot lists another of the user's devices as a member. The
@@ -46,13 +54,11 @@ func (j *join) hasOtherDevice(base *wire.Base) bool {
 // IsJoining reports whether this device is trying to join the chat by invite link, or to rejoin it. An attempt
 // that has timed out without any response does not count, so that it cannot block a new attempt.
 func (s *Joins) IsJoining(id demes.ChatID) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, j := range s.all {
-		forChat := (j.link != nil || j.returns) && j.chat == id
-		if forChat && !j.ended() && !j.state().Unanswered {
-			return true
-		}
-	}
-	return false
+	return len(s.list(func(j *join) bool { return j.isActiveFor(id) })) > 0
+}
+
+// isActiveFor reports whether j is a join by link or a return for the chat, and has neither ended nor timed out.
+func (j *join) isActiveFor(id demes.ChatID) bool {
+	forChat := (j.link != nil || j.returns) && j.chat == id
+	return forChat && !j.ended() && !j.state().Unanswered
 }

@@ -143,6 +143,10 @@ func (j *join) runReturn(ctx context.Context, slots chan struct{}, one profile.R
 			wait = MinRetryDelay
 		}
 	}
+	if err := j.joins.cfg.Chats.InheritOffer(ctx, j.chat, one); err != nil {
+		j.joins.cfg.Log.Warn("an inherited offer is not stored before the next start", "err", err)
+		return
+	}
 	j.joins.removeReturn(one.Chat)
 }
 

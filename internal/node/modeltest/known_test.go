@@ -7,10 +7,8 @@ import (
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
-	"TestMailWorldsKeepThePromises/2062":                        "a private message never arrives, because relays refuse notes until its invitation has expired",
-	"TestMailWorldsKeepThePromises/3036":                        "a message never reaches the founder (S6); the cause is unknown",
-	"TestMailWorldsKeepThePromises/3093":                        "a message never reaches the founder (S6); the cause is unknown",
-	"TestMailBeginsAPrivateChatAfterItsFoundingDeviceIsRevoked": "the invitee waits for the revoked device that invited them",
+	"TestMailWorldsKeepThePromises/3036": "a message never reaches the founder (S6); the cause is unknown",
+	"TestMailWorldsKeepThePromises/3093": "a message never reaches the founder (S6); the cause is unknown",
 }
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.

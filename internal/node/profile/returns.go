@@ -35,6 +35,8 @@ type Return struct {
 	// Relays and ReturnKey locate the chat's return box, if it has a mailbox (spec/members.md#returning-by-mail).
 	Relays    []string `json:"relays,omitempty"`
 	ReturnKey []byte   `json:"return_key,omitempty"`
+	// Invitee is the account that has not joined this private chat yet (spec/members.md#offers).
+	Invitee []byte `json:"invitee,omitempty"`
 }
 
 // ReturnContact is a member to which the request to rejoin is sent.
@@ -51,6 +53,7 @@ type ReturnContact struct {
 func NewReturn(one *wire.AddedChat) Return {
 	out := Return{Chat: demes.ChatID(wire.HashOf(one.GetChat())).String(), Suite: one.GetSuite(), Title: one.GetTitle(), Again: one.GetAgain()}
 	out.Relays, out.ReturnKey = one.GetRelays(), one.GetReturnKey()
+	out.Invitee = one.GetInvitee()
 	for _, c := range one.GetContacts() {
 		out.Contacts = append(out.Contacts, ReturnContact{Device: wire.Device(c.GetDevice()).String(), Name: c.GetName(), Addresses: c.GetAddresses(), Votes: c.GetVotes()})
 	}

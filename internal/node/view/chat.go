@@ -3,6 +3,7 @@ package view
 import (
 	"bytes"
 	"cmp"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -19,7 +20,10 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 		v.Problem = f.problem
 	}
 	v.EpochCode = f.code.of(c)
-	v.Invited, v.Notes = f.cfg.Invited(f.id), c.IsNotes()
+	isMember := func(p demes.PersonView) bool {
+		return slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == p.Account })
+	}
+	v.Invited, v.Notes = slices.DeleteFunc(f.cfg.Invited(f.id), isMember), c.IsNotes()
 	v.InvitedByMail = len(v.Invited) > 0 && f.cfg.InvitedByMail(f.id)
 	if v.Title == "" { // the chat has no other members
 		v.Title = cmp.Or(demes.NamesTitle(v.Invited), c.FormerTitle(), demes.EmptyTitle)
