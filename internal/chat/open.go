@@ -182,7 +182,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	} else if err := c.upgrader.upgrade(saved); err != nil {
 		return nil, fmt.Errorf("open chat of the first release: %w", err)
 	}
-	c.keys.PlanRefresh()
+	c.keys.ResumeRefresh()
 	if err := c.contents.Restore(saved.Values); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}

@@ -29,6 +29,13 @@ const (
 	RefreshJitter     = 10 * FirstRefreshDelay // ms of random delay, so that not all devices renew at once
 )
 
+// A device that stops before its delay has passed would never renew. So each start with an overdue key halves the
+// delay, which stays random.
+const (
+	minRefreshDelay = 5_000 // ms, in which a device that has just started reads its mail
+	maxLateStarts   = 8     // leaves less than 3 s above minRefreshDelay
+)
+
 // PlanRefresh schedules the next renewal of this device's leaf key.
 func (k *Keys) PlanRefresh() {
 	if k.group == nil {
@@ -39,19 +46,38 @@ func (k *Keys) PlanRefresh() {
 	if leaf.Source != mls.SourceCommit && len(k.facts.State().Members) > 1 {
 		wait = FirstRefreshDelay
 	}
-	k.refreshAfter(wait)
+	delay := wait + k.refreshJitter()
+	k.SetRefreshAt(k.facts.Now().Mono + minRefreshDelay + (delay-minRefreshDelay)>>k.leaf.lateStarts)
+}
+
+// ResumeRefresh is PlanRefresh after a restart. It counts the start if the renewal is overdue.
+func (k *Keys) ResumeRefresh() {
+	if k.group == nil {
+		return
+	}
+	isOverdue := k.ageOf(k.group.Leaf(k.group.Self())) >= RefreshInterval
+	if isOverdue && k.leaf.lateStarts < maxLateStarts {
+		k.leaf.lateStarts++
+		k.out.Put("leaf.late", journal.Number(k.leaf.lateStarts))
+	}
+	k.PlanRefresh()
 }
 
 // leafAge records since when this device has had its leaf key. It is persisted, so that a restart does not delay
 // the renewal.
 type leafAge struct {
-	sum     uint64 // of the public key
-	sinceMs int64  // wall clock
+	sum        uint64 // of the public key
+	sinceMs    int64  // wall clock
+	lateStarts uint64 // how often the device has started since the renewal is overdue
 }
 
 // loadLeafAge loads the time at which this device got its current MLS leaf key.
 func loadLeafAge(saved *journal.Saved) leafAge {
-	return leafAge{sum: journal.ReadNumber(saved.Values["leaf.sum"]), sinceMs: int64(journal.ReadNumber(saved.Values["leaf.since"]))}
+	return leafAge{
+		sum:        journal.ReadNumber(saved.Values["leaf.sum"]),
+		sinceMs:    int64(journal.ReadNumber(saved.Values["leaf.since"])),
+		lateStarts: journal.ReadNumber(saved.Values["leaf.late"]),
+	}
 }
 
 // ageOf returns how long this device has had its MLS leaf key, in ms. The first call for a key persists the
@@ -60,6 +86,9 @@ func (k *Keys) ageOf(leaf *mls.LeafNode) int64 {
 	now, sum := k.facts.Now().Wall, uint64(crc32.ChecksumIEEE(leaf.EncryptionKey))
 	// The age also restarts at 0 if the clock was set back to before the creation time.
 	if sum != k.leaf.sum || now < k.leaf.sinceMs {
+		if k.leaf.lateStarts > 0 {
+			k.out.Put("leaf.late", nil)
+		}
 		k.leaf = leafAge{sum: sum, sinceMs: now}
 		k.out.Put("leaf.sum", journal.Number(sum))
 		k.out.Put("leaf.since", journal.Number(uint64(now)))
@@ -67,10 +96,8 @@ func (k *Keys) ageOf(leaf *mls.LeafNode) int64 {
 	return now - k.leaf.sinceMs
 }
 
-// refreshAfter schedules the key renewal for wait ms from now, plus random jitter.
-func (k *Keys) refreshAfter(wait int64) {
-	k.SetRefreshAt(k.facts.Now().Mono + wait + int64(k.facts.Config().Rand()%RefreshJitter))
-}
+// refreshJitter returns a random delay for the key renewal, in ms.
+func (k *Keys) refreshJitter() int64 { return int64(k.facts.Config().Rand() % RefreshJitter) }
 
 // SetRefreshAt schedules the renewal of this device's MLS keys for the given time, in monotonic ms. 0 cancels the
 // renewal until the next MLS commit.
@@ -80,7 +107,7 @@ func (k *Keys) SetRefreshAt(at int64) { k.refreshAt = at }
 func (k *Keys) ClaimRefresh() (due bool) {
 	due = k.refreshAt != 0 && k.refreshAt <= k.facts.Now().Mono
 	if due {
-		k.refreshAfter(ledger.RefreshGap)
+		k.SetRefreshAt(k.facts.Now().Mono + ledger.RefreshGap + k.refreshJitter())
 	}
 	return due
 }

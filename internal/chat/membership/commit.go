@@ -265,9 +265,16 @@ func (m *Membership) refreshDue() bool {
 
 // RefreshKeys requests an update of this device's MLS keys if one is due, and schedules the next.
 func (m *Membership) RefreshKeys() {
-	if m.keys.ClaimRefresh() && !m.shouldDeferRefresh() {
+	if m.keys.ClaimRefresh() && !m.shouldDeferRefresh() && !m.isCommitPendingByMail() {
 		m.refreshWanted = m.facts.State().Live && len(m.facts.State().Members) > 1
 	}
+}
+
+// isCommitPendingByMail reports whether a commit may be waiting for voters who take turns. A key update would
+// compete with it, and the loser costs them another round.
+func (m *Membership) isCommitPendingByMail() bool {
+	_, hasHost := m.hosts.CurrentHost()
+	return !hasHost && m.facts.Mail().Open && len(m.facts.Pending().Commits) > 0
 }
 
 // shouldDeferRefresh reports whether this newly joined device should postpone its first MLS key update. It does so
