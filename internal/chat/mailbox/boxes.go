@@ -211,7 +211,11 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 		return
 	case len(last.Relays) == 0 && len(k.Boxes) > 1: // the members still read the previous box
 		m.readers.updateRecipients()
-		k.Boxes, k.Unheard = k.Boxes[:len(k.Boxes)-1], b.Index
+		k.Boxes = k.Boxes[:len(k.Boxes)-1]
+		k.RelaysAt = min(k.RelaysAt, k.newest().Index) // turning it off has moved nobody
+		if m.IsUnannounced() || !m.isWatchedWhileOff() {
+			k.Unheard = b.Index
+		}
 		acknowledged := max(m.readers.acknowledgedIndex()+1, m.facts.Log().First()) - 1
 		k.Order, k.Settled = min(k.Order, acknowledged), min(k.Settled, acknowledged)
 	case len(last.Relays) == 0: // what was written while it was off stays out of it
@@ -228,6 +232,17 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	m.planChanged()
 	m.publishStatus()
 	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
+}
+
+// isWatchedWhileOff reports whether another member is known to read the last open box while the mailbox is off, as
+// releases that name their box do.
+func (m *Mailbox) isWatchedWhileOff() bool {
+	for d, r := range m.stored.Recipients {
+		if r.NamesBox && !m.roster.IsOut(d) && m.IsReadBy(d) {
+			return true
+		}
+	}
+	return false
 }
 
 // expireWeekly deletes expired mailbox secrets and the old relay queues that no member needs any more. It does so
