@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -257,4 +258,42 @@ func TestATextPromisesNothingWhileAnEarlierFileIsUnposted(t *testing.T) {
 		time.Sleep(time.Hour)
 		s.wantShown("send Again", "You can close DeMes")
 	})
+}
+
+func TestStatusSaysThatARestoredDeviceUsesNoMailboxes(t *testing.T) {
+	const passphrase, warning = "of the file", "Mailboxes are off on this device"
+	for name, save := range map[string]func(*scene) ([]byte, error){
+		"account file": func(s *scene) ([]byte, error) { return s.ann.ExportAccount(s.t.Context(), passphrase) },
+		"backup": func(s *scene) ([]byte, error) {
+			var file bytes.Buffer
+			err := s.ann.WriteBackup(s.t.Context(), &file, passphrase)
+			return file.Bytes(), err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+				bo := s.Add("Bo", canMail)
+				s.Group("Ducks", s.ann, bo)
+				s.run("node", "network", "--mailboxes", "on")
+				s.run("chat", "mailbox", "on")
+				time.Sleep(5 * time.Second)
+				file, err := save(s)
+				s.must(err)
+				bo.Stop()
+				s.ann.Stop()
+
+				s.ann = s.Add("Ann's new device", canMail, s.atHome)
+				_, err = s.ann.RestoreFile(s.t.Context(), bytes.NewReader(file), passphrase)
+				s.must(err)
+				s.ann.Stop()
+				s.ann.Start()
+				s.server.Open(s.ann.Node)
+				s.wantShown("status", warning, "demes node network --mailboxes on")
+				s.run("node", "network", "--mailboxes", "on")
+				if shown := s.run("status"); strings.Contains(shown, warning) {
+					s.t.Errorf("mailboxes are on, and the status is:\n%s", shown)
+				}
+			})
+		})
+	}
 }

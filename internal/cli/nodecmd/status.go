@@ -40,6 +40,7 @@ func Status(p *task.Program) *cobra.Command {
 		waiting, err := client.Get[task.JoinList](ctx, t.Node, "/joins")
 		problems = append(problems, unchecked("joins", err)...)
 		problems = append(problems, checkMailedJoins(waiting.Failed)...)
+		problems = append(problems, checkMailboxConsent(t.NetworkSettings(ctx), list)...)
 		for _, chat := range list.Chats {
 			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat))
 		}
@@ -77,6 +78,22 @@ func checkMailedJoins(failed []demes.JoinView) (bad []check) {
 		}
 	}
 	return bad
+}
+
+// checkMailboxConsent returns a problem if a chat may need its mailbox, and the user has not answered the question
+// about mailboxes on this device, as after a restore.
+func checkMailboxConsent(settings demes.NetworkSettings, list task.ChatList) []check {
+	mayNeedMailbox := func(chat demes.ChatView) bool {
+		isRestored := chat.Problem != nil && chat.Problem.Code == demes.CodeRestored // its view names no mailbox yet
+		return isRestored || chat.Mailbox && chat.Phase == demes.PhaseLive
+	}
+	canReturnByMail := func(join demes.JoinView) bool { return join.Mailbox }
+	isNeeded := slices.ContainsFunc(list.Chats, mayNeedMailbox) || slices.ContainsFunc(list.Returning, canReturnByMail)
+	if settings.Mailboxes || !task.IsUnasked(settings) || !isNeeded {
+		return nil
+	}
+	return []check{{Name: "mailbox", Detail: "Mailboxes are off on this device, so it reaches only members who are online",
+		Advice: "To agree to them: demes node network --mailboxes on"}}
 }
 
 // checkScheduled returns the scheduled messages of a chat that were refused, or are overdue.
