@@ -1,5 +1,8 @@
 import { useState } from 'react'
 import type { Message } from '../api/types'
+import { LeftOut } from '../files/LeftOut'
+import { forwardedSizeByMail, MAILED_PHOTO } from '../files/limit'
+import { forwardedFile } from '../files/uploads'
 import { useSession, useStore } from '../shell/context'
 import { ChatSearch } from '../shell/ChatSearch'
 import { chatTitle } from '../state/directory'
@@ -20,6 +23,7 @@ function Choice({ messages, onClose }: ForwardProps) {
   const [chosen, setChosen] = useState<readonly string[]>([])
   const chats = chosen.flatMap((id) => rooms[id]?.chat ?? [])
   const titles = formatList(chats.map((chat) => chatTitle(rooms, chat)))
+  const largest = Math.max(...messages.flatMap(({ files = [] }) => files.map(forwardedFile).map(forwardedSizeByMail)))
   const forward = () => {
     for (const { id } of chats) for (const message of messages) session.outbox.addCopy(id, message, { forwarded: true })
     session.toast(t('Forwarding to {title}', { title: titles }))
@@ -29,6 +33,7 @@ function Choice({ messages, onClose }: ForwardProps) {
   return (
     <>
       <ChatSearch writable chosen={chosen} onChoose={({ chat: { id } }) => setChosen(chosen.includes(id) ? chosen.filter((each) => each !== id) : [...chosen, id])} />
+      {largest > MAILED_PHOTO && chats.map(({ id }) => <LeftOut key={id} chat={id} size={largest} />)}
       <div className="forward-foot">
         <p className="hint" aria-live="polite">{chats.length === 0 ? t('Choose one or more chats.') : titles}</p>
         <Button look="primary" icon="forward" disabled={chats.length === 0} onClick={forward}>{t('Forward')}</Button>

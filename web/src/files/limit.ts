@@ -19,10 +19,17 @@ export function isTooLarge({ file, original }: { file: File; original: boolean }
   return file.size > (original || !isScalable(file) ? limit : LARGEST)
 }
 
+const isReducedByNode = (type: string) => /^image\/(jpeg|png|webp|gif)$/u.test(type)
+
 /** Returns how many bytes of a file have to travel by mail. A picture goes as a smaller copy, if the node or the page can read it. */
 export function sizeByMail({ file, original }: { file: File; original: boolean }): number {
-  const isReduced = /^image\/(jpeg|png|webp|gif)$/u.test(file.type) || (!original && isScalable(file) && file.type !== 'image/avif')
+  const isReduced = isReducedByNode(file.type) || (!original && isScalable(file) && file.type !== 'image/avif')
   return isReduced ? MAILED_PHOTO : file.size
+}
+
+/** Like `sizeByMail`, for a file of a message that is forwarded. */
+export function forwardedSizeByMail({ type, size }: Pick<File, 'type' | 'size'>): number {
+  return isReducedByNode(type) ? MAILED_PHOTO : size
 }
 
 export function tooLargeText(limit: number): string {

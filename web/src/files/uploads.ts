@@ -76,11 +76,16 @@ export function takeAttached(chat: string): readonly Upload[] {
   return all
 }
 
-/** Returns a file of a message, or the reduced copy of one that is out of reach, to be sent again. The members of the other chat get keys of their own. */
-export function copyOf(chat: string, shown: ChatFile): Upload {
+/** Returns what is forwarded of a message's file: itself, or its reduced copy if it is out of reach. */
+export function forwardedFile(shown: ChatFile): ChatFile {
   const { reduced } = shown
   const hasOnlyCopy = !shown.here && shown.waits !== undefined && reduced?.here === true
-  const file = hasOnlyCopy ? { ...shown, ...reduced, name: shown.name.replace(/\.\w+$/u, '') + '.jpg', type: 'image/jpeg' } : shown
+  return hasOnlyCopy ? { ...shown, ...reduced, name: shown.name.replace(/\.\w+$/u, '') + '.jpg', type: 'image/jpeg' } : shown
+}
+
+/** Returns a file of a message, to be sent again. The members of the other chat get keys of their own. */
+export function copyOf(chat: string, shown: ChatFile): Upload {
+  const file = forwardedFile(shown)
   return { ...newUpload(new File([], file.name, { type: file.type })), from: { chat, file } }
 }
 
