@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 )
@@ -82,9 +83,11 @@ func (cs *chats) Message(ctx context.Context, title string, people []demes.Accou
 	return cs.Chat(ctx, id)
 }
 
-// untitledChatWith returns the untitled chat of the user and exactly these people, or nil if there is none.
+// untitledChatWith returns the untitled chat of the user and exactly these people, or nil if there is none. If they
+// have begun several at once, it returns the one whose id is first as text, so that all of them go on in the same.
 func (cs *chats) untitledChatWith(people []demes.AccountID) *runner {
-	for _, r := range cs.runners() {
+	byID := func(a, b *runner) int { return strings.Compare(a.id.String(), b.id.String()) }
+	for _, r := range slices.SortedFunc(slices.Values(cs.runners()), byID) {
 		v := r.feed.Last()
 		if !v.Untitled || v.Phase != demes.PhaseLive {
 			continue
