@@ -83,7 +83,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	}
 	c.signer.requeueDropped(c.inheritEvents(saved, before, settled))
 	stored := max(before.GetIndex(), first.GetIndex()+1) // the state with which it joined has no entry
-	c.contents.Fetcher().ScheduleMissedDeletions(c.lastReadMessage(c.endOfLog(min(stored, keep), keep)))
+	c.contents.Fetcher().ScheduleMissedDeletions(c.readMessageHeads(c.endOfLog(min(stored, keep), keep)))
 	c.inheritOutbox(saved, stayed)
 	c.outbox.Restore()
 	c.outbox.RestoreSent(saved.Values)
@@ -228,21 +228,35 @@ func (c *Chat) endOfLog(from, to uint64) (end demes.Head) {
 	}
 }
 
-// maxUnreadEntries bounds the entries that lastReadMessage searches.
+// maxUnreadEntries bounds the entries that readMessageHeads searches.
 const maxUnreadEntries = 256
 
-// lastReadMessage returns the head at the last message up to end whose content this device has, or else end. A device
-// reads nothing while it goes out of a chat, so the entries after that message may have deletions that it has missed.
-func (c *Chat) lastReadMessage(end demes.Head) demes.Head {
+// readMessageHeads returns the heads after which this device may have missed deletions, because it cannot read the
+// others while it goes out of a chat. last is at the last message up to end whose content it has, or else end. It
+// may have written that one itself, so earlier has those of the read messages that an unread amend follows.
+func (c *Chat) readMessageHeads(end demes.Head) (last demes.Head, earlier []demes.Head) {
 	from := end.Index - min(end.Index, maxUnreadEntries) + 1
 	entries, _ := c.facts.Store().From(c.facts.ChatID(), from, maxUnreadEntries) // an error ends the chat
+	var heads []demes.Head
+	mayMissDeletion := true
 	for _, entry := range slices.Backward(entries) {
-		isRead := entry.Event != nil && entry.Event.Kind == demes.KindMessage && len(entry.Event.Plain) > 1
-		if isRead && entry.Index <= end.Index {
-			return demes.Head{Line: entry.Line, Index: entry.Index, Hash: entry.Hash}
+		if entry.Event == nil || entry.Index > end.Index {
+			continue
+		}
+		isRead := entry.Event.Kind == demes.KindMessage && len(entry.Event.Plain) > 1
+		isUnreadAmend := entry.Event.Kind == demes.KindAmend && len(entry.Event.Plain) == 0
+		switch {
+		case isUnreadAmend:
+			mayMissDeletion = true
+		case isRead && mayMissDeletion:
+			heads = append(heads, demes.Head{Line: entry.Line, Index: entry.Index, Hash: entry.Hash})
+			mayMissDeletion = false
 		}
 	}
-	return end
+	if len(heads) == 0 {
+		return end, nil
+	}
+	return heads[0], heads[1:]
 }
 
 // batchWrites reports whether a write to the named storage key is already queued.

@@ -2,6 +2,7 @@ package contents
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 
 	"github.com/demes-chat/demes"
@@ -14,8 +15,11 @@ import (
 // between. But some of its messages may have been deleted during its absence. So it requests these deletions, and
 // nothing else (spec/members.md#missed-deletions).
 
-// missedValue is the storage key of the outstanding request.
-const missedValue = "missed"
+// The storage keys of the outstanding request, and of the heads for the requests that follow it.
+const (
+	missedValue        = "missed"
+	missedEarlierValue = "missed.earlier"
+)
 
 // maxMissed limits the deletions in one response.
 const maxMissed = 256
@@ -27,18 +31,22 @@ const maxMailedBatches = 64
 type missed struct {
 	request     *wire.DeletionsAsk       // nil: there is none
 	requestedAt map[demes.DeviceID]int64 // Mono ms; -1: that member cannot supply them
+	earlier     []demes.Head             // each needs a further request, in this order
 }
 
 // ScheduleMissedDeletions prepares a request to learn which messages were deleted between this device leaving the
-// chat and rejoining it. end is the last log entry from before it left.
-func (fr *Fetcher) ScheduleMissedDeletions(end demes.Head) {
+// chat and rejoining it. end is the last log entry that it read before it left. A request covers the deletions after
+// its head, so each head in earlier, which unread entries follow, gets one of its own afterwards.
+func (fr *Fetcher) ScheduleMissedDeletions(end demes.Head, earlier []demes.Head) {
 	switch from := cmp.Or(fr.missed.request.GetFrom(), end.Index+1); {
 	case end.Index == 0 && fr.missed.request == nil: // nothing is left of the earlier log
 	case from >= fr.facts.State().MayReadFrom(fr.facts.Self()): // the history has them
 		// This device may fetch the log of that period, so no request is needed.
 		fr.missed = missed{}
 		fr.out.Put(missedValue, nil)
+		fr.setEarlier(nil)
 	case fr.missed.request == nil: // otherwise an earlier request is still outstanding
+		fr.setEarlier(earlier)
 		fr.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(end), From: from})
 	}
 }
@@ -46,15 +54,38 @@ func (fr *Fetcher) ScheduleMissedDeletions(end demes.Head) {
 // setMissed persists the next request for missed deletions: those made while this device was away, before it
 // rejoined the chat.
 func (fr *Fetcher) setMissed(ask *wire.DeletionsAsk) {
-	fr.missed = missed{ask, map[demes.DeviceID]int64{}}
+	fr.missed.request, fr.missed.requestedAt = ask, map[demes.DeviceID]int64{}
 	fr.out.Put(missedValue, wire.Marshal(ask))
+}
+
+// setEarlier persists the heads that still need a request.
+func (fr *Fetcher) setEarlier(heads []demes.Head) {
+	fr.missed.earlier = heads
+	var stored []byte
+	if len(heads) > 0 {
+		stored, _ = json.Marshal(heads) // a head has only numbers and a hash
+	}
+	fr.out.Put(missedEarlierValue, stored)
+}
+
+// finishMissed ends the outstanding request, and begins that of the next earlier head.
+func (fr *Fetcher) finishMissed() {
+	if len(fr.missed.earlier) == 0 {
+		fr.missed = missed{}
+		fr.out.Put(missedValue, nil)
+		return
+	}
+	next := fr.missed.earlier[0]
+	fr.setEarlier(fr.missed.earlier[1:])
+	fr.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(next), From: next.Index + 1})
 }
 
 // restoreMissed reloads an unanswered request after a restart. The request asks which messages were deleted before
 // this device rejoined the chat.
 func (fr *Fetcher) restoreMissed(values map[string][]byte) {
 	if ask := (&wire.DeletionsAsk{}); wire.Unmarshal(values[missedValue], ask) == nil && ask.GetFrom() != 0 {
-		fr.missed = missed{ask, map[demes.DeviceID]int64{}}
+		fr.missed = missed{request: ask, requestedAt: map[demes.DeviceID]int64{}}
+		_ = json.Unmarshal(values[missedEarlierValue], &fr.missed.earlier) // fails only if there is none
 	}
 }
 
@@ -174,8 +205,8 @@ func (fr *Fetcher) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
 	case m.GetTo() < m.GetFrom():
 		fr.missed.requestedAt[from] = -1
 	case m.GetTo() >= fr.facts.State().MayReadFrom(fr.facts.Self())-1:
-		fr.missed = missed{}
-		fr.out.Put(missedValue, nil)
+		fr.finishMissed()
+		fr.RequestMissedDeletions(from)
 	default:
 		fr.setMissed(&wire.DeletionsAsk{Held: ask.GetHeld(), From: m.GetTo() + 1})
 		fr.RequestMissedDeletions(from)
