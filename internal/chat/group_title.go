@@ -11,6 +11,11 @@ import (
 // instead. An empty title would turn a group of two into their private conversation.
 const UntitledGroup = "Untitled group"
 
+// IsUntitled reports whether the chat has no title, not even a pending one.
+func (c *Chat) IsUntitled() bool {
+	return c.contents.Views().Provisional().Title == "" && c.facts.State().Title == ""
+}
+
 // foundingTitle returns the title that a chat displays until someone changes it: the title it was created with, or
 // the members' names for an untitled group.
 func foundingTitle(c *Chat) string {

@@ -218,6 +218,12 @@ func memberViews(c *Chat) []demes.MemberView {
 	return out
 }
 
+// HasHeardFrom reports whether a member's device is online, writes letters, or has acknowledged a message.
+func (c *Chat) HasHeardFrom(d demes.DeviceID) bool {
+	writesLetters := c.mailbox.IsOn() && c.mailbox.WroteRecently(d)
+	return c.hosts.Online(d) || writesLetters || c.reads.HeldBy(d) > 0
+}
+
 // membersChanging reports whether this device knows of an uncommitted member removal or role change.
 func membersChanging(c *Chat) bool {
 	for d, m := range c.facts.State().Members {

@@ -11,7 +11,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -246,9 +245,8 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 				one.Name = c.Facts().State().Members[d].Name
 			}
 		}
-		view := r.feed.Build(c)
-		added := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: view.Title, Contacts: contacts}
-		if invitee, isPrivate := invites.PrivateInvitee(view); isPrivate {
+		added := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: r.feed.Build(c).Title, Contacts: contacts}
+		if invitee, isPrivate := cs.offers.PrivateInvitee(r.id, offeredChat(c)); isPrivate {
 			added.Invitee = invitee[:]
 		}
 		if relays := c.Mailbox().Relays(); len(relays) > 0 {

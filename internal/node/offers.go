@@ -14,13 +14,29 @@ import (
 // offerer gives package invites access to the chats. It implements invites.Chats.
 type offerer struct{ *chats }
 
-// View returns the latest snapshot of a chat's state as shown in the UI. runs is false if this device has no such
-// chat.
-func (o offerer) View(id demes.ChatID) (v demes.ChatView, runs bool) {
-	if r := o.runner(id); r != nil {
-		return r.feed.Last(), true
+// State returns what decides on a chat's offers.
+func (o offerer) State(ctx context.Context, id demes.ChatID) (invites.Chat, error) {
+	r := o.runner(id)
+	if r == nil {
+		return invites.Chat{IsOut: true}, nil
 	}
-	return v, false
+	return submitToRunner(ctx, r, nil, func(c *chat.Chat) (invites.Chat, error) { return offeredChat(c), nil })
+}
+
+func offeredChat(c *chat.Chat) invites.Chat {
+	phase := c.Facts().Phase()
+	out := invites.Chat{
+		IsOut: phase == demes.PhaseLeft || phase == demes.PhaseRemoved, IsUntitled: c.IsUntitled(),
+		People: map[demes.AccountID]invites.Presence{},
+	}
+	for d, m := range c.Facts().State().Members {
+		presence := invites.Admitted
+		if c.HasHeardFrom(d) {
+			presence = invites.Entered
+		}
+		out.People[m.Account] = max(out.People[m.Account], presence)
+	}
+	return out
 }
 
 // Status reports whether the invite with the given public key is valid, permanently cancelled, or cancelled but

@@ -37,10 +37,27 @@ const (
 	Renewable        // lapsed without the user's doing, as by the removal of somebody else, and this device may still invite
 )
 
+// Chat is the state of a chat that decides on its offers.
+type Chat struct {
+	IsOut      bool // this device has left it, was removed, or has no such chat
+	IsUntitled bool
+	People     map[demes.AccountID]Presence // the members' accounts
+}
+
+// Presence says how far a person has got into a chat.
+type Presence int
+
+// The degrees of Presence, in ascending order.
+const (
+	Absent   Presence = iota
+	Admitted          // a device is a member
+	Entered           // it has also given a sign of life
+)
+
 // Chats gives access to the chats that this device is in.
 type Chats interface {
-	// View returns the last view of a chat. runs is false if this device has no such chat.
-	View(id demes.ChatID) (v demes.ChatView, runs bool)
+	// State returns the current state of a chat.
+	State(ctx context.Context, id demes.ChatID) (Chat, error)
 	// Invite creates an invite link for a chat, and returns it with its expiry.
 	Invite(ctx context.Context, id demes.ChatID, uses int, validFor time.Duration, history bool) (link string, expires time.Time, err error)
 	// Status returns the state of the invite with the given key, which was created for the invited account.
@@ -132,23 +149,22 @@ func (o *Offers) Inherit(id demes.ChatID, to demes.PersonView) error {
 
 // PrivateInvitee returns the person for whom a private chat waits. isPrivate is false if the chat has a title, another
 // person as a member, or not exactly one invitee.
-func PrivateInvitee(v demes.ChatView) (invitee demes.AccountID, isPrivate bool) {
-	if len(v.Invited) != 1 || !isPrivateWith(v, v.Invited[0].Account) {
+func (o *Offers) PrivateInvitee(id demes.ChatID, c Chat) (invitee demes.AccountID, isPrivate bool) {
+	invited := o.Of(id)
+	if len(invited) != 1 {
 		return invitee, false
 	}
-	invitee, err := demes.ParseAccountID(v.Invited[0].Account)
-	return invitee, err == nil
+	invitee, err := demes.ParseAccountID(invited[0].Account)
+	return invitee, err == nil && c.isPrivateWith(invitee)
 }
 
 // isPrivateWith reports whether a chat has no title, and no person but the user and the given account as a member.
-func isPrivateWith(v demes.ChatView, account string) bool {
-	others := map[string]bool{}
-	for _, m := range v.Members {
-		if !m.Keeper && m.Account != account {
-			others[m.Account] = true
-		}
+func (c Chat) isPrivateWith(account demes.AccountID) bool {
+	others := len(c.People)
+	if c.People[account] != Absent {
+		others--
 	}
-	return v.Untitled && len(others) <= 1
+	return c.IsUntitled && others <= 1
 }
 
 // Forget deletes the queued invitations to a deleted chat.
@@ -216,12 +232,15 @@ func (o *Offers) update(change func([]offer) []offer) error {
 // cancelled, and expired ones unless their chat is private. It must be called periodically, from one goroutine.
 func (o *Offers) Send(ctx context.Context) error {
 	for _, one := range o.all() {
-		id, _ := demes.ParseChatID(one.Chat) // an invalid id matches no chat
-		v, runs := o.cfg.Chats.View(id)
-		isPrivate := isPrivateWith(v, one.Account) && len(o.Of(id)) == 1
-		hasJoined := one.hasJoined(v, isPrivate)
-		inviterIsOut := v.Phase == demes.PhaseLeft || v.Phase == demes.PhaseRemoved
-		isOpen := runs && !hasJoined && !inviterIsOut
+		id, _ := demes.ParseChatID(one.Chat)            // an invalid id matches no chat
+		account, _ := demes.ParseAccountID(one.Account) // this device wrote it
+		c, err := o.cfg.Chats.State(ctx, id)
+		if err != nil {
+			continue // the next call retries
+		}
+		_, isPrivate := o.PrivateInvitee(id, c)
+		hasJoined := c.hasJoined(account, isPrivate)
+		isOpen := !hasJoined && !c.IsOut
 		if isOpen && o.advance(ctx, id, one, isPrivate) {
 			continue
 		}
@@ -233,7 +252,6 @@ func (o *Offers) Send(ctx context.Context) error {
 		}
 		o.sent.Forget(one.Link)
 		o.mailed.Forget(one.Link)
-		account, _ := demes.ParseAccountID(one.Account) // this device wrote it
 		o.cfg.Chats.Withdraw(ctx, id, account)
 		o.cfg.Chats.Show(ctx, id)
 	}
@@ -242,11 +260,11 @@ func (o *Offers) Send(ctx context.Context) error {
 
 // hasJoined reports whether the invitee is in the chat. In a private chat that takes a sign of life: a person who was
 // admitted by mail may never get a welcome that they believe.
-func (one offer) hasJoined(v demes.ChatView, isPrivate bool) bool {
-	return slices.ContainsFunc(v.Members, func(m demes.MemberView) bool {
-		hasEntered := m.Online || m.ByMail || m.Held > 0
-		return m.Account == one.Account && (hasEntered || !isPrivate)
-	})
+func (c Chat) hasJoined(invitee demes.AccountID, isPrivate bool) bool {
+	if isPrivate {
+		return c.People[invitee] == Entered
+	}
+	return c.People[invitee] != Absent
 }
 
 // advance tries to deliver a queued invitation, and reports whether it should stay queued. If the invitation's

@@ -26,7 +26,7 @@ type inviter struct {
 	store  *journaltest.MemoryStore
 	now    demes.Now
 
-	view    demes.ChatView
+	chat    invites.Chat
 	deleted bool
 	links   byte                        // made so far
 	status  map[[32]byte]invites.Status // of those that are not valid
@@ -39,7 +39,7 @@ type inviter struct {
 }
 
 func newInviter(t *testing.T) *inviter {
-	i := &inviter{t: t, store: journaltest.NewMemoryStore(), view: demes.ChatView{Phase: demes.PhaseLive}, status: map[[32]byte]invites.Status{}}
+	i := &inviter{t: t, store: journaltest.NewMemoryStore(), status: map[[32]byte]invites.Status{}}
 	i.restart()
 	if err := i.offers.Add(t.Context(), ducks, bo, false); err != nil {
 		t.Fatal(err)
@@ -74,7 +74,13 @@ func (i *inviter) cancel(how invites.Status) {
 	}
 }
 
-func (i *inviter) View(demes.ChatID) (demes.ChatView, bool)                { return i.view, !i.deleted }
+func (i *inviter) State(context.Context, demes.ChatID) (invites.Chat, error) {
+	if i.deleted {
+		return invites.Chat{IsOut: true}, nil
+	}
+	return i.chat, nil
+}
+
 func (i *inviter) Mail(context.Context, demes.AccountID, *wire.Link) bool  { return false }
 func (i *inviter) Withdraw(context.Context, demes.ChatID, demes.AccountID) {}
 func (i *inviter) CancelUnused(context.Context, demes.ChatID, string)      {}
@@ -123,14 +129,22 @@ func TestAnOfferWaitsForItsPersonAndIsRepeatedSeldom(t *testing.T) {
 	}
 }
 
+func (i *inviter) admit(person demes.PersonView) {
+	account, err := demes.ParseAccountID(person.Account)
+	if err != nil {
+		i.t.Fatal(err)
+	}
+	i.chat.People = map[demes.AccountID]invites.Presence{account: invites.Admitted}
+}
+
 func TestAnOfferIsClosed(t *testing.T) {
 	for name, event := range map[string]func(*inviter){
-		"its person is in":      func(i *inviter) { i.view.Members = []demes.MemberView{{Account: bo.Account}} },
+		"its person is in":      func(i *inviter) { i.admit(bo) },
 		"its person refuses":    func(i *inviter) { i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED} },
 		"its person is blocked": func(i *inviter) { i.blocked = true },
 		"its link is cancelled": func(i *inviter) { i.cancel(invites.Cancelled) },
 		"its link has expired":  func(i *inviter) { i.now.Wall += (91 * 24 * time.Hour).Milliseconds() },
-		"the inviter has left":  func(i *inviter) { i.view.Phase = demes.PhaseLeft },
+		"the inviter has left":  func(i *inviter) { i.chat.IsOut = true },
 		"the chat is deleted":   func(i *inviter) { i.deleted = true },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -159,7 +173,7 @@ func TestARenewedOfferEndsWhenTheFirstWould(t *testing.T) {
 
 func TestTheOfferOfAPrivateChatIsRenewedWhenItExpires(t *testing.T) {
 	i := newInviter(t)
-	i.view.Untitled = true
+	i.chat.IsUntitled = true
 	i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 	i.after(91 * 24 * time.Hour)
 	i.after(time.Second)
@@ -177,7 +191,7 @@ func TestAnInheritedOfferIsSentOnlyOnceTheFirstHasLapsed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			i := newInviter(t)
-			i.view.Untitled, i.inherited = true, want.first
+			i.chat.IsUntitled, i.inherited = true, want.first
 			i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 			if err := errors.Join(i.offers.Forget(ducks), i.offers.Inherit(ducks, bo)); err != nil {
 				t.Fatal(err)
