@@ -10,7 +10,7 @@ import (
 )
 
 // mailedOfferTimeout is how long a join that another person has offered waits for an answer by mail: as long as the
-// offer lasts. Its sender does not repeat it once it has admitted this device.
+// offer lasts. Except in a private chat, its sender does not repeat it once it has admitted this device.
 const mailedOfferTimeout = 90 * 24 * time.Hour
 
 // AcceptOffer starts joining a chat to which another person has offered the user an invite link. It does nothing
