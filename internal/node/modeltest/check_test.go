@@ -416,7 +416,7 @@ func (w *world) readEverything(s *snapshot, words []string) (map[string]string, 
 func (w *world) checkFiles(s, _ *snapshot) error {
 	for _, m := range w.messages {
 		v := s.byID[m.id]
-		if !s.isOwed(m) || len(v.Files) == 0 || !v.Files[0].Here && w.mail.isTooOld(v) {
+		if !s.isOwed(m) || len(v.Files) == 0 || !v.Files[0].Here && w.mail.isBeyondMail(v) {
 			continue
 		}
 		content, err := w.readFile(s, m, v)

@@ -94,7 +94,7 @@ func (d *device) open() error {
 	n, err := node.New(node.Config{
 		Store: profile, Files: files, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
 		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: mailPartBytes,
-		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested},
+		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits},
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {
 				return *frozen

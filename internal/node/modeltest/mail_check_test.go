@@ -36,11 +36,6 @@ func (w *mailWorld) checkSameRelays(s, _ *snapshot) error {
 // maxFileAge is for how long a mailbox carries a file (docs/limits.md).
 const maxFileAge = 30 * day
 
-// isTooOld reports whether a file passes maxFileAge before this sync has to end.
-func (w *mailWorld) isTooOld(v demes.MessageView) bool {
-	return w != nil && w.syncDeadline.Sub(v.SentAt) > maxFileAge
-}
-
 // finds reports whether a device shows a word in any of its chats.
 func (d *device) finds(word string) bool {
 	chats, _ := d.Chats(ctx) // none if it was killed

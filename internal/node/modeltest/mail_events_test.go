@@ -13,7 +13,7 @@ import (
 // mailEvents has what happens in a mail world besides everyday visits, by the name that the trace shows. An event
 // begins and ends with all devices off.
 var mailEvents = map[string]func(*mailWorld){
-	"absence": goAway, "kill": killDuringVisit, "close": closeWhenAllowed, "bulk": writeBulk,
+	"absence": goAway, "kill": killDuringVisit, "close": closeWhenAllowed, "bulk": writeBulk, "large files": sendLargeFiles,
 	"relay forgets": func(w *mailWorld) { w.drawRelay().Forget() },
 	"relay down":    func(w *mailWorld) { w.drawRelay().SetDown(true) },
 	"relay drops":   func(w *mailWorld) { w.drawRelay().SetFaults(relaytest.Faults{DropEvery: 2 + w.IntN(3)}) },

@@ -23,9 +23,9 @@ var everydaySteps = []string{
 var mailThemes = [][]string{
 	{"absence", "absence", "remove", "leave", "return"},
 	{"guests", "theft", "close"},
-	{"backup", "second chat", "bulk", "restore"},
+	{"backup", "second chat", "bulk", "large files", "restore"},
 	{"mailbox off", "move mailbox", "consent", "absence", "close"},
-	{"relay forgets", "relay drops", "relay refuses", "relay down", "kill", "remove", "guests"},
+	{"relay forgets", "relay drops", "relay refuses", "relay down", "large files", "kill", "remove", "guests"},
 	slices.Sorted(maps.Keys(mailEvents)),
 }
 

@@ -30,6 +30,7 @@ type mailWorld struct {
 	isMeeting         bool   // devices connect now
 	chosenRelay       string // by Ben's last decision; empty: the mailbox is off
 	hasChangedMailbox bool
+	hasLargeFiles     bool
 	hasFreshLink      bool      // Ben has made one during this sync
 	syncDeadline      time.Time // of the latest sync
 	thefts            []*theft
@@ -51,7 +52,7 @@ func (d *device) canConnect() bool {
 // newMailWorld returns when all devices are in the group, and off.
 func newMailWorld(t *testing.T, seed uint64, setup mailSetup) *mailWorld {
 	w := &mailWorld{world: newEmptyWorld(t, seed), mailSetup: setup, isMeeting: setup.meets}
-	w.mail = w
+	w.mail, w.fileLimits = w, scaledFileLimits
 	for _, name := range []string{"one", "two", "three"} {
 		w.allRelays = append(w.allRelays, w.relays.Add("wss://"+name+".example"))
 	}

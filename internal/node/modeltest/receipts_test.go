@@ -106,7 +106,7 @@ func (w *world) checkReceiptsArrive(members []*snapshot) error {
 			}
 			m := w.byID(v.ID)
 			for _, other := range members {
-				mayLackFile := len(v.Files) > 0 && (other.deletesHere || other.isAsleep() || m.expires || w.mail.isTooOld(v))
+				mayLackFile := len(v.Files) > 0 && (other.deletesHere || other.isAsleep() || m.expires || w.mail.isBeyondMail(v))
 				if other.owner != s.owner && other.isOwed(m) && !mayLackFile && !isDelivered(states[other.owner]) {
 					return fmt.Errorf("T1: %s has %s, but %s shows it as %s", other.name, m.words[0], s.name, states[other.owner])
 				}

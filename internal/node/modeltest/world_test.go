@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/planted"
@@ -34,16 +35,17 @@ var ctx = context.Background()
 // hides nothing from itself. So the checks compare Ben with the model, and everybody else with Ben.
 type world struct {
 	*rand.Rand
-	t         *testing.T
-	log       *slog.Logger
-	dir       string
-	network   *transporttest.Network
-	relays    *relaytest.Network
-	suggested []string   // the relays of a new mailbox
-	mail      *mailWorld // nil: devices that are online together connect
-	began     time.Time
-	trace     strings.Builder
-	bugs      planted.Bugs // of the devices that start from now on
+	t          *testing.T
+	log        *slog.Logger
+	dir        string
+	network    *transporttest.Network
+	relays     *relaytest.Network
+	suggested  []string // the relays of a new mailbox
+	fileLimits mailbox.FileLimits
+	mail       *mailWorld // nil: devices that are online together connect
+	began      time.Time
+	trace      strings.Builder
+	bugs       planted.Bugs // of the devices that start from now on
 
 	ana, ben, cy      *person   // Ana has two devices
 	guests            []*person // who came after the beginning
