@@ -41,10 +41,14 @@ func (co *Courier) submitJoinRequests(ctx context.Context, devices []demes.Devic
 	results := map[demes.DeviceID]result{} // only the chat's goroutine uses it until the call has returned
 	submit := func(c *chat.Chat) {
 		first(c)
-		if !c.Facts().Checked() || !c.Mailbox().IsRead() {
+		if !c.Mailbox().IsRead() {
 			return
 		}
 		for _, d := range devices {
+			// A device that may be an old copy decides nothing. It still welcomes a member, who may have to confirm it.
+			if !c.Facts().Checked() && !c.Facts().State().IsMember(d) {
+				continue
+			}
 			answer, isDone := co.answerJoin(c, d, open[d])
 			results[d] = result{answer, isDone}
 		}

@@ -6,10 +6,7 @@ import (
 )
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
-var knownFailures = map[string]string{
-	"TestMailWorldsKeepThePromises/3036": "a message never reaches the founder (S6); the cause is unknown",
-	"TestMailWorldsKeepThePromises/3093": "a message never reaches the founder (S6); the cause is unknown",
-}
+var knownFailures = map[string]string{}
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
 func skipIfKnown(t *testing.T) {

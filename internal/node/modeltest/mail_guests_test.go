@@ -116,3 +116,15 @@ func TestMailTellsAGuestOnAShortVisitThatNobodyWillAnswer(t *testing.T) {
 		})
 	})
 }
+
+// A device that has had mailboxes off signs nothing until another member confirms that it is no old copy. Here the only
+// other member has lost its welcome.
+func TestMailWelcomesTheOnlyMemberWhoCanConfirmADevice(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, _, ben, _ *device) {
+		w.startOtherChat(ana)
+		w.visit(ben)
+		w.during(ben, func() { w.setConsent(ben, false) })
+		w.pass(15 * day)
+		w.during(ben, func() { w.setConsent(ben, true) })
+	})
+}
