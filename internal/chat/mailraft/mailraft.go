@@ -62,14 +62,17 @@ type Raft struct {
 	stored  storedState
 	changed bool // stored has changed since it was last persisted
 
-	inbox    inbox
-	backlog  backlog
-	waiting  bool  // at the last Review, something could settle and there was no host
-	newsAt   int64 // Mono ms when a state last changed while this device was online; 0: never
-	jitter   int64 // ms, drawn at newsAt
-	reviewAt int64 // Mono ms of a delayed campaign or proposal; 0: none
-	textsAt  int64 // Mono ms before which the leader appends only for an event that needs the order
-	repeated bool  // this run has posted the uncommitted entries again for a voter that lacked them
+	inbox   inbox
+	backlog backlog
+	waiting bool  // at the last Review, something could settle and there was no host
+	newsAt  int64 // Mono ms when a state last changed while this device was online; 0: never
+	jitter  int64 // ms, drawn at newsAt
+
+	term       uint64 // this device's term at the last Review; 0: there was none
+	linkTermAt int64  // Mono ms when an election over links last raised it; 0: never
+	reviewAt   int64  // Mono ms of a delayed campaign or proposal; 0: none
+	textsAt    int64  // Mono ms before which the leader appends only for an event that needs the order
+	repeated   bool   // this run has posted the uncommitted entries again for a voter that lacked them
 }
 
 // storedState is what survives a restart. It is stored as JSON under its field names.
@@ -155,6 +158,7 @@ func (r *Raft) Review(isActive, isOnline func(demes.DeviceID) bool) {
 	}
 	mail := r.mail()
 	mail.Observe(r.voterStates(), r.isEligible)
+	r.recordLinkTerm()
 	r.waiting = r.currentBacklog().hasEvents || r.facts.State().IsPassingVote()
 	isIdle := mail.IsIdle() && !r.hosts.Raft().Ready()
 	switch {
@@ -210,8 +214,24 @@ func (r *Raft) stateOf(d demes.DeviceID) *wire.VoterState {
 	return s
 }
 
+// recordLinkTerm notices a term that a connected voter has begun. That voter may have links to a majority although
+// this device, whose configuration may be outdated, counts none.
+func (r *Raft) recordLinkTerm() {
+	own := r.mail().State()
+	hasRisen := r.term != 0 && own.GetTerm() > r.term
+	isByMail := own.GetRole() != wire.VoterState_FOLLOWER || r.mail().HasIncumbent()
+	if hasRisen && !isByMail {
+		r.linkTermAt = r.facts.Now().Mono
+	}
+	r.term = own.GetTerm()
+}
+
 // campaign begins a term, or schedules that if other voters seem to be online.
 func (r *Raft) campaign() {
+	if at := r.linkTermAt + incumbentDelay; r.linkTermAt != 0 && r.facts.Now().Mono < at {
+		r.reviewAt = at // a new term would depose the winner of that election
+		return
+	}
 	at := r.newsAt + r.jitter
 	if r.mail().HasIncumbent() {
 		at += incumbentDelay
