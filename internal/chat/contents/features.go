@@ -106,7 +106,10 @@ func (r reader) Shows(message demes.EventID) bool {
 	if e == nil || e.Kind != demes.KindMessage || IsGone(e.Plain) {
 		return false
 	}
-	return e.Plain == nil || !r.c.IsWithheld(e, entry.Index)
+	if e.Plain == nil { // its content may still come
+		return !r.c.Refuses(e.ID, entry.Index)
+	}
+	return !r.c.IsWithheld(e, entry.Index)
 }
 
 func (r reader) Author(d demes.DeviceID) demes.Peer              { return r.c.aside.author(d) }
