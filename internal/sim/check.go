@@ -34,6 +34,8 @@ type checker struct {
 	lied    bool                             // a host tells different orders: judged when the liar is out
 	misled  map[*Node]bool                   // nodes to which a host told a false entry or head: they fetch the last term again
 
+	takenBack map[holding]bool // S2: those of held that a power cut has taken from the disk
+
 	removals []*removal // C4: that users have asked for
 	expiry   expiry     // C5
 	screens  signs      // P1 to P5
@@ -44,7 +46,7 @@ func (c *checker) init(w *World) {
 		world: w, hashes: map[[2]uint64]demes.Hash{}, states: map[[2]uint64]demes.Hash{},
 		heads: map[*Node]demes.Head{}, named: map[*Node]demes.Head{}, own: map[*Node]map[demes.EventID]bool{}, held: map[demes.EventID]map[*Node]bool{},
 		checked: map[*Node]uint64{}, keys: map[string]string{}, texts: map[demes.EventID][]string{},
-		signed: newSignatures(), misled: map[*Node]bool{}, stored: map[*Node]map[demes.EventID]bool{},
+		signed: newSignatures(), misled: map[*Node]bool{}, stored: map[*Node]map[demes.EventID]bool{}, takenBack: map[holding]bool{},
 	}
 }
 
@@ -151,6 +153,33 @@ func (c *checker) recordHeld(n *Node, id demes.EventID, settled bool) {
 		c.held[id] = map[*Node]bool{}
 	}
 	c.held[id][n] = c.held[id][n] || settled
+	delete(c.takenBack, holding{n, id})
+}
+
+// holding is an event on the disk of a node.
+type holding struct {
+	node  *Node
+	event demes.EventID
+}
+
+// recordTakenBack records which events a power cut has taken from a node's disk (S12).
+func (c *checker) recordTakenBack(n *Node) {
+	for id, by := range c.held {
+		if _, had := by[n]; had && !n.disk.Has(id) {
+			c.takenBack[holding{n, id}] = true
+		}
+	}
+}
+
+// survivesOnlyOnLost reports whether power cuts have taken an event from every member that had it, while it has
+// survived on the disk of a device that is no member any more.
+func (c *checker) survivesOnlyOnLost(members []*Node, id demes.EventID) bool {
+	for _, m := range members {
+		if _, had := c.held[id][m]; had && !c.takenBack[holding{m, id}] {
+			return false
+		}
+	}
+	return slices.ContainsFunc(c.world.Nodes, func(n *Node) bool { return !slices.Contains(members, n) && n.disk.Has(id) })
 }
 
 func void(reason string) string {
@@ -412,7 +441,7 @@ func (w *World) Final() error {
 		if !held || w.removed[id.Device] || members[0].divergesFrom(author) {
 			continue // what was not settled of who is removed is forgotten
 		}
-		if buildsOnTheLost(members, id, map[demes.EventID]bool{}) {
+		if buildsOnTheLost(members, id, map[demes.EventID]bool{}) || w.check.survivesOnlyOnLost(members, id) {
 			continue
 		}
 		lacks := func(n *Node) bool { return !n.disk.Has(id) }

@@ -56,6 +56,7 @@ func (n *Node) losePower(kept int) {
 	}
 	n.world.trace(n, "power cut", "")
 	n.insert(n.synced.disk)
+	n.world.check.recordTakenBack(n)
 	n.world.check.heads[n] = n.world.check.named[n]
 	n.world.check.checked[n] = 0
 	n.world.check.screens.stopped(n, true)
