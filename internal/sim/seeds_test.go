@@ -50,7 +50,7 @@ var fewSeeds = []uint64{
 	6000332, // mail: only one voter has read the last letter of a candidate that stays away
 	7200062, // mail: a member who does not know of its removal is elected, and its host record is ignored
 	7300634, // mail: a voter does not know the leader as a voter
-	1310198, // mail: a voter with an outdated configuration nominates the winner of each election over links
+	1310198, // mail: a voter with an outdated configuration begins a term by mail after each election over links
 	1310205, // a power cut takes a settled message from one member, and all others who have it are lost
 	1310249, // sparse: a pinned message cannot be read yet, and follows its author's removal
 }
