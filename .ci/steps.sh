@@ -58,7 +58,7 @@ check_page() {
 
 step_web() {
   check_page
-  git diff --exit-code -- dist # the committed build is that of the source
+  git diff --exit-code -- dist sqlite # the committed build is that of the source
   [ -z "$(git status --porcelain dist)" ] || { git status --short dist; return 1; }
 }
 
@@ -153,7 +153,7 @@ step_systems() { # vets the files of the other systems, for processors that the 
   need staticcheck
   # The packages that have files for browsers, with the flags of static.Env, whose compiled code they share.
   # Left out of vet: nostr, whose tests need a WebSocket server, which WebAssembly lacks.
-  export GOOS=js GOARCH=wasm CGO_ENABLED=0 GOFLAGS="-mod=readonly -trimpath -buildvcs=false -tags=sqlite3_dotlk"
+  export GOOS=js GOARCH=wasm CGO_ENABLED=0 GOFLAGS="-mod=readonly -trimpath -buildvcs=false -tags=sqlite3_dotlk" # the tag is for the store's tests
   local packages
   mapfile -t packages < <(git ls-files '*_js.go' | xargs dirname | sort -u | sed 's,^,./,')
   roomy go vet $(printf '%s\n' "${packages[@]}" | grep -v /nostr)

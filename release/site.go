@@ -34,7 +34,12 @@ func (r *release) buildSite(ctx context.Context) (static.Files, error) {
 		return nil, err
 	}
 	logf("compiling for %s", browser)
-	return static.Build(ctx, static.Options{Source: r.root, Version: r.fullVersion, Project: r.home, Extra: static.Files{"LICENSES.txt": licences}})
+	site, err := static.Build(ctx, static.Options{Source: r.root, Version: r.fullVersion, Project: r.home, Extra: static.Files{"LICENSES.txt": licences}})
+	if err != nil {
+		return nil, err
+	}
+	logf("compressing the browser app")
+	return site.Precompressed(), nil
 }
 
 // writeSite builds only the browser app, into dir.

@@ -166,8 +166,8 @@ jobs:
           mkdir site
           tar -xzf dist/demes_*_web.tar.gz -C site
           cd site && sha256sum --check --quiet SHA256SUMS
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: site
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
         id: deploy

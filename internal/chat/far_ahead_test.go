@@ -101,3 +101,24 @@ func TestMessagesThatWereMisjudgedAsUnreadableAreHealed(t *testing.T) {
 	healed.reads(first, "this one stays")
 	healed.reads(second, "and this")
 }
+
+func TestTheScanForMisjudgedMessagesGoesOnAfterARestart(t *testing.T) {
+	longtest.Only(t)
+	r := newRoom(t, 1)
+	g := r.guests[0]
+	for range mls.MaxForward {
+		if _, err := g.chat.At(r.clock()).outbox.SendText("filler", nil, ""); err != nil {
+			t.Fatal(err)
+		}
+		r.pump()
+	}
+	for range mls.MaxForward/contents.ExpireBatch + 3 {
+		g.restarts()
+		g.chat.contents.HealNextBatch()
+		g.turn()
+	}
+	g.restarts()
+	if g.chat.contents.HealAt() != 0 {
+		t.Error("runs of one batch each never finish the scan")
+	}
+}

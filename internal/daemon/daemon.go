@@ -25,6 +25,7 @@ import (
 	"github.com/demes-chat/demes/internal/notify/push"
 	"github.com/demes-chat/demes/internal/platform/datadir"
 	"github.com/demes-chat/demes/internal/platform/keystore"
+	"github.com/demes-chat/demes/internal/store/reserve"
 	"github.com/demes-chat/demes/web"
 )
 
@@ -85,8 +86,8 @@ type Config struct {
 	Desktop api.Desktop          // nil: none
 	Log     *slog.Logger
 
-	reserve *reserve      // set by Run; nil: there is none
-	export  node.Exporter // set by Run; nil: nothing is exported
+	reserve *reserve.Reserve // set by Run; nil: there is none
+	export  node.Exporter    // set by Run; nil: nothing is exported
 }
 
 // keyLog is KeyLog as the transport takes it.
@@ -128,7 +129,7 @@ func run(ctx context.Context, cfg Config, open opener) error {
 		defer func() { _ = os.RemoveAll(cfg.Dir) }()
 	}
 	if !cfg.InMemory && !cfg.Faults { // a lab has many nodes, and nothing to lose
-		cfg.reserve = newReserve(cfg.Dir)
+		cfg.reserve = reserve.New(cfg.Dir)
 	}
 	cfg.tap = &traffic.Tap{}
 	passphrase := cfg.Passphrase
@@ -145,7 +146,7 @@ func run(ctx context.Context, cfg Config, open opener) error {
 		return withoutNode(err)
 	}
 	var withdraw func()
-	err = cfg.reserve.spend(func() (err error) {
+	err = cfg.reserve.Spend(func() (err error) {
 		withdraw, err = announce(cfg.Dir, s.token, port)
 		return err
 	})
@@ -204,7 +205,7 @@ func (s service) serve(ctx context.Context) error {
 	screen := newScreen(s.cfg)
 	server := api.New(api.Config{
 		Lock: s.locker, UI: web.Dist(), Port: s.port, Token: s.token, Faults: s.cfg.Faults, Origin: s.cfg.Origin, Shutdown: leave, Log: log,
-		Browsers: persistentFile{s.cfg.Dir, browsersFile, s.cfg.reserve}, WithReserve: s.cfg.reserve.lend, IPv6: api.HasIPv6(s.listeners),
+		Browsers: persistentFile{s.cfg.Dir, browsersFile, s.cfg.reserve}, WithReserve: s.cfg.reserve.Lend, IPv6: api.HasIPv6(s.listeners),
 		Desktop: s.cfg.Desktop, SystemNotifies: s.cfg.Notify != nil, Push: s.cfg.Push, Tap: s.cfg.tap,
 	})
 	join := s.cfg.Join

@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/platform/atomicfile"
 	"github.com/demes-chat/demes/internal/platform/datadir"
+	"github.com/demes-chat/demes/internal/store/reserve"
 )
 
 // browsersFile holds the public keys of the browsers that stay signed in. It can be
@@ -21,7 +22,7 @@ const browsersFile = "browsers.json"
 // persistentFile implements signin.Kept with a file.
 type persistentFile struct {
 	dir, name string
-	reserve   *reserve
+	reserve   *reserve.Reserve
 }
 
 func (f persistentFile) Read() ([]byte, error) {
@@ -33,7 +34,7 @@ func (f persistentFile) Read() ([]byte, error) {
 }
 
 func (f persistentFile) Write(data []byte) error {
-	return datadir.Problem("store browsers", f.reserve.spend(func() error { return datadir.WriteFile(f.dir, f.name, data) }))
+	return datadir.Problem("store browsers", f.reserve.Spend(func() error { return datadir.WriteFile(f.dir, f.name, data) }))
 }
 
 // announce writes the files by which client.Find finds the node. Withdraw removes them.

@@ -90,7 +90,7 @@ func (l *locker) fellBack(reason error) {
 // start opens the node with its key.
 func (l *locker) start(key keystore.KeySource) error {
 	var node *openedNode
-	err := l.cfg.reserve.spend(func() (err error) {
+	err := l.cfg.reserve.Spend(func() (err error) {
 		node, err = l.open(l.cfg, key)
 		return err
 	})
@@ -306,7 +306,7 @@ func (l *locker) SetPassphrase(ctx context.Context, old, new string) error {
 	case new == "":
 		return keys.RemovePassphrase(l.keychain, l.fellBack)
 	}
-	return l.cfg.reserve.spend(func() error { return keys.SetPassphrase(new, l.keychain) })
+	return l.cfg.reserve.Spend(func() error { return keys.SetPassphrase(new, l.keychain) })
 }
 
 var _ accountroutes.Lock = (*locker)(nil)

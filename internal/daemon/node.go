@@ -82,7 +82,7 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 	if err != nil {
 		return nil, errors.Join(err, kept.Close())
 	}
-	first, backed := storedPort(kept) == 0, backedStore{kept, cfg.reserve}
+	first, backed := storedPort(kept) == 0, cfg.reserve.Back(kept)
 	var transport *p2p.Transport
 	n, err := node.New(node.Config{
 		Store: backed, Files: files, MaxFiles: maxFiles,
@@ -109,13 +109,13 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 			cfg.Log.Warn("the keys of this device are only in the write-ahead log so far", "error", err)
 		}
 	}
-	cfg.reserve.setStore(kept)
+	cfg.reserve.SetStore(kept)
 	return &openedNode{
 		node:      n,
 		transport: transport,
 		keys:      kept.Key(),
 		close: func(ctx context.Context) error {
-			cfg.reserve.setStore(nil)
+			cfg.reserve.SetStore(nil)
 			if kept.Restored() {
 				_ = kept.SetValue("restored", nil) // the user was told; if this fails, once more
 			}

@@ -51,7 +51,7 @@ var fates = map[string]string{
 	"device link": ofDevice, "enrolment key": ofDevice, "join: returnKeysPrefix + chat": ofDevice, "join: returnKeysPrefix + j.chat.String()": ofDevice,
 	"mailed file bytes": ofDevice, "mailbox: filesValue(chat)": ofDevice, "mailbox: filesValue(m.chat)": ofDevice,
 
-	"backup: name": passedOn, "daemon: name": passedOn, "profile: name": passedOn, "profile: record": passedOn, "profile: value": passedOn,
+	"backup: name": passedOn, "reserve: name": passedOn, "profile: name": passedOn, "profile: record": passedOn, "profile: value": passedOn,
 }
 
 func TestEveryStoredValueHasAFateInARestore(t *testing.T) {

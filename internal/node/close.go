@@ -108,3 +108,7 @@ func pollWhile(ctx context.Context, check func() (again bool)) {
 		}
 	}
 }
+
+// FlushMail posts at once what waits for a later letter, because the process may end without notice. It returns when
+// that is done, or after a timeout.
+func (n *Node) FlushMail(ctx context.Context) { n.mail.Flush(ctx) }

@@ -14,6 +14,8 @@ import (
 	"net/http"
 
 	"github.com/demes-chat/demes/internal/api"
+	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/store/reserve"
 )
 
 // The address at which the API server believes that it listens.
@@ -41,12 +43,14 @@ type App struct {
 
 // Open opens the profile, creating it if necessary, and starts its node.
 func Open(cfg Config) (*App, error) {
-	p := &profile{cfg: cfg}
+	p := &profile{cfg: cfg, reserve: reserve.New(cfg.Dir)}
 	if err := p.open(); err != nil {
 		return nil, err
 	}
 	token := rand.Text()
-	p.server = api.New(api.Config{Node: p.node, Lock: p, Port: apiPort, Token: token, Log: cfg.Log, Shutdown: func() {}})
+	p.server = api.New(api.Config{
+		Node: p.node, Lock: p, Port: apiPort, Token: token, Log: cfg.Log, Shutdown: func() {}, WithReserve: p.reserve.Lend,
+	})
 	return &App{profile: p, server: p.server, token: token}, nil
 }
 
@@ -75,7 +79,12 @@ func (a *App) authorize(r *http.Request) *http.Request {
 }
 
 // NetworkChanged retries unreachable relays at once, and checks that the open connections are alive.
-func (a *App) NetworkChanged() { a.profile.networkChanged() }
+func (a *App) NetworkChanged() { a.profile.withNode((*node.Node).NetworkChanged) }
+
+// FlushMail posts at once what waits for a later letter.
+func (a *App) FlushMail() {
+	a.profile.withNode(func(n *node.Node) { go n.FlushMail(context.Background()) })
+}
 
 // Close stops the node and closes the profile.
 func (a *App) Close(ctx context.Context) error {

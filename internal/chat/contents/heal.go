@@ -13,8 +13,11 @@ import (
 // ratchet could skip, and passed that tombstone on to others. A one-time scan of the log deletes such tombstones,
 // and decrypts or requests their contents (spec/members.md#revealing).
 
-// healedValue is the storage key that is set once the scan is complete. An interrupted scan starts over.
-const healedValue = "healed"
+// The storage keys of the scan. A browser may never run long enough for a whole one.
+const (
+	healedValue   = "healed"      // set once it is complete
+	healNextValue = "healed.next" // the index at which it goes on
+)
 
 // healing is the progress of the scan for wrong Unreadable tombstones.
 type healing struct {
@@ -34,7 +37,7 @@ func mayBeMisjudged(e *demes.Event, plain []byte) bool {
 func (c *Contents) restoreHealing(values map[string][]byte) {
 	events := c.facts.State().Head.Index + uint64(c.facts.Pending().Len())
 	if len(values[healedValue]) == 0 && events > mls.MaxForward && !c.facts.IsKeeper() {
-		c.healing = healing{next: 1, nextAt: 1}
+		c.healing = healing{next: max(1, journal.ReadNumber(values[healNextValue])), nextAt: 1}
 	}
 }
 
@@ -62,6 +65,7 @@ func (c *Contents) HealNextBatch() {
 		h.next = entries[i].Index + 1
 	}
 	if len(entries) > 0 {
+		c.out.Put(healNextValue, journal.Number(h.next))
 		return
 	}
 	for _, e := range c.facts.Pending().InOrder() {
@@ -71,6 +75,7 @@ func (c *Contents) HealNextBatch() {
 	}
 	c.healing = healing{}
 	c.out.Put(healedValue, []byte{1})
+	c.out.Put(healNextValue, nil)
 }
 
 // healSettled recovers a committed message that an old release may have wrongly marked as unreadable. It decrypts

@@ -15,6 +15,8 @@ const indexFile = "index.html"
 // description tells the page that it is the browser app. It is Site in web/src/webapp/node/protocol.ts.
 type description struct {
 	Module  string   `json:"module"`
+	Memory  string   `json:"memory"`
+	SQLite  string   `json:"sqlite"`
 	Bytes   int      `json:"bytes"`
 	Loader  string   `json:"loader"`
 	Version string   `json:"version"`

@@ -15,6 +15,7 @@ import (
 // mediaTypes overrides the machine's own table, which may lack these or have them wrong.
 var mediaTypes = map[string]string{
 	".js": "text/javascript; charset=utf-8", ".wasm": "application/wasm", ".webmanifest": "application/manifest+json", ".woff2": "font/woff2",
+	".bin": "application/octet-stream",
 }
 
 // Handler serves the site as a plain static host does: with gzip, and without security headers.

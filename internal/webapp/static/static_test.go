@@ -13,7 +13,7 @@ import (
 
 func assembled(t *testing.T, module string, opts Options) Files {
 	t.Helper()
-	files, err := assemble(web.Dist(), []byte(module), []byte("loader"), opts)
+	files, err := assemble(web.Dist(), program{module: []byte(module)}, opts)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,8 @@ const start = (page) => page.evaluate(async () => {
   const site = JSON.parse(document.querySelector('meta[name=demes-webapp]').content)
   globalThis.events = []
   try {
-    globalThis.node = await globalThis.bridge.startNode({ site, onProgress: (bytes) => { globalThis.missing = site.bytes - bytes }, onStop() {} })
+    await globalThis.bridge.preload(site, (bytes) => { globalThis.missing = site.bytes - bytes })
+    globalThis.node = await globalThis.bridge.startNode({ site, onStop() {} })
   } catch (error) {
     return error.code
   }
@@ -108,6 +109,23 @@ await step('a full quota is reported as a full disk', async () => {
   await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: usage + SIZE / 2 })
   assert.equal((await upload(ana, chat, SIZE)).code, 'storage-full')
   await session.send('Storage.overrideQuotaForOrigin', { origin })
+})
+
+await step('with a full quota the node starts, and deleting a file makes room', async () => {
+  const page = await open('full')
+  assert.equal(await start(page), 'started')
+  const notes = (await call(page, 'POST', '/chats', { title: 'Notes' })).id
+  const message = (await upload(page, notes, SIZE)).id
+  await page.evaluate(() => globalThis.node.stop())
+  const session = await browser.newCDPSession(page)
+  const origin = new URL(page.url()).origin
+  const { usage } = await session.send('Storage.getUsageAndQuota', { origin })
+  await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: usage })
+  assert.equal(await start(page), 'started')
+  assert.ok((await texts(page, notes)).includes('first'))
+  await call(page, 'DELETE', `/chats/${notes}/messages/${message}`)
+  await until('room for a text', () => call(page, 'POST', `/chats/${notes}/messages`, { text: 'again' }).catch(() => false))
+  await page.close()
 })
 
 await step('a backup restores the chat in another browser', async () => {

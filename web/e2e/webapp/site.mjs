@@ -24,8 +24,10 @@ const sha256 = (content) => createHash('sha256').update(content).digest('hex')
 /** The built files by name, each with its hash. They are read once, since the module is large. */
 let built
 
+const readManifest = () => JSON.parse(readFileSync(join(FOLDER, 'site.json'), 'utf8'))
+
 function readBuilt() {
-  const { files } = JSON.parse(readFileSync(join(FOLDER, 'site.json'), 'utf8'))
+  const { files } = readManifest()
   return new Map(Object.entries(files).map(([name, hash]) => [name, { hash, content: readFileSync(join(FOLDER, name)) }]))
 }
 
@@ -42,7 +44,7 @@ function release(version, relay) {
   put('index.html', page
     .replace(DESCRIPTION, JSON.stringify({ ...original, module, version, relays: [relay] }))
     .replace('connect-src ', `connect-src ${relay} ${relay.replace('ws', 'http')} `))
-  put('site.json', JSON.stringify({ version, files: Object.fromEntries([...files].map(([name, { hash }]) => [name, hash])) }))
+  put('site.json', JSON.stringify({ ...readManifest(), version, files: Object.fromEntries([...files].map(([name, { hash }]) => [name, hash])) }))
   return files
 }
 

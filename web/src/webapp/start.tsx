@@ -9,7 +9,8 @@ import { Store } from '../state/store'
 import { clearAddress, invitationInAddress } from './address'
 import { type Introduction, Invited, NameForm, Visitor, type Wish } from './Entrance'
 import { findInvitation, type Invitation } from './invite'
-import { type NodePort, startNode } from './node/bridge'
+import { type NodePort, preload, startNode } from './node/bridge'
+import { supervise } from './node/supervisor'
 import { browserObstacle, hasProfile, seemsPrivate, storageObstacle } from './obstacles'
 import { requestPersistence } from './persistence'
 import { RestoreFirst } from './RestoreFirst'
@@ -17,7 +18,7 @@ import { downloaded, InstallFirst, Loading, MaybePrivate, OtherTab, Refusal, Sto
 import { readSite } from './site'
 import { acquireTab, takeOverTab } from './tabLock'
 import { portTransport } from './transport'
-import { applyUpdate, watchForUpdates } from './updates'
+import { applyUpdate, cacheThisVersion, isCached, watchForUpdates } from './updates'
 import { keepWakeCurrent } from './wake'
 
 /** Set across a reload by which a tab takes the node back. */
@@ -29,10 +30,12 @@ function takeBack(): void {
   location.reload()
 }
 
-/** Tells the node whenever its sockets may have died unnoticed, as they do while a phone suspends the page. */
-function reportNetworkChanges(port: NodePort): void {
-  document.addEventListener('visibilitychange', () => document.hidden || port.networkChanged())
-  for (const type of ['pageshow', 'online']) addEventListener(type, () => port.networkChanged())
+/** A phone may end a hidden page without notice, or suspend it and close its worker, files and sockets. */
+function reportLifecycle(port: NodePort): void {
+  document.addEventListener('visibilitychange', () => (document.hidden ? port.hidden() : port.check()))
+  document.addEventListener('resume', () => port.check())
+  addEventListener('pagehide', () => port.hidden())
+  for (const type of ['pageshow', 'online']) addEventListener(type, () => port.check())
 }
 
 const offerInvitation = ({ store }: Session, link: string) => store.dispatch({ type: 'lasting', change: { invitedBy: link } })
@@ -119,7 +122,7 @@ class Webapp {
     this.#show(<Loading tookOver={tookOver} />)
     const port = await this.#port
     if (this.#isOver) return
-    reportNetworkChanges(port)
+    reportLifecycle(port)
     const session = new Session(new Store())
     session.connect(portTransport(port))
     keepWakeCurrent(session)
@@ -141,10 +144,22 @@ class Webapp {
 
   #startNode(): Promise<NodePort> {
     const site = this.#site
-    const port = startNode({ site, onProgress: (bytes) => downloaded.set(bytes / site.bytes), onStop: (error) => this.fail(error) })
-    // Caching begins after the download, which it would repeat. A version that cannot start needs an update most.
-    void port.catch((error: unknown) => this.fail(error)).then(watchForUpdates)
+    const port = this.#download().then(() => supervise((onStop) => startNode({ site, onStop }), (error) => this.fail(error)))
+    void port.catch((error: unknown) => this.fail(error)).then(watchForUpdates) // a version that cannot start needs an update most
     return port
+  }
+
+  /**
+   * Caches the site at a first visit, before the node starts. So the two do not need their memory at once, and the browser keeps the
+   * code that it compiles for the next start.
+   */
+  async #download(): Promise<void> {
+    const site = this.#site
+    if (!isCached()) {
+      await preload(site, (bytes) => downloaded.set(bytes / site.bytes))
+      await cacheThisVersion()
+    }
+    downloaded.set(1)
   }
 
   /** Stops the node, so that the tab that has taken over can open its files. */

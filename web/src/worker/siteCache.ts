@@ -2,6 +2,15 @@
 
 const PREFIX = 'demes site '
 
+const MANIFEST = '/site.json'
+
+interface Manifest {
+  /** The SHA-256 of each file. */
+  files: Record<string, string>
+  /** The files that are cached only when they are first used. */
+  on_demand?: string[]
+}
+
 /** Returns a hexadecimal SHA-256 in the form of Subresource Integrity. */
 function integrityOf(hash: string): string {
   const bytes = (hash.match(/../gu) ?? []).map((pair) => Number.parseInt(pair, 16))
@@ -18,15 +27,16 @@ async function fetchVerified(path: string, hash: string): Promise<Response> {
 /** Some hosts redirect /index.html, and a page cannot be served from a redirected response. */
 const addressOf = (file: string) => `/${file}`.replace(/^\/+/u, '/').replace(/^\/index\.html$/u, '/')
 
-/** Caches all files of a version. It rejects, and keeps none, if one is missing or differs. */
+/** Caches the files that every visitor of a version needs. It rejects, and keeps none, if one is missing or differs. */
 export async function cacheSite(site: string): Promise<void> {
-  const list = await fetchVerified('/site.json', site)
-  const { files } = (await list.json()) as { files: Record<string, string> }
+  const list = await fetchVerified(MANIFEST, site)
+  const { files, on_demand: onDemand = [] } = (await list.clone().json()) as Manifest
   const wasCached = await caches.has(PREFIX + site)
   const cache = await caches.open(PREFIX + site)
   const store = async ([file, hash]: [string, string]) => cache.put(addressOf(file), await fetchVerified(addressOf(file), hash))
   try {
-    await Promise.all(Object.entries(files).map(store))
+    await Promise.all(Object.entries(files).filter(([file]) => !onDemand.includes(file)).map(store))
+    await cache.put(MANIFEST, list)
   } catch (error) {
     if (!wasCached) await caches.delete(PREFIX + site)
     throw error
@@ -42,5 +52,19 @@ export async function deleteOtherSites(site: string): Promise<void> {
 /** Responds with a file of a version. What the version does not have comes from the network. */
 export async function fromSite(site: string, request: Request): Promise<Response> {
   const address = addressOf(new URL(request.url).pathname)
-  return (await caches.match(address, { cacheName: PREFIX + site, ignoreVary: true })) ?? fetch(request)
+  return (await findCached(site, address)) ?? (await cacheOnDemand(site, address)) ?? fetch(request)
+}
+
+const findCached = (site: string, address: string) => caches.match(address, { cacheName: PREFIX + site, ignoreVary: true })
+
+/** Fetches, verifies and caches a file of a version. It resolves with undefined if the version has no such file. */
+async function cacheOnDemand(site: string, address: string): Promise<Response | undefined> {
+  const manifest = (await (await findCached(site, MANIFEST))?.json()) as Manifest | undefined
+  const file = address.slice(1)
+  const hash = manifest?.on_demand?.includes(file) ? manifest.files[file] : undefined
+  if (hash === undefined) return undefined
+  const response = await fetchVerified(address, hash)
+  const cache = await caches.open(PREFIX + site)
+  await cache.put(address, response.clone()).catch(() => undefined) // without room, it is fetched again
+  return response
 }

@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/coder/websocket"
 	"golang.org/x/time/rate"
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
@@ -32,7 +31,7 @@ var (
 // A conn is one WebSocket to a relay. It matches responses to requests, and passes on only events that are
 // authentic and were requested. Any failure closes it.
 type conn struct {
-	socket *websocket.Conn
+	socket *socket
 	limits limits
 	clock  clock
 	slots  chan struct{} // semaphore for the queries in progress
@@ -70,8 +69,7 @@ type subscription struct {
 // A keyring maps a Nostr author (public key) to the keys of its secret.
 type keyring map[string]*keys
 
-func newConn(url string, socket *websocket.Conn, l limits, c clock) *conn {
-	socket.SetReadLimit(maxMessage)
+func newConn(url string, socket *socket, l limits, c clock) *conn {
 	cn := &conn{
 		socket: socket, limits: l, clock: c, slots: make(chan struct{}, l.queries),
 		subscriptions: map[string]*subscription{}, pendingOKs: map[string]chan error{},
@@ -83,12 +81,12 @@ func newConn(url string, socket *websocket.Conn, l limits, c clock) *conn {
 
 // receive reads and handles the relay's messages until the connection fails or the relay floods it.
 func (c *conn) receive() error {
-	defer c.socket.CloseNow()
+	defer c.socket.close()
 	flood := rate.NewLimiter(rate.Every(floodInterval), floodBurst)
 	for {
-		_, data, err := c.socket.Read(c.ctx)
+		data, err := c.socket.read(c.ctx)
 		switch {
-		case errors.Is(err, websocket.ErrMessageTooBig):
+		case errors.Is(err, errTooBig):
 			return errFlood
 		case err != nil:
 			return errLost

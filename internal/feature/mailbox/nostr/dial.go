@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/coder/websocket"
-
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 )
 
@@ -33,7 +31,7 @@ func (r *relay) dial(ctx context.Context) (*conn, error) {
 	}()
 	hostClock := make(chan clock, 1)
 	go func() { hostClock <- r.client.timeSource.read(ctx) }()
-	socket, answer, err := websocket.Dial(ctx, r.url, dialOptions(r.client.http))
+	socket, answer, err := dialSocket(ctx, r.url, r.client.http)
 	arrived := wallClock()
 	if answer != nil {
 		signal(fetched).wait(ctx, infoTimeout)
@@ -51,7 +49,7 @@ func (r *relay) dial(ctx context.Context) (*conn, error) {
 	if why := checkUsable(advertised); why != nil {
 		r.info, r.infoAt = nip01.Info{}, time.Time{}
 		if err == nil {
-			socket.CloseNow()
+			socket.close()
 		}
 		return nil, why
 	}

@@ -5,8 +5,6 @@ package nostr
 import (
 	"net/http"
 
-	"github.com/coder/websocket"
-
 	"github.com/demes-chat/demes/internal/platform/publicnet"
 )
 
@@ -26,8 +24,4 @@ func newHTTPClient(cfg Config) *http.Client {
 		Transport:     guarded,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-}
-
-func dialOptions(client *http.Client) *websocket.DialOptions {
-	return &websocket.DialOptions{HTTPClient: client, HTTPHeader: http.Header{"User-Agent": {userAgent}}}
 }

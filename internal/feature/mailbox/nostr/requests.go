@@ -7,8 +7,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/coder/websocket"
-
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 )
 
@@ -42,7 +40,7 @@ func (c *conn) withTimeout(timeout time.Duration, do func(ctx context.Context) e
 }
 
 func (c *conn) write(ctx context.Context, message ...any) error {
-	return c.socket.Write(ctx, websocket.MessageText, nip01.Encode(message...))
+	return c.socket.write(ctx, nip01.Encode(message...))
 }
 
 // send writes message, and closes the connection if that fails or times out.
@@ -178,7 +176,7 @@ func (c *conn) ping(timeout time.Duration) error {
 // probe sends a WebSocket ping, or else a query that matches nothing. A refusal of the query is a response too.
 func (c *conn) probe(timeout time.Duration) error {
 	if !c.pingsByQuery {
-		return c.withTimeout(timeout, c.socket.Ping)
+		return c.withTimeout(timeout, c.socket.ping)
 	}
 	filter := nip01.Filter{Kinds: []int{Kind}, Authors: []string{randomKeys().signer.Author}, Limit: 1}
 	sub := &subscription{filter: filter, ended: make(chan error, 1)}

@@ -1,7 +1,8 @@
 /** The page's side of the node that runs in a Web Worker. */
-import { createWorker, loadModule, loadScript } from './load'
+import { createWorker, loadNode, loadScript } from './load'
 import { type Demand, type FromWorker, NodeError, type ResponsePart, type Site, type ToWorker } from './protocol'
 
+export { preload } from './load'
 export { NodeError, type Site }
 
 export interface NodePort {
@@ -9,29 +10,31 @@ export interface NodePort {
   fetch(request: Request): Promise<Response>
   /** Subscribes to the live events, with the query of the live socket. The returned function unsubscribes, without onClose. */
   live(query: string, onEvent: (json: string) => void, onClose: () => void): () => void
-  /** Makes the node check its connections to relays at once. */
-  networkChanged(): void
+  /** Makes the node check its files and its connections to relays at once. A worker that does not respond is stopped. */
+  check(): void
+  /** Makes the node post what waits, because the page may end without notice. */
+  hidden(): void
   /** Stops the node, and resolves when another worker can open its files. */
   stop(): Promise<void>
 }
 
 export interface StartOptions {
   site: Site
-  /** Reports how many of site.bytes have arrived. */
-  onProgress(loadedBytes: number): void
   /** Called if the node stops by itself after it has started. */
   onStop(error: Error): void
 }
 
 /** After this, a node that does not stop is killed, which loses nothing that it has acknowledged. */
 const STOP_TIMEOUT_MS = 8000
+/** A worker that leaves a check unanswered for this many seconds of the page's own running time is killed. */
+const CHECK_TIMEOUT_S = 8
 const STATUSES_WITHOUT_BODY = new Set([204, 205, 304])
 
 type Send = (message: ToWorker, transfer?: Transferable[]) => void
 
 /** Downloads and starts the node. It waits while another worker has the files. It rejects with a NodeError. */
-export async function startNode({ site, onProgress, onStop }: StartOptions): Promise<NodePort> {
-  const [module, script] = await Promise.all([loadModule(site, onProgress), loadScript(site)])
+export async function startNode({ site, onStop }: StartOptions): Promise<NodePort> {
+  const [loaded, script] = await Promise.all([loadNode(site), loadScript(site)])
   const { worker, terminate } = createWorker(script)
   const send: Send = (message, transfer = []) => worker.postMessage(message, transfer)
   const life = new AbortController()
@@ -48,7 +51,7 @@ export async function startNode({ site, onProgress, onStop }: StartOptions): Pro
     })
   })
   worker.addEventListener('error', (event) => end(new NodeError('internal', event.message || 'the worker did not start')))
-  send({ kind: 'start', module, site, home: `${location.origin}/` })
+  send({ kind: 'start', loaded, site, home: `${location.origin}/` })
   await Promise.race([ready, ended])
   life.signal.throwIfAborted()
 
@@ -59,7 +62,8 @@ export async function startNode({ site, onProgress, onStop }: StartOptions): Pro
   return {
     fetch: (request) => fetchFrom(send, life.signal, request),
     live: (query, onEvent, onClose) => subscribe(send, life.signal, query, onEvent, onClose),
-    networkChanged: () => send({ kind: 'networkChanged' }),
+    check: () => checkWorker(send, life.signal, () => end(new NodeError('internal', 'the worker does not respond'))),
+    hidden: () => send({ kind: 'hidden' }),
     async stop() {
       stopping = true
       send({ kind: 'stop' })
@@ -68,6 +72,24 @@ export async function startNode({ site, onProgress, onStop }: StartOptions): Pro
       clearTimeout(timer)
     },
   }
+}
+
+/** Calls onTimeout unless the worker responds. It counts timer ticks, since a deadline would pass while both are suspended. */
+function checkWorker(send: Send, life: AbortSignal, onTimeout: () => void): void {
+  const { port1: port, port2 } = new MessageChannel()
+  let secondsLeft = CHECK_TIMEOUT_S
+  const finish = () => {
+    clearInterval(ticker)
+    port.close()
+  }
+  const ticker = setInterval(() => {
+    secondsLeft--
+    if (secondsLeft === 0 || life.aborted) finish()
+    if (secondsLeft === 0) onTimeout()
+  }, 1000)
+  port.addEventListener('message', finish)
+  port.start()
+  send({ kind: 'check' }, [port2])
 }
 
 /** Sends a request to the worker. The response's body is a stream, so that a large file is never held whole. */

@@ -2,8 +2,11 @@
 
 /** The content of the meta tag demes-webapp, which the site builder writes. */
 export interface Site {
-  /** The file of the node, and its size without compression. */
+  /** The files of the node: its code, its initial memory, and SQLite. */
   module: string
+  memory: string
+  sqlite: string
+  /** The size of those three without compression. */
   bytes: number
   /** The file of Go's wasm_exec.js. */
   loader: string
@@ -15,7 +18,7 @@ export interface Site {
 /**
  * Why the node did not start, or has stopped. The code is that of the node's problem, such as storage-full,
  * profile-newer or profile-damaged. Or it is download (the site did not deliver), unsupported (the browser refuses the
- * module or the storage) or internal. The message is for a log.
+ * module or the storage), files-closed (the browser has closed the open files) or internal. The message is for a log.
  */
 export class NodeError extends Error {
   readonly code: string
@@ -26,14 +29,22 @@ export class NodeError extends Error {
   }
 }
 
+/** The files of Site, as the worker takes them. */
+export interface Loaded {
+  module: WebAssembly.Module
+  memory: Blob
+  sqlite: WebAssembly.Module
+}
+
 export type HeaderList = [string, string][]
 
-/** From the page to the worker. A fetch or live message comes with a port for its answers. */
+/** From the page to the worker. A fetch, live or check message comes with a port for its answers. */
 export type ToWorker =
-  | { kind: 'start'; module: WebAssembly.Module; site: Site; home: string }
+  | { kind: 'start'; loaded: Loaded; site: Site; home: string }
   | { kind: 'fetch'; method: string; path: string; headers: HeaderList; body: Blob | null }
   | { kind: 'live'; query: string }
-  | { kind: 'networkChanged' }
+  | { kind: 'check' }
+  | { kind: 'hidden' }
   | { kind: 'stop' }
 
 export type FromWorker = { kind: 'ready' } | { kind: 'stopped' } | { kind: 'failed'; code: string; message: string }
@@ -79,6 +90,7 @@ export interface GoNode {
   fetch(call: Call): void
   live(listener: Listener): void
   networkChanged(): void
+  flushMail(): void
   stop(): void
 }
 

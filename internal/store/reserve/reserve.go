@@ -1,4 +1,5 @@
-package daemon
+// Package reserve sets disk space aside, so that a node can start and delete on a full disk.
+package reserve
 
 import (
 	"io"
@@ -21,9 +22,9 @@ const (
 	reserveStep = 64 << 10
 )
 
-// reserve is space that is set aside in a file, because deleting has to write before it frees anything. It is
-// given up only while it is lent, so that new messages do not use it up. A nil reserve has nothing to give.
-type reserve struct {
+// Reserve is space that is set aside in a file, because deleting has to write before it frees anything. It is
+// given up only while it is lent, so that new messages do not use it up. A nil Reserve has nothing to give.
+type Reserve struct {
 	path string
 
 	mu    sync.Mutex
@@ -32,11 +33,12 @@ type reserve struct {
 	store *store.Store // nil: none is open
 }
 
-func newReserve(dir string) *reserve { return &reserve{path: filepath.Join(dir, reserveFile)} }
+// New returns the reserve of a profile folder.
+func New(dir string) *Reserve { return &Reserve{path: filepath.Join(dir, reserveFile)} }
 
-// setStore sets the open store. Its write-ahead log occupies the released space after a change, so fill
+// SetStore sets the open store. Its write-ahead log occupies the released space after a change, so fill
 // checkpoints it.
-func (r *reserve) setStore(s *store.Store) {
+func (r *Reserve) SetStore(s *store.Store) {
 	if r != nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
@@ -44,8 +46,8 @@ func (r *reserve) setStore(s *store.Store) {
 	}
 }
 
-// lend runs change, during which try may release the reserved space, and refills the reserve afterwards.
-func (r *reserve) lend(change func() error) (err error) {
+// Lend runs change, during which try may release the reserved space, and refills the reserve afterwards.
+func (r *Reserve) Lend(change func() error) (err error) {
 	if r == nil {
 		return change()
 	}
@@ -64,7 +66,7 @@ func (r *reserve) lend(change func() error) (err error) {
 }
 
 // try runs a repeatable write. If the disk is full and the reserve can be released, it retries the write once.
-func (r *reserve) try(write func() error) error {
+func (r *Reserve) try(write func() error) error {
 	err := write()
 	diskFull := r != nil && err != nil && datadir.MetFull(err)
 	if diskFull && r.release() {
@@ -73,13 +75,13 @@ func (r *reserve) try(write func() error) error {
 	return err
 }
 
-// spend lends the reserve to one write.
-func (r *reserve) spend(write func() error) error {
-	return r.lend(func() error { return r.try(write) })
+// Spend lends the reserve to one write.
+func (r *Reserve) Spend(write func() error) error {
+	return r.Lend(func() error { return r.try(write) })
 }
 
 // release frees the reserved space if it is lent, and reports whether it is free.
-func (r *reserve) release() bool {
+func (r *Reserve) release() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if info, err := os.Stat(r.path); r.lent > 0 && err == nil && os.Truncate(r.path, 0) == nil {
@@ -90,7 +92,7 @@ func (r *reserve) release() bool {
 
 // fill reallocates the space that was released, and grows the reserve to its full size if as much stays free. If
 // the disk has too little room, the reserve stays smaller until the next call. r.mu must be held.
-func (r *reserve) fill() {
+func (r *Reserve) fill() {
 	wanted := r.given
 	r.given = 0
 	if wanted > 0 && r.store != nil {
@@ -110,24 +112,24 @@ func (r *reserve) fill() {
 	}
 }
 
-// writeZeros takes space in a file by writing to it.
-func writeZeros(file *os.File, at, size int64) error {
-	_, err := file.WriteAt(make([]byte, size), at)
-	return err
-}
-
-// backedStore is a store whose writes can use the reserve.
-type backedStore struct {
+// Store is a store whose writes can use the reserve.
+type Store struct {
 	*store.Store
-	reserve *reserve
+	reserve *Reserve
 }
 
-func (s backedStore) Commit(batches []*journal.Batch) error {
+// Back returns a store whose writes can use the reserve.
+func (r *Reserve) Back(s *store.Store) Store { return Store{s, r} }
+
+// Commit retries on a full disk.
+func (s Store) Commit(batches []*journal.Batch) error {
 	return s.reserve.try(func() error { return s.Store.Commit(batches) })
 }
 
-func (s backedStore) SetValue(name string, data []byte) error {
+// SetValue retries on a full disk.
+func (s Store) SetValue(name string, data []byte) error {
 	return s.reserve.try(func() error { return s.Store.SetValue(name, data) })
 }
 
-func (s backedStore) Erase() error { return s.reserve.try(s.Store.Erase) }
+// Erase retries on a full disk.
+func (s Store) Erase() error { return s.reserve.try(s.Store.Erase) }

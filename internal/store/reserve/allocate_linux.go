@@ -1,4 +1,4 @@
-package daemon
+package reserve
 
 import (
 	"errors"

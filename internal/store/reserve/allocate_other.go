@@ -1,6 +1,6 @@
-//go:build !linux
+//go:build !linux && !js
 
-package daemon
+package reserve
 
 import "os"
 

@@ -1,0 +1,74 @@
+package static
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/andybalholm/brotli"
+
+	"github.com/demes-chat/demes/internal/longtest"
+)
+
+func TestTheDataOfAModuleBecomesItsMemory(t *testing.T) {
+	header, code := []byte("\x00asm\x01\x00\x00\x00"), []byte{10, 0x82, 0, 7, 8} // Go pads the size of a section
+	data := []byte{dataSection, 14, 2, 0, opI32Const, 4, opEnd, 2, 'a', 'b', 0, opI32Const, 1, opEnd, 1, 'c'}
+	whole := slices.Concat(header, []byte{dataCountSection, 1, 2}, code, data)
+	module, memory, err := splitData(whole)
+	if err != nil || !bytes.Equal(module, slices.Concat(header, code)) || string(memory) != "\x00c\x00\x00ab" {
+		t.Errorf("the module is %q, and its memory %q: %v", module, memory, err)
+	}
+	for size := range len(whole) {
+		if _, _, err := splitData(whole[:size]); err == nil {
+			t.Errorf("the first %d bytes count as a module", size)
+		}
+	}
+}
+
+func TestCompressedFilesHaveTheSameContentAndAreListed(t *testing.T) {
+	module := strings.Repeat("module", 100)
+	files := Files{"node.wasm": []byte(module), "icon.png": {1}, SumsFile: nil}.Precompressed()
+	zipped, err := gzip.NewReader(bytes.NewReader(files["node.wasm.gz"]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, reader := range map[string]io.Reader{"node.wasm.gz": zipped, "node.wasm.br": brotli.NewReader(bytes.NewReader(files["node.wasm.br"]))} {
+		if content, err := io.ReadAll(reader); err != nil || string(content) != module {
+			t.Errorf("%s has %q: %v", name, content, err)
+		}
+		if !bytes.Contains(files[SumsFile], []byte(hash(files[name])+"  "+name)) {
+			t.Errorf("%s lacks %s", SumsFile, name)
+		}
+	}
+	if len(files) != 5 {
+		t.Errorf("the site has %d files, want 5", len(files))
+	}
+}
+
+// One import, or one field of type *http.Client, links a megabyte that a browser never runs.
+func TestTheModuleLacksWhatABrowserDoesItself(t *testing.T) {
+	longtest.Only(t)
+	args := slices.Concat([]string{"build", "-o", os.DevNull}, buildFlags, []string{"-ldflags=-s -w -dumpdep", MainPackage})
+	cmd := exec.CommandContext(t.Context(), "go", args...)
+	cmd.Env = append(os.Environ(), Env()...)
+	edges, err := cmd.CombinedOutput()
+	if err != nil || !bytes.Contains(edges, []byte("-> github.com/demes-chat/demes/internal/store.Open")) {
+		t.Fatalf("the linker lists no symbols: %v\n%.1000s", err, edges)
+	}
+	for _, forbidden := range []string{
+		"github.com/ncruces/", "crypto/tls.(*Conn).Handshake", "net/http.(*Transport).RoundTrip", "net/http.(*http2ClientConn).",
+		"golang.org/x/text/encoding/japanese.", "github.com/pion/webrtc/",
+	} {
+		for edge := range strings.Lines(string(edges)) {
+			if strings.Contains(edge, "-> "+forbidden) {
+				t.Errorf("the module has %s", strings.TrimSpace(edge))
+				break
+			}
+		}
+	}
+}
