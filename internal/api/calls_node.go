@@ -21,6 +21,7 @@ func (s *Server) registerNode() {
 			return route.Answered(describeNode(n), nil)
 		})
 	route.Register(s.routes, route.Operation("rename-node", http.MethodPatch, "/node", http.StatusOK, "Change the user's name"), renameNode)
+	route.Register(s.routes, route.Operation("get-outbox-key", http.MethodGet, "/node/outbox-key", http.StatusOK, "The key under which a page stores what it has yet to hand to this node"), getOutboxKey)
 	route.Register(s.routes, route.Operation("show-network", http.MethodGet, "/network", http.StatusOK, "How this node is connected, and who can connect to it"),
 		func(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.NetworkView], error) {
 			return route.Answered(n.Network(ctx), nil)
@@ -103,6 +104,15 @@ func setPower(ctx context.Context, n *node.Node, in *powerInput) (*route.Answer[
 		return nil, err
 	}
 	return getPower(ctx, n, nil)
+}
+
+type outboxKey struct {
+	Key []byte `json:"key" doc:"32 bytes for AES-GCM. They stay the same for as long as the device does."`
+}
+
+func getOutboxKey(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[outboxKey], error) {
+	key, err := n.OutboxKey()
+	return route.Answered(outboxKey{Key: key}, err)
 }
 
 func (s *Server) registerStorage() {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"strings"
@@ -133,6 +134,26 @@ func TestNodeIsUnlockedAndLocked(t *testing.T) {
 		t.Errorf("locked: %+v", v)
 	}
 	refused(t, s, 423, demes.CodeLocked, ask{path: "chats"})
+}
+
+func TestOutboxKeyOutlastsALockAndDiffersByDevice(t *testing.T) {
+	s, _ := withLock(t, nodetest.ForTest(t).Add("Ann"), "correct horse")
+	var before, after, other outboxKey
+	unlock := ask{method: "POST", path: "unlock", body: `{"passphrase":"correct horse"}`}
+	want(t, s, 200, unlock, nil)
+	want(t, s, 200, ask{path: "node/outbox-key"}, &before)
+	want(t, s, 200, ask{method: "POST", path: "lock"}, nil)
+	want(t, s, 200, unlock, nil)
+	want(t, s, 200, ask{path: "node/outbox-key"}, &after)
+	if len(before.Key) != 32 || !bytes.Equal(before.Key, after.Key) {
+		t.Errorf("the key was %x before the lock and %x after it, want the same 32 bytes", before.Key, after.Key)
+	}
+	s, _ = withLock(t, nodetest.ForTest(t).Add("Ben"), "correct horse")
+	want(t, s, 200, unlock, nil)
+	want(t, s, 200, ask{path: "node/outbox-key"}, &other)
+	if bytes.Equal(before.Key, other.Key) {
+		t.Error("two devices have the same key")
+	}
 }
 
 func TestCallThatMeetsTheLockAnswersLocked(t *testing.T) {
