@@ -1,4 +1,3 @@
-import { VoiceStrip } from '../files/VoiceStrip'
 import { useSession } from '../shell/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { soon } from '../ui/later'
@@ -7,6 +6,7 @@ import { useCalls, useChat } from './useCalls'
 
 const OwnStrip = soon(async () => (await import('./Strips')).OwnStrip)
 const ElsewhereStrip = soon(async () => (await import('./Strips')).ElsewhereStrip)
+const VoiceStrip = soon(async () => (await import('../files/VoiceStrip')).VoiceStrip)
 const Ringing = soon(async () => (await import('./Ringing')).Ringing)
 
 function SwitchDialog() {

@@ -4,9 +4,7 @@ import { AdminsPostBar } from '../board/AdminsPostBar'
 import { PinnedBar } from '../board/PinnedBar'
 import { ChatCall } from '../calls/ChatCall'
 import { RankingProvider } from '../host/RankingProvider'
-import { KeeperHint } from '../keeper/KeeperHint'
 import { Knocks } from '../lobby/Knocks'
-import { MailboxHint } from '../mailbox/MailboxHint'
 import { MailLine } from '../mailbox/MailLine'
 import { PersonCards } from '../members/PersonCards'
 import { Partner } from '../members/PersonLink'
@@ -20,7 +18,7 @@ import { ownDevice, type Room } from '../state/state'
 import { Messages } from '../threads/Messages'
 import { Boundary } from '../ui/Boundary'
 import { Dialog } from '../ui/Dialog'
-import { later, laterDialog } from '../ui/later'
+import { later, laterDialog, soon } from '../ui/later'
 import { t } from '../words/words'
 import { ApartLine } from './ApartLine'
 import { Banners } from './Banners'
@@ -33,6 +31,8 @@ import { WaitingLine } from './WaitingLine'
 import { whyOver } from './over'
 import { useComposerTarget } from './useComposerTarget'
 
+const KeeperHint = soon(async () => (await import('../keeper/KeeperHint')).KeeperHint)
+const MailboxHint = soon(async () => (await import('../mailbox/MailboxHint')).MailboxHint)
 const Panel = later(async () => (await import('../members/Panel')).Panel)
 const InviteDialog = laterDialog(async () => (await import('../members/InviteDialog')).InviteDialog)
 
