@@ -9,6 +9,7 @@ import { BROWSERS, watch } from './browser.mjs'
 import { builtApps } from './built.mjs'
 import { backup } from './backup.mjs'
 import { calls } from './calls.mjs'
+import { closedTab } from './closedTab.mjs'
 import { consent } from './consent.mjs'
 import { everyday } from './everyday.mjs'
 import { gallery } from './gallery.mjs'
@@ -51,12 +52,12 @@ import { invitation, workflow } from './workflow.mjs'
 /** The longest ones first. */
 const TESTS = [
   walk, everyday, hostile, calls, lab, installed, phone, goOn, amends, together, apps, hostileApp, builtApps, workflow, invitation, gallery, pictures, languages, leftWorker, media, staysOpen, consent,
-  lostLaptop, seldom, waiting, mailbox, notify, signs, board, marks, faces, backup, expression, habits, finding, movingIn, thumb, targets, lateGuest,
+  lostLaptop, seldom, waiting, mailbox, notify, signs, board, marks, faces, backup, expression, habits, finding, movingIn, thumb, targets, lateGuest, closedTab,
 ]
 /** Which tests run in which browser. Firefox has those that depend most on the browser; `media` has Chromium beside it. */
 const PLAN = {
   chromium: TESTS.filter((test) => test !== media),
-  firefox: [calls, hostileApp, builtApps, leftWorker, workflow, pictures, media, staysOpen],
+  firefox: [calls, hostileApp, builtApps, leftWorker, workflow, pictures, media, staysOpen, closedTab],
   resisting: [media],
   webkit: [safari],
 }

@@ -1615,6 +1615,23 @@ export interface paths {
         patch: operations["rename-node"];
         trace?: never;
     };
+    "/node/outbox-key": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The key under which a page stores what it has yet to hand to this node */
+        get: operations["get-outbox-key"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/notifications": {
         parameters: {
             query?: never;
@@ -3514,6 +3531,10 @@ export interface components {
              * @description How many more can join with it.
              */
             uses_left: number;
+        };
+        OutboxKey: {
+            /** @description 32 bytes for AES-GCM. They stay the same for as long as the device does. */
+            key: string;
         };
         Page: {
             head: components["schemas"]["PageHead"];
@@ -8787,6 +8808,35 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Node"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-outbox-key": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OutboxKey"];
                 };
             };
             /** @description Error */

@@ -86,6 +86,7 @@ export class Api {
     this.#call<Safety>(`/chats/${part(chat)}/safety/${part(account)}`, { method: 'PUT', body: { verified } })
 
   node = () => this.#call<Node>('/node')
+  outboxKey = () => this.#call<{ key: string }>('/node/outbox-key')
   /** Stops the node, after it has handed over the chats that it hosts. */
   shutDown = () => this.#post<void>('/shutdown')
   desktop = () => this.#call<Desktop>('/desktop')

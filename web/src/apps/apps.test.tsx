@@ -9,7 +9,7 @@ import { Attachments } from '../files/Attachments'
 import type { Prepared } from '../files/prepare'
 import { takeAttached } from '../files/uploads'
 import { draw } from '../testing/draw'
-import { chat, message } from '../testing/samples'
+import { chat, message, node } from '../testing/samples'
 import { AppWindow } from './AppWindow'
 import { AppFrame } from './AppFrame'
 import { Bridge, type Chat } from './bridge'
@@ -213,7 +213,7 @@ it('sends a photo from an app only when the user does, and has its place removed
     abort = () => undefined
     send = () => this.dispatchEvent(new Event('load'))
   })
-  const { session, draw: redraw } = draw(<div />, { type: 'chat', chat: chat({ id: 'c8' }), asOf: 0, at: 0 })
+  const { session, draw: redraw } = draw(<div />, { type: 'opened', node, chats: [chat({ id: 'c8' })], asOf: 0, at: 0 })
   const send = vi.fn(async () => message('alice', 1))
   Object.defineProperty(session, 'api', {
     value: { send, upload: (file: Prepared, onProgress: () => void, signal: AbortSignal) => upload(httpTransport(''), file, onProgress, signal) },

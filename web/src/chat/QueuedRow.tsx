@@ -29,6 +29,8 @@ export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
   const session = useSession()
   const { problem } = item
   const words = problem === undefined ? t('Waiting to send') : t('Not sent')
+  const isLeaving = item.sending && item.files === undefined // a text is gone before the warning could be read
+  const warns = item.volatile === true && problem === undefined && !isLeaving
   return (
     <article className={`message mine first last ${problem === undefined ? 'is-pending' : 'is-failed'}`} aria-label={`${t('You')}: ${item.text === '' ? words : item.text}`}>
       <div className="message-main">
@@ -48,6 +50,7 @@ export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
             </span>
           </div>
         </div>
+        {warns && <div className="failed-help" role="status"><p>{t('Keep this page open until this is sent. Your browser can’t store it.')}</p></div>}
         {problem !== undefined && (
           <FailedHelp
             problem={problem}

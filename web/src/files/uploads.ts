@@ -55,7 +55,7 @@ export function changeUpload(owner: string, key: string, change: Partial<Upload>
   set(owner, get(owner).map((each) => (each.key === key ? Object.assign({}, each, change) : each)))
 }
 
-function newUpload(file: File): Upload {
+export function newUpload(file: File): Upload {
   return { key: crypto.randomUUID(), file, original: false, progress: null, failed: false, agree: null, stop: new AbortController() }
 }
 
@@ -93,6 +93,8 @@ export function copyOf(chat: string, shown: ChatFile): Upload {
 export function keepUploads(message: string, uploads: readonly Upload[]): void {
   set(message, uploads.map((upload) => ({ ...upload, progress: 0 })))
 }
+
+export const uploadsOf = get
 
 export const hasUploads = (message: string) => get(message).length > 0
 

@@ -30,7 +30,7 @@ function compose(on: boolean) {
       await act(() => vi.advanceTimersByTimeAsync(PAUSE_MS)) // oxlint-disable-line no-await-in-loop
     }
   }
-  return { api, write, send: () => fireEvent.keyDown(field, { key: 'Enter' }), sent: () => api.send.mock.calls.map((call) => call[4].link_preview) }
+  return { api, write, send: () => act(async () => void fireEvent.keyDown(field, { key: 'Enter' })), sent: () => api.send.mock.calls.map((call) => call[4].link_preview) }
 }
 
 it('fetches no half-typed address, and sends the preview that the user has seen', async () => {
@@ -40,7 +40,7 @@ it('fetches no half-typed address, and sends the preview that the user has seen'
   await write('https://example.org/a ', 'https://example.org/a look')
   expect(api.previewLink).toHaveBeenCalledOnce()
   expect(screen.getByRole('link').textContent).toBe('example.org<b>Your bank</b>')
-  send()
+  await send()
   expect(sent()).toEqual([preview])
 })
 
@@ -49,7 +49,7 @@ it('fetches a pasted link, and keeps a dropped preview away', async () => {
   await write(preview.url)
   fireEvent.click(screen.getByLabelText('Send without the preview'))
   await write(`${preview.url} look`)
-  send()
+  await send()
   expect(sent()).toEqual([undefined])
 })
 
@@ -64,6 +64,6 @@ it('sends the text alone if the node refuses its preview', async () => {
   await write(preview.url)
   vi.useRealTimers()
   api.send.mockRejectedValueOnce(new ApiError({ code: 'bad-input', title: 'This preview does not fit the message', detail: '' }))
-  send()
+  await send()
   await waitFor(() => expect(sent()).toEqual([preview, undefined]))
 })

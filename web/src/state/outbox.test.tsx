@@ -66,12 +66,18 @@ function say(text: string, ...files: string[]) {
   fireEvent.keyDown(field(), { key: 'Enter' })
 }
 
-it('sends texts and files in the order of the user, and shows each as a bubble at once', async () => {
-  const { sent } = open()
+it('sends texts and files in the order of the user, and shows each as a bubble meanwhile', async () => {
+  const { sent, api } = open()
+  const { upload } = api as Api
+  const turn = new EventTarget()
+  const began = new Promise((resolve) => turn.addEventListener('begin', resolve))
+  api.upload = (...given) => began.then(() => upload(...given))
   const names = Array.from({ length: 11 }, (_, at) => `f${at}`)
   say('album', ...names)
   say('after it')
+  await screen.findByRole('article', { name: 'You: after it' })
   expect(screen.getAllByRole('list', { name: 'Files that are being sent' })).toHaveLength(2)
+  turn.dispatchEvent(new Event('begin'))
   expect(screen.queryByRole('list', { name: 'Files to send' })).toBeNull()
   await waitFor(() => expect(sent).toEqual([`c1 album ${names.slice(0, 10).join('+')}`, 'c1 f10', 'c1 after it']))
 })
@@ -145,10 +151,32 @@ it('lets a forwarded file wait, and what follows it, while the node is off', asy
   expect(failed).toHaveBeenCalledOnce()
 })
 
-it('says that a reload has lost files, and keeps their caption', async () => {
+it.each(['unreachable', 'unknown-file'])('uploads again by itself after a restart of the node has caused %s', async (code) => {
+  const { sent, session, api } = open()
+  const { upload, send } = api as Api
+  const restarted = new ApiError({ code, title: 'Restarted', detail: '' })
+  const uploads = vi.fn(upload)
+  api.upload = code === 'unreachable' ? uploads.mockRejectedValueOnce(restarted) : uploads
+  if (code === 'unknown-file') api.send = vi.fn(send).mockRejectedValueOnce(restarted)
+  act(() => session.store.dispatch({ type: 'connection', to: 'open', at: 0 }))
+  say('our trip', 'lake')
+  say('next')
+  await waitFor(() => expect(sent).toEqual(['c1 our trip lake', 'c1 next']))
+  expect(uploads).toHaveBeenCalledTimes(2)
+})
+
+it('gives up on files that a running node loses again and again', async () => {
+  const { api } = open()
+  api.send = () => Promise.reject(new ApiError({ code: 'unknown-file', title: 'Not here any more', detail: '' }))
+  say('our trip', 'lake')
+  expect((await screen.findByRole('alert')).textContent).toContain('Not here any more')
+})
+
+it('warns if the browser cannot store files, says that a reload has lost them, and keeps their caption', async () => {
   const first = open()
   first.api.upload = () => new Promise(() => undefined)
   say('our trip', 'lake')
+  await screen.findByText(/Keep this page open/u)
   cleanup()
   for (const { key } of first.session.store.get().rooms['c1']?.outbox ?? []) takeAttached(key)
   const { session, sent } = open()

@@ -1,10 +1,11 @@
 /** Sends the queued texts, files and forwards of each room in order, one at a time. Idempotency keys make retries safe. */
 import type { Api } from '../api/client'
 import { ApiError, problemOf } from '../api/request'
-import type { Message, Poll } from '../api/types'
+import type { Message, Poll, Problem } from '../api/types'
 import { fileLimit } from '../files/limit'
-import { copyOf, dropUploads, hasUploads, keepUploads, storeUploads, type Upload } from '../files/uploads'
+import { copyOf, dropUploads, hasUploads, storeUploads, type Upload } from '../files/uploads'
 import { t } from '../words/words'
+import { PersistedOutbox } from './persistedOutbox'
 import type { Outgoing, Queued } from './state'
 import type { Store } from './store'
 
@@ -17,7 +18,10 @@ const TOGETHER = 10
 /** Temporary problems: the message stays queued and is sent again. */
 const FOR_NOW = new Set(['unreachable', 'storage-full', 'locked'])
 
-/** Whether the page was reloaded before the node had the files of a message. */
+/** How often the files of a message are uploaded over one connection. A running node that does not take them would get them for ever. */
+const MAX_UPLOADS = 3
+
+/** Whether a tab has ended with files that were not persisted, before the node had them. */
 export const hasLostFiles = ({ key, files, stored }: Queued) => files !== undefined && stored === undefined && !hasUploads(key)
 
 /** Returns a poll without its answers. */
@@ -29,21 +33,23 @@ function withoutAnswers({ options, limit = 0, several }: Poll): Outgoing['poll']
 export class Outbox {
   readonly #store: Store
   readonly #api: () => Api
+  readonly #persisted: PersistedOutbox
   readonly #busy = new Set<string>()
+  /** By message, since the connection was opened. */
+  readonly #failedUploads = new Map<string, number>()
 
   constructor(store: Store, api: () => Api) {
     this.#store = store
     this.#api = api
+    this.#persisted = new PersistedOutbox(store, api, (chat) => void this.#flush(chat))
   }
 
-  /** Queues a message. Many files take several messages, of which the first has the text and the reply. */
+  /** Queues a message, which appears once it is persisted. Many files take several messages, of which the first has the text and the reply. */
   add(chat: string, message: Outgoing, uploads: readonly Upload[] = []): void {
     const [key, own] = [crypto.randomUUID(), uploads.slice(0, TOGETHER)]
-    keepUploads(key, own)
     const item = { ...message, key, files: own.length === 0 ? undefined : own.length, at: new Date().toISOString(), sending: false }
-    this.#store.dispatch({ type: 'queued', chat, item })
+    void this.#persisted.add(chat, item, own)
     if (uploads.length > TOGETHER) this.add(chat, { text: '' }, uploads.slice(TOGETHER))
-    void this.#flush(chat)
   }
 
   /** Queues a copy of a message, with its files or its poll. */
@@ -52,6 +58,7 @@ export class Outbox {
   }
 
   retry(chat: string, key: string): void {
+    this.#failedUploads.delete(key)
     this.#store.dispatch({ type: 'sending', chat, key, sending: false })
     void this.#flush(chat)
   }
@@ -64,13 +71,21 @@ export class Outbox {
   /** Ends a message whose files the user has all taken out. A caption that they typed stays, with its reply, until they decide. */
   dropFiles(chat: string, key: string): void {
     const item = this.#store.get().rooms[chat]?.outbox.find((each) => each.key === key)
-    this.drop(chat, key)
-    if (item === undefined || item.text === '' || item.forwarded === true) return
+    if (item === undefined || item.text === '' || item.forwarded === true) return this.drop(chat, key)
     const problem = { code: 'bad-input', title: t('Not sent'), detail: t('You took its files out. You can send the text alone.') }
-    this.#store.dispatch({ type: 'queued', chat, item: { key: crypto.randomUUID(), text: item.text, replyTo: item.replyTo, at: item.at, sending: false, problem } })
+    void this.#persisted.add(chat, { key: crypto.randomUUID(), text: item.text, replyTo: item.replyTo, at: item.at, sending: false, problem }, [])
+    this.drop(chat, key)
   }
 
+  /** Sends what tabs that have ended left behind. */
+  resume(): void {
+    if (this.#store.get().connection === 'open') void this.#persisted.resume()
+  }
+
+  /** Sends all that waits, after the connection has been opened. */
   flushAll(): void {
+    this.#failedUploads.clear()
+    void this.#persisted.resume()
     for (const chat of Object.keys(this.#store.get().rooms)) void this.#flush(chat)
   }
 
@@ -108,17 +123,24 @@ export class Outbox {
       dropUploads(key)
       return true
     } catch (error) {
-      const problem = problemOf(error)
-      // A file that a running node does not take would be uploaded again and again.
-      const refused = item.files !== undefined && files === undefined && this.#store.get().connection === 'open'
-      if (FOR_NOW.has(problem.code) && !refused) {
-        this.#store.dispatch({ type: 'sending', chat, key, sending: false })
-        return false
-      }
-      this.#store.dispatch({ type: 'stored', chat, key, files: undefined }) // the node may have lost them
-      this.#store.dispatch({ type: 'rejected', chat, key, problem })
-      return true
+      return this.#handleFailure(chat, key, problemOf(error), item.files !== undefined && files === undefined)
     }
+  }
+
+  /** Leaves a message queued or rejects it. Returns false if the queue has to wait. */
+  #handleFailure(chat: string, key: string, problem: Problem, wasUploading: boolean): boolean {
+    const hasNodeLostFiles = problem.code === 'unknown-file' && !wasUploading // a restart of the node ends its uploads
+    const isTemporary = FOR_NOW.has(problem.code)
+    const isConnected = this.#store.get().connection === 'open'
+    const failures = (this.#failedUploads.get(key) ?? 0) + 1
+    const uploadHasFailed = hasNodeLostFiles || (wasUploading && isConnected)
+    if (uploadHasFailed) this.#failedUploads.set(key, failures)
+    // A request fails a moment before the page learns that the node has stopped.
+    const mayUploadAgain = failures < MAX_UPLOADS && (hasNodeLostFiles || problem.code === 'unreachable')
+    const staysQueued = uploadHasFailed ? mayUploadAgain : isTemporary
+    if (hasNodeLostFiles || !staysQueued) this.#store.dispatch({ type: 'stored', chat, key, files: undefined })
+    this.#store.dispatch(staysQueued ? { type: 'sending', chat, key, sending: false } : { type: 'rejected', chat, key, problem })
+    return hasNodeLostFiles || !staysQueued
   }
 
   /** A preview that the node refuses, because the text no longer has its link as one, does not hold back the message. */
@@ -130,7 +152,7 @@ export class Outbox {
   }
 
   async #upload(chat: string, item: Queued): Promise<string[]> {
-    if (hasLostFiles(item)) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: t('The page was reloaded before the files were sent. Attach them again.') })
+    if (hasLostFiles(item)) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: t('The page was closed before the files were sent. Attach them again.') })
     const files = await storeUploads(this.#api(), item.key, item.text, fileLimit(this.#store.get()))
     if (files.length === 0) this.dropFiles(chat, item.key)
     else this.#store.dispatch({ type: 'stored', chat, key: item.key, files })

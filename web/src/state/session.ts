@@ -18,7 +18,6 @@ import { forgetInvite, noteWishes, openFirstChat, openWantedChat } from './openi
 import { Outbox } from './outbox'
 import { Pages } from './pages'
 import { SelectedLoader } from './selectedLoader'
-import { storeOutboxes } from './storeOutboxes'
 import { chatsWithPreviews, renewPreviews } from './previews'
 import { signIn } from './signIn'
 import { chatOf, missingFrom } from './room'
@@ -46,7 +45,6 @@ export class Session {
     this.#desk = new Desk(store, () => this.api)
     this.outbox = new Outbox(store, () => this.api)
     this.calls = new Calls(this)
-    storeOutboxes(store)
     forgetDeleted(store, (chat) => this.#invites.forget(chat))
     this.#selected = new SelectedLoader(store, this.#pages, (problem) => this.report(problem))
     store.subscribe(() => this.inBackground(this.#selected.fill()))
@@ -57,6 +55,7 @@ export class Session {
       this.inBackground(renewPreviews(store, () => this.api, Date.now()))
     }, CLOCK_MS)
     addEventListener('pagehide', () => this.#desk.flush())
+    addEventListener('focus', () => this.outbox.resume())
   }
 
   get api(): Api {

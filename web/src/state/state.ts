@@ -25,10 +25,12 @@ export interface Queued {
   forwarded?: boolean
   poll?: Omit<NewPoll, 'question'>
   preview?: LinkPreview
-  /** How many files it has. They are in `files/uploads`, under its key, until the page is reloaded. */
+  /** How many files it has. They are in `files/uploads`, under its key, unless they are lost. */
   files?: number
   /** The ids of its files, once the node has all of them. */
   stored?: string[]
+  /** The browser has not persisted it, or not its files: the end of the tab would lose them. */
+  volatile?: boolean
   at: string
   /** Whether a request is under way. */
   sending: boolean

@@ -45,7 +45,7 @@ export const storedUnfinished = {
   set: (chat: string, what: 'reply' | 'edit' | 'edit text', value: string | null) => write(sessionStorage, `${what} ${chat}`, value),
 }
 
-/** Messages that the node has not stored yet, by device and chat. They survive a reload. */
+/** Messages that neither the node nor `outboxDatabase` has stored, by device and chat. They survive a reload. */
 export const storedOutbox = {
   get: (device: string, chat: string): Queued[] => {
     try {

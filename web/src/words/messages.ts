@@ -65,8 +65,11 @@ export const messages = {
   'You were mentioned': ['Du wurdest erwähnt', 'به شما اشاره شده است'],
   'You took its files out. You can send the text alone.': ['Du hast die Dateien herausgenommen. Du kannst den Text allein senden.', 'فایل‌های آن را برداشتید. می‌توانید متن را به‌تنهایی بفرستید.'],
   'Files that are being sent': ['Dateien, die gesendet werden', 'فایل‌های در حال ارسال'],
-  'The page was reloaded before the files were sent. Attach them again.': [
-    'Die Seite wurde neu geladen, bevor die Dateien gesendet waren. Hänge sie noch einmal an.', 'صفحه پیش از ارسال فایل‌ها دوباره بارگیری شد. آن‌ها را دوباره پیوست کنید.',
+  'The page was closed before the files were sent. Attach them again.': [
+    'Die Seite wurde geschlossen, bevor die Dateien gesendet waren. Hänge sie noch einmal an.', 'صفحه پیش از ارسال فایل‌ها بسته شد. آن‌ها را دوباره پیوست کنید.',
+  ],
+  'Keep this page open until this is sent. Your browser can’t store it.': [
+    'Lass diese Seite offen, bis das gesendet ist. Dein Browser kann es nicht speichern.', 'تا ارسال این پیام، صفحه را باز نگه دارید. مرورگر شما نمی‌تواند آن را ذخیره کند.',
   ],
   'Delete this message?': ['Diese Nachricht löschen?', 'این پیام حذف شود؟'],
   'Someone else wrote it.': ['Jemand anders hat sie geschrieben.', 'کس دیگری آن را نوشته است.'],

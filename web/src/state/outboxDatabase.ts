@@ -1,0 +1,140 @@
+/**
+ * Stores queued messages and their files in IndexedDB. They are encrypted under a key that only the unlocked node gives out,
+ * because a browser does not overwrite what it deletes, and other profiles may use the same origin.
+ */
+import { newUpload, type Upload } from '../files/uploads'
+import type { Queued } from './state'
+
+const ITEMS = 'items'
+/** The contents of files, by [the item's key, the upload's key]. Bytes, since WebKit does not always store a Blob. */
+const FILES = 'files'
+/** The record of a device that has not come back for so long is deleted. */
+const MAX_AGE_MS = 30 * 24 * 3_600_000
+
+/** A queued message with all that is needed to send it. */
+export interface Persisted {
+  chat: string
+  /** The time when it was queued, in milliseconds, made unique. */
+  order: number
+  item: Queued
+  uploads: readonly Upload[]
+}
+
+/** What is readable without the key. */
+export interface Header {
+  key: string
+  device: string
+  /** The tab that has queued it. */
+  owner: string
+  order: number
+}
+
+interface Sealed {
+  iv: Uint8Array<ArrayBuffer>
+  data: ArrayBuffer
+}
+
+type Described = Pick<Upload, 'key' | 'from' | 'sound' | 'original'> & Pick<File, 'name' | 'type'>
+type Body = Pick<Persisted, 'chat' | 'item'> & { uploads: Described[] }
+
+function open(): Promise<IDBDatabase> {
+  return new Promise((resolve, reject) => {
+    const request = indexedDB.open('demes outbox', 1)
+    request.addEventListener('upgradeneeded', () => {
+      request.result.createObjectStore(ITEMS, { keyPath: 'key' })
+      request.result.createObjectStore(FILES)
+    })
+    request.addEventListener('success', () => resolve(request.result))
+    request.addEventListener('error', () => reject(request.error))
+  })
+}
+
+/** Runs a transaction, and returns its request's result once it is on disk. Each has its own connection: a phone closes those of a hidden page. */
+async function transact<T>(mode: IDBTransactionMode, work: (items: IDBObjectStore, files: IDBObjectStore) => IDBRequest): Promise<T> {
+  const database = await open()
+  try {
+    const transaction = database.transaction([ITEMS, FILES], mode, { durability: 'strict' })
+    const request = work(transaction.objectStore(ITEMS), transaction.objectStore(FILES))
+    await new Promise((resolve, reject) => {
+      transaction.addEventListener('complete', resolve)
+      transaction.addEventListener('abort', () => reject(transaction.error))
+    })
+    return request.result as T
+  } finally {
+    database.close()
+  }
+}
+
+const describe = ({ key, from, sound, original, file: { name, type } }: Upload): Described => ({ key, from, sound, original, name, type })
+
+/** The records of one device. */
+export class OutboxDatabase {
+  readonly #device: string
+  readonly #key: CryptoKey
+
+  private constructor(device: string, key: CryptoKey) {
+    this.#device = device
+    this.#key = key
+  }
+
+  /** `secret` is the node's outbox key, in base64. */
+  static async of(device: string, secret: string): Promise<OutboxDatabase> {
+    const raw = Uint8Array.from(atob(secret), (letter) => letter.charCodeAt(0))
+    return new OutboxDatabase(device, await crypto.subtle.importKey('raw', raw, 'AES-GCM', false, ['encrypt', 'decrypt']))
+  }
+
+  /** Writes or replaces a record. The contents of `withContents` are written in the same transaction; earlier ones stay. */
+  async put(owner: string, { chat, order, item, uploads }: Persisted, withContents: readonly Upload[] = []): Promise<void> {
+    const body: Body = { chat, item, uploads: uploads.map(describe) }
+    const header: Header = { key: item.key, device: this.#device, owner, order }
+    const sealed = await this.#seal(new TextEncoder().encode(JSON.stringify(body)))
+    const contents = new Map<string, Sealed>()
+    // One after the other, so that only one is in memory twice.
+    // oxlint-disable-next-line no-await-in-loop
+    for (const { key, file } of withContents) contents.set(key, await this.#seal(await file.arrayBuffer()))
+    await transact('readwrite', (items, files) => {
+      for (const [key, content] of contents) files.put(content, [item.key, key])
+      return items.put({ ...header, ...sealed })
+    })
+  }
+
+  delete(key: string): Promise<void> {
+    return transact('readwrite', (items, files) => {
+      files.delete(IDBKeyRange.bound([key], [key, []]))
+      return items.delete(key)
+    })
+  }
+
+  /** Lists the device's records, and deletes the expired ones of other devices. */
+  async list(): Promise<Header[]> {
+    const all = await transact<Header[]>('readonly', (items) => items.getAll())
+    const expired = all.filter(({ device, order }) => device !== this.#device && Date.now() - order > MAX_AGE_MS)
+    await Promise.allSettled(expired.map(({ key }) => this.delete(key)))
+    return all.filter(({ device }) => device === this.#device)
+  }
+
+  /** Reads a record; null if it is gone. It has no uploads unless all their contents are there. */
+  async get(key: string): Promise<Persisted | null> {
+    const record = await transact<(Header & Sealed) | undefined>('readonly', (items) => items.get(key))
+    if (record === undefined) return null
+    const { chat, item, uploads } = JSON.parse(new TextDecoder().decode(await this.#unseal(record))) as Body
+    const restored = (await Promise.all(uploads.map((upload) => this.#restore(key, upload)))).filter((upload) => upload !== null)
+    return { chat, order: record.order, item, uploads: restored.length === uploads.length ? restored : [] }
+  }
+
+  async #restore(item: string, { name, type, ...upload }: Described): Promise<Upload | null> {
+    const withContent = (...parts: BlobPart[]) => ({ ...newUpload(new File(parts, name, { type })), ...upload })
+    if (upload.from !== undefined) return withContent()
+    const sealed = await transact<Sealed | undefined>('readonly', (_, files) => files.get([item, upload.key]))
+    return sealed === undefined ? null : withContent(await this.#unseal(sealed))
+  }
+
+  async #seal(plain: BufferSource): Promise<Sealed> {
+    const iv = crypto.getRandomValues(new Uint8Array(12))
+    return { iv, data: await crypto.subtle.encrypt({ name: 'AES-GCM', iv }, this.#key, plain) }
+  }
+
+  #unseal({ iv, data }: Sealed): Promise<ArrayBuffer> {
+    return crypto.subtle.decrypt({ name: 'AES-GCM', iv }, this.#key, data)
+  }
+}
