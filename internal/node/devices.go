@@ -241,8 +241,11 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 		}
 		contacts := r.linkContacts(c, maxContacts)
 		for _, one := range contacts {
-			if d := wire.Device(one.GetDevice()); !c.Roster().IsMine(d) {
-				one.Name = c.Facts().State().Members[d].Name
+			d := wire.Device(one.GetDevice())
+			member := c.Facts().State().Members[d]
+			one.Account = member.Cert.GetAccount()
+			if !c.Roster().IsMine(d) {
+				one.Name = member.Name
 			}
 		}
 		added := &wire.AddedChat{Chat: r.id[:], Suite: uint32(c.Facts().State().Suite), Title: r.feed.Build(c).Title, Contacts: contacts}

@@ -64,6 +64,7 @@ func (r *runner) vacancyFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat
 	var others []demes.PersonView
 	for _, one := range place.Contacts {
 		m := c.Facts().State().Members[wire.Device(one.GetDevice())]
+		one.Account = m.Cert.GetAccount()
 		if m.Account == to.Account {
 			continue
 		}

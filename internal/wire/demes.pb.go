@@ -10402,36 +10402,37 @@ func (x *Letter) GetSignature() []byte {
 }
 
 type LetterBody struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
-	Number        uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"` // higher with each letter of the device; at least its Unix time in ms
-	Have          *Have                  `protobuf:"bytes,3,opt,name=have,proto3" json:"have,omitempty"`      // head, removals, and the mark of each member that has written
-	Held          uint64                 `protobuf:"varint,4,opt,name=held,proto3" json:"held,omitempty"`     // as in Marks
-	Events        []*Event               `protobuf:"bytes,5,rep,name=events,proto3" json:"events,omitempty"`
-	Order         *Settled               `protobuf:"bytes,6,opt,name=order,proto3" json:"order,omitempty"`           // from, entries and signed
-	More          bool                   `protobuf:"varint,7,opt,name=more,proto3" json:"more,omitempty"`            // another letter has the rest
-	Resend        uint64                 `protobuf:"varint,8,opt,name=resend,proto3" json:"resend,omitempty"`        // a random number: asks for all that is beyond have
-	Resent        []uint64               `protobuf:"varint,9,rep,packed,name=resent,proto3" json:"resent,omitempty"` // the requests that this letter answers
-	Ask           *EnclosureAsk          `protobuf:"bytes,10,opt,name=ask,proto3" json:"ask,omitempty"`
-	Enclosures    []*Enclosure           `protobuf:"bytes,11,rep,name=enclosures,proto3" json:"enclosures,omitempty"`
-	Join          *JoinAsk               `protobuf:"bytes,12,opt,name=join,proto3" json:"join,omitempty"`             // only in the box of an invite or device link, or a return box, with an ask that has only a key
-	Dispatches    [][]byte               `protobuf:"bytes,13,rep,name=dispatches,proto3" json:"dispatches,omitempty"` // each is a Dispatch, encrypted to one device
-	Read          uint64                 `protobuf:"varint,14,opt,name=read,proto3" json:"read,omitempty"`            // as in Marks
-	Council       *CouncilLetter         `protobuf:"bytes,15,opt,name=council,proto3" json:"council,omitempty"`
-	Spares        uint64                 `protobuf:"varint,16,opt,name=spares,proto3" json:"spares,omitempty"`            // the index of the sender's newest box, if that has spares
-	Side          *Side                  `protobuf:"bytes,17,opt,name=side,proto3" json:"side,omitempty"`                 // only in a chat that was continued
-	Keys          *Frame                 `protobuf:"bytes,18,opt,name=keys,proto3" json:"keys,omitempty"`                 // a KeysAsk, KeysInfo or Rejoin, for any member of the sender's line
-	Believes      [][]byte               `protobuf:"bytes,19,rep,name=believes,proto3" json:"believes,omitempty"`         // with join: the devices whose answer the joiner accepts
-	Subscription  []byte                 `protobuf:"bytes,20,opt,name=subscription,proto3" json:"subscription,omitempty"` // only from a browser: a Subscription
-	Lacks         *Positions             `protobuf:"bytes,21,opt,name=lacks,proto3" json:"lacks,omitempty"`               // as in Marks
-	Box           uint64                 `protobuf:"varint,22,opt,name=box,proto3" json:"box,omitempty"`                  // the index of the sender's newest box; 0: an earlier release
-	Revoked       []byte                 `protobuf:"bytes,23,opt,name=revoked,proto3" json:"revoked,omitempty"`           // hash of the revoked devices of the members' accounts; empty: none
-	Revocations   []*Revocation          `protobuf:"bytes,24,rep,name=revocations,proto3" json:"revocations,omitempty"`   // those, while a reader has named another hash
-	Farewells     [][]byte               `protobuf:"bytes,25,rep,name=farewells,proto3" json:"farewells,omitempty"`       // Letters of members who use no mailbox any more
-	Accepted      []*Acceptance          `protobuf:"bytes,26,rep,name=accepted,proto3" json:"accepted,omitempty"`
-	Slip          *Slip                  `protobuf:"bytes,27,opt,name=slip,proto3" json:"slip,omitempty"` // the letter then has no number
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Chat             []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Number           uint64                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"` // higher with each letter of the device; at least its Unix time in ms
+	Have             *Have                  `protobuf:"bytes,3,opt,name=have,proto3" json:"have,omitempty"`      // head, removals, and the mark of each member that has written
+	Held             uint64                 `protobuf:"varint,4,opt,name=held,proto3" json:"held,omitempty"`     // as in Marks
+	Events           []*Event               `protobuf:"bytes,5,rep,name=events,proto3" json:"events,omitempty"`
+	Order            *Settled               `protobuf:"bytes,6,opt,name=order,proto3" json:"order,omitempty"`           // from, entries and signed
+	More             bool                   `protobuf:"varint,7,opt,name=more,proto3" json:"more,omitempty"`            // another letter has the rest
+	Resend           uint64                 `protobuf:"varint,8,opt,name=resend,proto3" json:"resend,omitempty"`        // a random number: asks for all that is beyond have
+	Resent           []uint64               `protobuf:"varint,9,rep,packed,name=resent,proto3" json:"resent,omitempty"` // the requests that this letter answers
+	Ask              *EnclosureAsk          `protobuf:"bytes,10,opt,name=ask,proto3" json:"ask,omitempty"`
+	Enclosures       []*Enclosure           `protobuf:"bytes,11,rep,name=enclosures,proto3" json:"enclosures,omitempty"`
+	Join             *JoinAsk               `protobuf:"bytes,12,opt,name=join,proto3" json:"join,omitempty"`             // only in the box of an invite or device link, or a return box, with an ask that has only a key
+	Dispatches       [][]byte               `protobuf:"bytes,13,rep,name=dispatches,proto3" json:"dispatches,omitempty"` // each is a Dispatch, encrypted to one device
+	Read             uint64                 `protobuf:"varint,14,opt,name=read,proto3" json:"read,omitempty"`            // as in Marks
+	Council          *CouncilLetter         `protobuf:"bytes,15,opt,name=council,proto3" json:"council,omitempty"`
+	Spares           uint64                 `protobuf:"varint,16,opt,name=spares,proto3" json:"spares,omitempty"`            // the index of the sender's newest box, if that has spares
+	Side             *Side                  `protobuf:"bytes,17,opt,name=side,proto3" json:"side,omitempty"`                 // only in a chat that was continued
+	Keys             *Frame                 `protobuf:"bytes,18,opt,name=keys,proto3" json:"keys,omitempty"`                 // a KeysAsk, KeysInfo or Rejoin, for any member of the sender's line
+	Believes         [][]byte               `protobuf:"bytes,19,rep,name=believes,proto3" json:"believes,omitempty"`         // with join: the devices whose answer the joiner accepts
+	Subscription     []byte                 `protobuf:"bytes,20,opt,name=subscription,proto3" json:"subscription,omitempty"` // only from a browser: a Subscription
+	Lacks            *Positions             `protobuf:"bytes,21,opt,name=lacks,proto3" json:"lacks,omitempty"`               // as in Marks
+	Box              uint64                 `protobuf:"varint,22,opt,name=box,proto3" json:"box,omitempty"`                  // the index of the sender's newest box; 0: an earlier release
+	Revoked          []byte                 `protobuf:"bytes,23,opt,name=revoked,proto3" json:"revoked,omitempty"`           // hash of the revoked devices of the members' accounts; empty: none
+	Revocations      []*Revocation          `protobuf:"bytes,24,rep,name=revocations,proto3" json:"revocations,omitempty"`   // those, while a reader has named another hash
+	Farewells        [][]byte               `protobuf:"bytes,25,rep,name=farewells,proto3" json:"farewells,omitempty"`       // Letters of members who use no mailbox any more
+	Accepted         []*Acceptance          `protobuf:"bytes,26,rep,name=accepted,proto3" json:"accepted,omitempty"`
+	Slip             *Slip                  `protobuf:"bytes,27,opt,name=slip,proto3" json:"slip,omitempty"`                                                 // the letter then has no number
+	BelievesAccounts [][]byte               `protobuf:"bytes,28,rep,name=believes_accounts,json=believesAccounts,proto3" json:"believes_accounts,omitempty"` // with a join that returns: it also accepts the answer of their devices
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *LetterBody) Reset() {
@@ -10649,6 +10650,13 @@ func (x *LetterBody) GetAccepted() []*Acceptance {
 func (x *LetterBody) GetSlip() *Slip {
 	if x != nil {
 		return x.Slip
+	}
+	return nil
+}
+
+func (x *LetterBody) GetBelievesAccounts() [][]byte {
+	if x != nil {
+		return x.BelievesAccounts
 	}
 	return nil
 }
@@ -12499,6 +12507,7 @@ type JoinAnswer struct {
 	Added         *DeviceAdded `protobuf:"bytes,10,opt,name=added,proto3" json:"added,omitempty"` // WELCOME to a DeviceAsk
 	Card          *Card        `protobuf:"bytes,11,opt,name=card,proto3" json:"card,omitempty"`   // the answer to a card
 	Out           bool         `protobuf:"varint,12,opt,name=out,proto3" json:"out,omitempty"`    // REFUSED to a device that returns: its person has left or was removed. To others, also with WELCOME: they left after began_ms
+	Cert          *DeviceCert  `protobuf:"bytes,13,opt,name=cert,proto3" json:"cert,omitempty"`   // of the sender, in answer to a letter with believes_accounts
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12615,6 +12624,13 @@ func (x *JoinAnswer) GetOut() bool {
 		return x.Out
 	}
 	return false
+}
+
+func (x *JoinAnswer) GetCert() *DeviceCert {
+	if x != nil {
+		return x.Cert
+	}
+	return nil
 }
 
 // DeviceAdded makes the receiver a device of the sender's account.
@@ -12801,8 +12817,9 @@ type Contact struct {
 	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`     // of its person; in AddedChat only of other people
 	Places        []byte                 `protobuf:"bytes,4,opt,name=places,proto3" json:"places,omitempty"` // only in links: the first addresses in a short form
 	Keeper        bool                   `protobuf:"varint,5,opt,name=keeper,proto3" json:"keeper,omitempty"`
-	Relays        []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"` // only in links: where the maker takes requests while it is offline
-	Votes         bool                   `protobuf:"varint,7,opt,name=votes,proto3" json:"votes,omitempty"`  // only in a chat with a mailbox: the device is in the council
+	Relays        []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`   // only in links: where the maker takes requests while it is offline
+	Votes         bool                   `protobuf:"varint,7,opt,name=votes,proto3" json:"votes,omitempty"`    // only in a chat with a mailbox: the device is in the council
+	Account       []byte                 `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"` // only in AddedChat
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12884,6 +12901,13 @@ func (x *Contact) GetVotes() bool {
 		return x.Votes
 	}
 	return false
+}
+
+func (x *Contact) GetAccount() []byte {
+	if x != nil {
+		return x.Account
+	}
+	return nil
 }
 
 // Ways helps two members to find a better connection, and to find each other again
@@ -15140,7 +15164,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x97\a\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xc4\a\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -15174,7 +15198,8 @@ const file_demes_proto_rawDesc = "" +
 	"\vrevocations\x18\x18 \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x12\x1c\n" +
 	"\tfarewells\x18\x19 \x03(\fR\tfarewells\x120\n" +
 	"\baccepted\x18\x1a \x03(\v2\x14.demes.v1.AcceptanceR\baccepted\x12\"\n" +
-	"\x04slip\x18\x1b \x01(\v2\x0e.demes.v1.SlipR\x04slip\"C\n" +
+	"\x04slip\x18\x1b \x01(\v2\x0e.demes.v1.SlipR\x04slip\x12+\n" +
+	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
@@ -15340,7 +15365,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12!\n" +
-	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xd5\x03\n" +
+	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xff\x03\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -15355,7 +15380,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x05added\x18\n" +
 	" \x01(\v2\x15.demes.v1.DeviceAddedR\x05added\x12\"\n" +
 	"\x04card\x18\v \x01(\v2\x0e.demes.v1.CardR\x04card\x12\x10\n" +
-	"\x03out\x18\f \x01(\bR\x03out\"[\n" +
+	"\x03out\x18\f \x01(\bR\x03out\x12(\n" +
+	"\x04cert\x18\r \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\"[\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
@@ -15378,7 +15404,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06relays\x18\x06 \x03(\tR\x06relays\x12\x1d\n" +
 	"\n" +
 	"return_key\x18\a \x01(\fR\treturnKey\x12\x18\n" +
-	"\ainvitee\x18\b \x01(\fR\ainvitee\"\xb1\x01\n" +
+	"\ainvitee\x18\b \x01(\fR\ainvitee\"\xcb\x01\n" +
 	"\aContact\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\x12\x12\n" +
@@ -15386,7 +15412,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x06places\x18\x04 \x01(\fR\x06places\x12\x16\n" +
 	"\x06keeper\x18\x05 \x01(\bR\x06keeper\x12\x16\n" +
 	"\x06relays\x18\x06 \x03(\tR\x06relays\x12\x14\n" +
-	"\x05votes\x18\a \x01(\bR\x05votes\"\x8f\x02\n" +
+	"\x05votes\x18\a \x01(\bR\x05votes\x12\x18\n" +
+	"\aaccount\x18\b \x01(\fR\aaccount\"\x8f\x02\n" +
 	"\x04Ways\x12\x1c\n" +
 	"\taddresses\x18\x01 \x03(\tR\taddresses\x12\x12\n" +
 	"\x04seen\x18\x02 \x01(\tR\x04seen\x12\x16\n" +
@@ -15950,35 +15977,36 @@ var file_demes_proto_depIdxs = []int32{
 	162, // 216: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
 	160, // 217: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
 	155, // 218: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	15,  // 219: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	161, // 220: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	162, // 221: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 222: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 223: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	170, // 224: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	178, // 225: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	171, // 226: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	174, // 227: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	166, // 228: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	166, // 229: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	167, // 230: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 231: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 232: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 233: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 234: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 235: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	177, // 236: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 237: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	176, // 238: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	179, // 239: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	181, // 240: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	162, // 241: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	162, // 242: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	243, // [243:243] is the sub-list for method output_type
-	243, // [243:243] is the sub-list for method input_type
-	243, // [243:243] is the sub-list for extension type_name
-	243, // [243:243] is the sub-list for extension extendee
-	0,   // [0:243] is the sub-list for field type_name
+	15,  // 219: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	15,  // 220: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	161, // 221: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	162, // 222: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 223: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 224: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	170, // 225: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	178, // 226: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	171, // 227: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	174, // 228: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	166, // 229: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	166, // 230: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	167, // 231: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 232: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 233: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 234: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 235: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 236: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	177, // 237: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 238: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	176, // 239: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	179, // 240: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	181, // 241: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	162, // 242: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	162, // 243: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	244, // [244:244] is the sub-list for method output_type
+	244, // [244:244] is the sub-list for method input_type
+	244, // [244:244] is the sub-list for extension type_name
+	244, // [244:244] is the sub-list for extension extendee
+	0,   // [0:244] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }

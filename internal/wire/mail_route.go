@@ -23,8 +23,25 @@ type MailRoute struct {
 	Scope    demes.ChatID // what the letters name as their chat
 	Relays   []string
 	Believes []demes.DeviceID
+	// BelievesAccounts has the people whose other devices are believed too, if they show their certificate.
+	BelievesAccounts []demes.AccountID
+	// IsRevoked reports whether such a device is known to be revoked. It is set with BelievesAccounts.
+	IsRevoked func(demes.AccountID, demes.DeviceID) bool
 	// Secrets returns the secrets to read at a time in Unix ms. The first is the one to post with.
 	Secrets func(nowMs int64) []demes.Hash
+}
+
+// Accepts reports whether the answer of a device counts. cert is the certificate in that answer, and may be nil.
+func (r MailRoute) Accepts(from demes.DeviceID, cert *DeviceCert) bool {
+	if slices.Contains(r.Believes, from) {
+		return true
+	}
+	if cert == nil {
+		return false
+	}
+	device, account, err := OpenCert(cert)
+	isSenders := err == nil && device == from
+	return isSenders && slices.Contains(r.BelievesAccounts, account) && !r.IsRevoked(account, from)
 }
 
 // InviteRoute returns the route of a request to join by an invite link.

@@ -34,3 +34,34 @@ func TestOnlyTheTwoDevicesCanComputeAPrivateCode(t *testing.T) {
 		}
 	}
 }
+
+func TestARouteAcceptsOnlyCertifiedDevicesOfItsAccounts(t *testing.T) {
+	known, stranger := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{1}, 32)), ed25519.NewKeyFromSeed(bytes.Repeat([]byte{2}, 32))
+	device := func(seed byte) demes.DeviceID {
+		return demes.DeviceID(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, 32)).Public().(ed25519.PublicKey))
+	}
+	listed, further, revoked := device(3), device(4), device(5)
+	route := MailRoute{
+		Believes: []demes.DeviceID{listed}, BelievesAccounts: []demes.AccountID{demes.AccountID(known.Public().(ed25519.PublicKey))},
+		IsRevoked: func(_ demes.AccountID, d demes.DeviceID) bool { return d == revoked },
+	}
+	forged := SealCert(stranger, further, 1)
+	forged.Account = known.Public().(ed25519.PublicKey)
+	for name, c := range map[string]struct {
+		from demes.DeviceID
+		cert *DeviceCert
+		want bool
+	}{
+		"a listed device":              {listed, nil, true},
+		"a further device":             {further, SealCert(known, further, 1), true},
+		"no certificate":               {further, nil, false},
+		"another device's certificate": {further, SealCert(known, listed, 1), false},
+		"a stranger's device":          {further, SealCert(stranger, further, 1), false},
+		"a forged certificate":         {further, forged, false},
+		"a revoked device":             {revoked, SealCert(known, revoked, 1), false},
+	} {
+		if got := route.Accepts(c.from, c.cert); got != c.want {
+			t.Errorf("%s: accepted is %v, want %v", name, got, c.want)
+		}
+	}
+}

@@ -68,10 +68,23 @@ func (one *guest) isDue() bool {
 	return one.answer == nil && one.attempts <= maxResubmits && !time.Now().Before(one.retryAt)
 }
 
-// believes returns the devices whose response the joiner accepts. A joiner of an earlier release names none.
-func (one *guest) believes() (all []demes.DeviceID) {
+// believes returns the devices whose response the joiner accepts: those that it names, and then the other members'
+// devices of the accounts that it names. A joiner of an earlier release names none.
+func (one *guest) believes(c *chat.Chat, joiner demes.DeviceID) (all []demes.DeviceID) {
 	for _, raw := range one.letter.GetBelieves() {
 		all = append(all, wire.Device(raw))
+	}
+	accounts := map[demes.AccountID]bool{}
+	for _, raw := range one.letter.GetBelievesAccounts() {
+		accounts[demes.AccountID(wire.HashOf(raw))] = true
+	}
+	members := c.Facts().State().Members
+	for _, d := range demes.SortedDevices(members) {
+		who := wire.AccountDevice{Account: members[d].Account, Device: d}
+		isFurther := accounts[who.Account] && d != joiner && !slices.Contains(all, d)
+		if isFurther && !c.Roster().HasRevoked(who) {
+			all = append(all, d)
+		}
 	}
 	return all
 }
@@ -122,11 +135,11 @@ func (g *guests) recordResponse(body *wire.LetterBody, from demes.DeviceID, own 
 	g.responses[r] = max(g.responses[r], covers)
 }
 
-// isAnswered reports whether the relays hold a response to the request, from this device or one that the joiner
-// believes. final selects between final responses and those that tell it to wait.
-func (g *guests) isAnswered(one *guest, self demes.DeviceID, final bool) bool {
+// isAnswered reports whether the relays hold a response to the request, from one of the given devices. final selects
+// between final responses and those that tell the joiner to wait.
+func (g *guests) isAnswered(one *guest, by []demes.DeviceID, final bool) bool {
 	key := demes.Sum(one.letter.GetAsk().GetKey())
-	return slices.ContainsFunc(append(one.believes(), self), func(from demes.DeviceID) bool {
+	return slices.ContainsFunc(by, func(from demes.DeviceID) bool {
 		covers, exists := g.responses[response{key, from, final}]
 		return exists && covers >= one.letter.GetNumber()
 	})

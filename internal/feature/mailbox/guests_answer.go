@@ -88,13 +88,14 @@ func decide(c *chat.Chat, d demes.DeviceID, ask *wire.JoinAsk, join joinbox.Mail
 // answerJoin lets the chat admit the device d, and returns the letter with the response that this device should post
 // now, or nil. isDone means that it never will. It runs in the chat's goroutine, while the courier's waits.
 func (co *Courier) answerJoin(c *chat.Chat, d demes.DeviceID, one *guest) (answer *wire.LetterBody, isDone bool) {
-	ask, self, believes := one.letter.GetJoin(), co.ms.self(), one.believes()
+	ask, self, believes := one.letter.GetJoin(), co.ms.self(), one.believes(c, d)
+	responders := append(slices.Clone(believes), self)
 	join, isOpen := c.Mailbox().JoinBoxes().CheckJoin(d, demes.Hash(one.box), ask)
 	if !isOpen {
 		return nil, true
 	}
 	c.Membership().JoinServer().PersistBase(d)
-	if co.guests.isAnswered(one, self, true) {
+	if co.guests.isAnswered(one, responders, true) {
 		return nil, true
 	}
 	reply := decide(c, d, ask, join)
@@ -107,20 +108,20 @@ func (co *Courier) answerJoin(c *chat.Chat, d demes.DeviceID, one *guest) (answe
 	case co.guests.ownPosts >= maxGuests:
 		return nil, false
 	case isFinal(ask, reply):
-		return encloseResponse(one.letter, reply)
+		return encloseAsMember(c, one.letter, reply)
 	}
 	// A joiner of an earlier release would take WAITING for a refusal.
-	isDue := len(believes) > 0 && one.attempts >= attemptsBeforeWaiting && !co.guests.isAnswered(one, self, false)
+	isDue := len(believes) > 0 && one.attempts >= attemptsBeforeWaiting && !co.guests.isAnswered(one, responders, false)
 	if !isDue || reply.GetState() != wire.JoinAnswer_WAITING {
 		return nil, false
 	}
-	return encloseResponse(one.letter, &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Contacts: voters(c)})
+	return encloseAsMember(c, one.letter, &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Contacts: voters(c)})
 }
 
 // welcome returns the letter with the welcome of the device d, and schedules the history that follows it. It returns
 // nil while it yields to another member.
 func (co *Courier) welcome(c *chat.Chat, d demes.DeviceID, one *guest, reply *wire.JoinAnswer) (answer *wire.LetterBody, isDone bool) {
-	believes := one.believes()
+	believes := one.believes(c, d)
 	namedEarlier := believes[:max(0, slices.Index(believes, co.ms.self()))]
 	if one.yieldUntil.IsZero() && slices.ContainsFunc(namedEarlier, c.Peers().IsConnected) {
 		one.yieldUntil = time.Now().Add(yieldDelay)
@@ -128,7 +129,7 @@ func (co *Courier) welcome(c *chat.Chat, d demes.DeviceID, one *guest, reply *wi
 	if time.Now().Before(one.yieldUntil) || yieldsToOlder(c, d, one) {
 		return nil, false
 	}
-	answer, isDone = encloseResponse(one.letter, reply)
+	answer, isDone = encloseAsMember(c, one.letter, reply)
 	if answer != nil {
 		c.Mailbox().Welcomed(d, one.letter.GetAsk(), reply.GetBase().GetState().GetIndex())
 	}
@@ -146,7 +147,7 @@ func yieldsToOlder(c *chat.Chat, d demes.DeviceID, one *guest) bool {
 	age := time.Since(time.UnixMilli(int64(one.letter.GetNumber())))
 	isRecent := age.Abs() < partialWelcomeDelay
 	isPartial := joiner.LastSeq == 0 && !wasThere(c.Facts().Self())
-	return isRecent && isPartial && slices.ContainsFunc(one.believes(), wasThere)
+	return isRecent && isPartial && slices.ContainsFunc(one.believes(c, d), wasThere)
 }
 
 // isFinal reports whether a response ends a join. A member that is behind may not know the account of a returning
@@ -158,6 +159,15 @@ func isFinal(ask *wire.JoinAsk, reply *wire.JoinAnswer) bool {
 	code := demes.Code(reply.GetCode())
 	mayBeUnknown := ask.GetReturns() && code == demes.CodeRefused && !reply.GetOut()
 	return code != demes.CodeTooMany && !mayBeUnknown
+}
+
+// encloseAsMember is like encloseResponse, and adds this device's certificate if the joiner believes accounts.
+func encloseAsMember(c *chat.Chat, request *wire.LetterBody, reply *wire.JoinAnswer) (answer *wire.LetterBody, isInvalid bool) {
+	me := c.Facts().State().Members[c.Facts().Self()]
+	if me != nil && len(request.GetBelievesAccounts()) > 0 {
+		reply.Cert = me.Cert
+	}
+	return encloseResponse(request, reply)
 }
 
 // encloseResponse returns the letter that answers a request, with the reply encrypted to the request's key.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/hpke"
-	"slices"
 	"sync"
 	"time"
 
@@ -113,6 +112,9 @@ func (j *joining) sealRequest() []byte {
 	for _, d := range j.route.Believes {
 		letter.Believes = append(letter.Believes, d[:])
 	}
+	for _, account := range j.route.BelievesAccounts {
+		letter.BelievesAccounts = append(letter.BelievesAccounts, account[:])
+	}
 	return wire.SealLetter(j.ms.cfg.Key, letter)
 }
 
@@ -126,9 +128,9 @@ func (j *joining) handleLetter(raw []byte) (isRequest bool) {
 	key := j.key.PublicKey().Bytes()
 	for _, one := range body.GetEnclosures() {
 		answer := &wire.JoinAnswer{}
-		decrypted := slices.Contains(j.route.Believes, from) && one.IsFor(key) && one.Open(j.key, answer) == nil
+		decrypted := one.IsFor(key) && one.Open(j.key, answer) == nil
 		switch {
-		case !decrypted:
+		case !decrypted || !j.route.Accepts(from, answer.GetCert()):
 		case answer.GetState() == wire.JoinAnswer_WAITING:
 			j.voters = answer.GetContacts()
 		case j.answer.GetState() != wire.JoinAnswer_WELCOME: // an acceptance is never overwritten by a later response

@@ -66,7 +66,7 @@ func (s *server) answerAll(ctx context.Context, box *nostr.Box) error {
 	})
 	for _, d := range devices {
 		one := g.open[d]
-		if g.isAnswered(one, self, true) {
+		if g.isAnswered(one, []demes.DeviceID{self}, true) {
 			continue
 		}
 		reply := s.respond(d, one.letter.GetJoin())

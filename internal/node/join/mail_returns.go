@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -107,13 +108,20 @@ func (j *join) mailReturn(ctx context.Context, m *returnMailer, one profile.Retu
 }
 
 // returnRoute returns the route to a chat's return box. It believes the known members, except the user's revoked
-// devices.
+// devices, and the further devices of the same people, which may have replaced them.
 func (j *join) returnRoute(one profile.Return) wire.MailRoute {
 	cfg := j.joins.cfg
 	route := wire.MailRoute{Scope: j.chat, Relays: one.Relays, Secrets: func(now int64) []demes.Hash { return wire.ReturnSecrets(one.ReturnKey, now) }}
 	for _, c := range contactsOf(one) {
 		if d := wire.Device(c.GetDevice()); !cfg.Revoked.Has(cfg.Profile.Account, d) {
 			route.Believes = append(route.Believes, d)
+		}
+	}
+	route.BelievesAccounts, route.IsRevoked = []demes.AccountID{cfg.Profile.Account}, cfg.Revoked.Has
+	for _, c := range one.Contacts {
+		account, isNamed := wire.Bytes32(c.Account)
+		if isNamed && !slices.Contains(route.BelievesAccounts, demes.AccountID(account)) {
+			route.BelievesAccounts = append(route.BelievesAccounts, demes.AccountID(account))
 		}
 	}
 	return route

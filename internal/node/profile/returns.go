@@ -44,8 +44,9 @@ type ReturnContact struct {
 	Device    string   `json:"device"`
 	Name      string   `json:"name,omitempty"` // empty: another device of this account
 	Addresses []string `json:"addresses"`
-	Secret    []byte   `json:"secret,omitempty"` // rendezvous secret, to find the member if its addresses have changed
-	Votes     bool     `json:"votes,omitempty"`  // in a chat with a mailbox: the device is in the council
+	Secret    []byte   `json:"secret,omitempty"`  // rendezvous secret, to find the member if its addresses have changed
+	Votes     bool     `json:"votes,omitempty"`   // in a chat with a mailbox: the device is in the council
+	Account   []byte   `json:"account,omitempty"` // earlier releases store none
 }
 
 // NewReturn builds the persistent record of a chat that this device should rejoin, from a peer's description of
@@ -55,7 +56,7 @@ func NewReturn(one *wire.AddedChat) Return {
 	out.Relays, out.ReturnKey = one.GetRelays(), one.GetReturnKey()
 	out.Invitee = one.GetInvitee()
 	for _, c := range one.GetContacts() {
-		out.Contacts = append(out.Contacts, ReturnContact{Device: wire.Device(c.GetDevice()).String(), Name: c.GetName(), Addresses: c.GetAddresses(), Votes: c.GetVotes()})
+		out.Contacts = append(out.Contacts, ReturnContact{Device: wire.Device(c.GetDevice()).String(), Name: c.GetName(), Addresses: c.GetAddresses(), Votes: c.GetVotes(), Account: c.GetAccount()})
 	}
 	return out
 }
