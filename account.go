@@ -59,6 +59,7 @@ type DevicesView struct {
 	CanMail bool `json:"can_mail,omitempty"`
 	// LinkUntil is when the link for a device that is not online together with this one expires, while it is unused.
 	LinkUntil *time.Time `json:"link_until,omitempty"`
+	Unmailed  int        `json:"unmailed,omitempty" doc:"The number of chats with a mailbox in which no relay has a revocation yet that the members may lack. Do not say that DeMes can be closed."`
 }
 
 // LockView says how a profile is protected.

@@ -38,6 +38,7 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 	}
 	v := demes.DevicesView{CanAdd: n.me.HasWords() && !n.isRevoked(), Devices: []demes.DeviceView{}, Pending: n.linker.Pending(), Awaited: n.linker.AwaitsConfirmedDevice()}
 	v.CanMail, v.LinkUntil = n.linker.CanMail(), n.linker.LastingUntil()
+	v.Unmailed = n.countUnmailedRevocations(ctx)
 	for d, one := range known {
 		view := demes.DeviceView{
 			Device: d.String(), Name: n.deviceNames.Of(d), This: d == n.me.Device, Online: one.online, AddedAt: certTime(one.cert),
@@ -55,6 +56,23 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 		return strings.Compare(a.Device, b.Device)
 	})
 	return v, nil
+}
+
+// countUnmailedRevocations returns the number of chats whose mailbox is in use, and still lacks a revocation.
+func (n *Node) countUnmailedRevocations(ctx context.Context) int {
+	all := n.revocations.All()
+	if len(all) == 0 || !n.mail.Allowed() {
+		return 0
+	}
+	count := n.joins.CountUnmailedRevocations()
+	for _, r := range n.runners() {
+		// A chat that has stopped posts nothing, and shows its own problem.
+		isUnposted, _ := submitToRunner(ctx, r, nil, func(c *chat.Chat) (bool, error) { return c.Mailbox().HasUnpostedRevocations(all), nil })
+		if isUnposted {
+			count++
+		}
+	}
+	return count
 }
 
 func certTime(cert *wire.DeviceCert) time.Time { return time.Unix(int64(cert.GetN()), 0).UTC() }

@@ -155,8 +155,9 @@ type storedState struct {
 	ListensUntil int64                         `json:",omitempty"` // Unix ms until which it is read all the time
 	LinkAt       int64                         `json:",omitempty"` // Unix ms
 
-	Revoked    []byte `json:",omitempty"` // the hash of the revocations for which a letter was last scheduled
-	OwesLetter bool   `json:",omitempty"` // the others lack this device's word on its box, revocations or consent
+	Revoked       []byte `json:",omitempty"` // the hash of the revocations for which a letter was last scheduled
+	RevokedPosted []byte `json:",omitempty"` // that hash in the last letter that a relay has accepted
+	OwesLetter    bool   `json:",omitempty"` // the others lack this device's word on its box, revocations or consent
 
 	Began   uint64 // no letter of this membership has a lower number
 	Number  uint64 // of this device's last letter

@@ -86,3 +86,20 @@ func (m *Mailbox) unconfirmedRevocations() []*wire.Revocation {
 	}
 	return nil
 }
+
+// HasUnpostedRevocations reports whether a reader may lack one of the given revocations, and the relays do too. all is
+// as for SetRevocations, which may not have been called with the newest yet.
+func (m *Mailbox) HasUnpostedRevocations(all []*wire.Revocation) bool {
+	current := revocations{all: all, isStale: true}
+	current.update(m.facts.State())
+	if !m.IsOn() || bytes.Equal(current.hash, m.stored.RevokedPosted) {
+		return false
+	}
+	for d, r := range m.stored.Recipients {
+		isRevoked := len(current.of(d)) > 0
+		if !isRevoked && !r.KnowsOut && current.areUnconfirmedBy(r) {
+			return true
+		}
+	}
+	return false
+}

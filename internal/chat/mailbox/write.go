@@ -319,6 +319,7 @@ func (m *Mailbox) Posted(l *Letter) {
 		s.scanAt, s.own = 0, min(s.own, k.Marked)
 		m.scheduleScanForNew()
 	}
+	k.RevokedPosted = l.body.GetRevoked()
 	k.ReadPosted, k.SidePosted = l.body.GetRead(), l.side
 	k.LacksPosted = session.ReadPositions(l.body.GetLacks())
 	if f := l.body.GetKeys(); f != nil && !l.parcel.isOld {

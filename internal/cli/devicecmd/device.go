@@ -18,12 +18,18 @@ import (
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
-const devicesPath = "/account/devices"
+const (
+	devicesPath  = "/account/devices"
+	unmailedSign = "A mailbox does not have the news of a revoked device yet. Keep DeMes open"
+)
 
 // List makes "demes device list".
 func List(p *task.Program) *cobra.Command {
 	return p.NodeCommand(&cobra.Command{Use: "devices", Short: "List your devices"}, func(ctx context.Context, t *task.Task) error {
 		view, err := client.Get[demes.DevicesView](ctx, t.Node, devicesPath)
+		if view.Unmailed > 0 && !t.JSON {
+			defer t.Warn(unmailedSign, "")
+		}
 		return showDevices(t, view, err)
 	})
 }
@@ -197,11 +203,25 @@ can unlock it can still act as you: then you need a new account.`,
 		if err == nil && !t.JSON {
 			t.Printf("\nThe device is revoked. Keep DeMes running until your contacts have been online:\neach stops sending to it when they hear of it.\n")
 			if t.NetworkSettings(ctx).Mailboxes {
-				t.Printf("In chats with a mailbox, some seconds are enough: the news waits there.\n")
+				return reportRevocationMailed(ctx, t)
 			}
 		}
 		return err
 	})
+}
+
+// reportRevocationMailed waits until the mailboxes have the revocation, and says whether they do.
+func reportRevocationMailed(ctx context.Context, t *task.Task) error {
+	devices, err := task.AwaitMailbox(ctx, t, devicesPath, func(v demes.DevicesView) bool { return v.Unmailed == 0 })
+	if err != nil {
+		return err
+	}
+	if devices.Unmailed > 0 {
+		t.Warn(unmailedSign, "To see whether it still waits: demes device list")
+		return nil
+	}
+	t.Printf("In chats with a mailbox, you need not wait: the news is there.\n")
+	return nil
 }
 
 // changeDevice makes a call about the device that the first argument names, and shows all devices.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
@@ -12,12 +11,6 @@ import (
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/platform/timing"
-)
-
-// How long a command waits for a relay's acknowledgement.
-const (
-	mailedTimeout       = 12 * time.Second // for a person: letters are batched for up to ten seconds
-	scriptMailedTimeout = 4 * time.Second  // for a script, which may have many more to send
 )
 
 // printSent prints a message that was just sent, and what becomes of it if no other device is online.
@@ -58,11 +51,7 @@ func isMailboxDown(ctx context.Context, t *task.Task) bool {
 // awaitMailed returns a message once a relay or a member has it, or as it is after a timeout. In a chat that
 // nobody has joined yet, it waits for the invitations instead.
 func awaitMailed(ctx context.Context, t *task.Task, m demes.MessageView) demes.MessageView {
-	timeout := scriptMailedTimeout
-	if console.IsTerminal(t.Stderr) {
-		timeout = mailedTimeout
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(ctx, t.MailedTimeout())
 	defer cancel()
 	path := t.InChat(append([]string{"messages"}, strings.Split(m.ID, "/")...)...)
 	for isUnposted(m) && !wording.AwaitsInvited(t.Chat) && timing.Sleep(ctx, task.PollInterval) {

@@ -4,17 +4,44 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
 const mailboxQuestion = `DeMes can leave messages, encrypted, on up to three public servers run by others.
 These see your IP address, and when and how much is sent. They cannot read
 messages or names.
 Deliver messages while you are offline?`
+
+// How long a command waits for a relay's acknowledgement.
+const (
+	mailedTimeout       = 12 * time.Second // for a person: letters are batched for up to ten seconds
+	scriptMailedTimeout = 4 * time.Second  // for a script, which may have many more to send
+)
+
+// MailedTimeout returns how long the command waits for a relay's acknowledgement.
+func (t *Task) MailedTimeout() time.Duration {
+	if console.IsTerminal(t.Stderr) {
+		return mailedTimeout
+	}
+	return scriptMailedTimeout
+}
+
+// AwaitMailbox polls the view at a path until it shows that a relay has something, and returns the last one. It is for
+// rare commands, so a script waits as long as a person.
+func AwaitMailbox[V any](ctx context.Context, t *Task, path string, isDone func(V) bool) (V, error) {
+	for began := time.Now(); ; timing.Sleep(ctx, PollInterval) {
+		view, err := client.Get[V](ctx, t.Node, path)
+		if err != nil || isDone(view) || time.Since(began) > mailedTimeout {
+			return view, err
+		}
+	}
+}
 
 // NetworkSettings returns whom the node may contact. If it does not say, mailboxes are out of the question.
 func (t *Task) NetworkSettings(ctx context.Context) demes.NetworkSettings {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
@@ -145,4 +146,60 @@ func TestThePlaceOfARevokedDeviceComesByMailExceptFromABlockedPerson(t *testing.
 			})
 		})
 	}
+}
+
+func TestARestoredDeviceIsWelcomedByOneThatItsBackupLacks(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.founder("Ann"), w.offline("Bo")
+		w.joinByMail(ann, bo)
+		w.visit(bo, w.says(bo, "Before"))
+		newBo, newAnn := w.restored("Bo's new phone", w.backUp(bo)), w.restored("Ann's new phone", w.backUp(ann))
+		w.visit(newBo, func() { w.agree(newBo, true) }, pause(5*time.Second))
+		w.visit(ann)
+		w.visit(newBo, w.says(newBo, "Back"))
+		w.visit(newAnn, func() {
+			w.agree(newAnn, true)
+			w.must(newAnn.RevokeDevice(ctx, ann.DeviceID))
+		}, pause(time.Minute))
+		w.visit(newBo, pause(time.Minute))
+		w.visit(newAnn, pause(time.Minute), w.sees(newAnn, "Before", "Back"))
+		w.visitInTurn(2, newBo, newAnn)
+		w.visit(newBo, func() {
+			isRevoked := func(m demes.MemberView) bool { return m.Device == ann.DeviceID.String() }
+			if slices.ContainsFunc(newBo.View(w.chat).Members, isRevoked) {
+				t.Error("Bo still lists the device that Ann has revoked")
+			}
+		})
+	})
+}
+
+func TestARestoredDeviceSaysWhenARelayHasItsRevocation(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.founder("Ann"), w.offline("Bo")
+		w.joinByMail(ann, bo)
+		w.visit(ann)
+		phone := w.restored("Ann's new phone", w.backUp(ann))
+		unmailed := func() int {
+			devices, err := phone.Devices(ctx)
+			w.must(err)
+			return devices.Unmailed
+		}
+		phone.Start()
+		w.agree(phone, true)
+		time.Sleep(5 * time.Second)
+		w.must(phone.RevokeDevice(ctx, ann.DeviceID))
+		if got := unmailed(); got != 1 {
+			t.Errorf("right after the revocation, %d chats are said to lack it, want 1", got)
+		}
+		w.Until("a relay has the revocation", func() bool { return unmailed() == 0 })
+		phone.Kill()
+		w.visit(bo, func() {
+			isTrusted := func(m demes.MemberView) bool { return m.Device == ann.DeviceID.String() && !m.Revoked }
+			if slices.ContainsFunc(bo.View(w.chat).Members, isTrusted) {
+				t.Error("Bo has not heard of the revocation")
+			}
+		})
+	})
 }

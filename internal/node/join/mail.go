@@ -58,7 +58,13 @@ func (j *join) exchangeByMail(ctx context.Context, route wire.MailRoute, request
 	if !timing.Sleep(ctx, MailDelay) {
 		return nil
 	}
-	answer, from, err := j.joins.cfg.Mail.Join(ctx, route, request, wire.JoinSeed(j.secrets), j.handleMailProgress)
+	onProgress := func(posted bool, voters []*wire.Contact) {
+		if posted {
+			j.mailedRevocations.Store(int64(len(request.GetRevocations())))
+		}
+		j.handleMailProgress(posted, voters)
+	}
+	answer, from, err := j.joins.cfg.Mail.Join(ctx, route, request, wire.JoinSeed(j.secrets), onProgress)
 	if err != nil || answer.GetState() != wire.JoinAnswer_WELCOME {
 		return answer
 	}

@@ -67,44 +67,66 @@ func (s *Joins) eraseReturnKeys(chat string) error {
 	return errors.Join(s.cfg.Store.SetValue(returnKeysPrefix+chat, nil), s.cfg.Store.Erase())
 }
 
-// returnMailer runs the goroutine that keeps a return's request in the return box. Only the join's goroutine uses it.
-type returnMailer struct {
-	cancel      context.CancelFunc // nil: none runs
-	work        sync.WaitGroup
-	revocations int // how many the running request has
-}
-
-func (m *returnMailer) stop() {
-	if m.cancel != nil {
-		m.cancel()
-		m.work.Wait()
-	}
-}
-
-// mailReturn starts asking to rejoin a chat by mail. If that is under way, it starts over only if the user has
-// revoked another device.
-func (j *join) mailReturn(ctx context.Context, m *returnMailer, one profile.Return) {
-	revocations := j.joins.ownRevocations()
-	if m.cancel != nil && m.revocations == len(revocations) {
-		return
-	}
-	m.stop()
+// startMailingReturn keeps a return's request in the return box, until stop is called. It does so beside the rounds
+// over links, each of which can take many seconds.
+func (j *join) startMailingReturn(ctx context.Context, one profile.Return) (stop func()) {
 	var addresses []string // none that can be dialled, because former members can read the box
 	if wire.IsBrowser(j.joins.cfg.Network.Addresses()) {
 		addresses = []string{wire.BrowserAddress}
 	}
-	request := j.signedRequest(nil, addresses)
-	request.Revocations, m.revocations = revocations, len(revocations)
-	route := j.returnRoute(one)
-	ctx, m.cancel = context.WithCancel(ctx)
-	m.work.Go(func() {
-		for ok := true; ok; ok = timing.Sleep(ctx, remailDelay) {
-			if refusal := j.exchangeByMail(ctx, route, request); refusal != nil {
-				j.joins.cfg.Chats.SetOut(ctx, j.chat, refusal.GetOut())
-				j.refuse(parseAnswer(refusal))
-			}
+	request, route := j.signedRequest(nil, addresses), j.returnRoute(one)
+	return runUntilStopped(ctx, func(ctx context.Context) {
+		for ctx.Err() == nil {
+			request.Revocations = j.joins.ownRevocations()
+			stopExchange := runUntilStopped(ctx, func(ctx context.Context) { j.mailReturn(ctx, route, request) })
+			j.awaitRevocation(ctx, len(request.Revocations))
+			stopExchange()
 		}
 	})
+}
+
+// runUntilStopped calls do in a goroutine. stop cancels it, and waits for it to return.
+func runUntilStopped(ctx context.Context, do func(context.Context)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var work sync.WaitGroup
+	work.Go(func() { do(ctx) })
+	return func() {
+		cancel()
+		work.Wait()
+	}
+}
+
+// awaitRevocation returns when the number of the user's revocations differs from known, or ctx ends.
+func (j *join) awaitRevocation(ctx context.Context, known int) {
+	for len(j.joins.ownRevocations()) == known {
+		select {
+		case <-j.revoked:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// mailReturn posts a return's request and handles the responses, until ctx ends.
+func (j *join) mailReturn(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk) {
+	for ok := true; ok; ok = timing.Sleep(ctx, remailDelay) {
+		if refusal := j.exchangeByMail(ctx, route, request); refusal != nil {
+			j.joins.cfg.Chats.SetOut(ctx, j.chat, refusal.GetOut())
+			j.refuse(parseAnswer(refusal))
+		}
+	}
+}
+
+// CountUnmailedRevocations returns the number of chats to which this device returns by mail, and whose relays lack one
+// of the user's revocations.
+func (s *Joins) CountUnmailedRevocations() (chats int) {
+	own := len(s.ownRevocations())
+	for _, j := range s.returning() {
+		if j.state().Mailbox && int(j.mailedRevocations.Load()) < own {
+			chats++
+		}
+	}
+	return chats
 }
 
 // returnRoute returns the route to a chat's return box. It believes the known members, except the user's revoked

@@ -103,16 +103,15 @@ func (j *join) runReturn(ctx context.Context, slots chan struct{}, one profile.R
 		j.fail(err)
 		return
 	}
-	var mailer returnMailer
-	defer mailer.stop()
+	if byMail && !j.adoptOrFinish(ctx) {
+		stopMailing := j.startMailingReturn(ctx, one)
+		defer stopMailing()
+	}
 	j.joins.cfg.Network.Seek(ctx, one.Rendezvous(maxReturnSeekDelay, maxSought))
 	all := j.currentContacts().targets(j.joins.cfg.Profile.Device, profile.MaxReturnContacts*wire.MaxAddresses)
 	rounds := slices.Collect(slices.Chunk(all, maxTargets))
 	before, wait := silent, MinRetryDelay
 	for n := 0; !j.adoptOrFinish(ctx); n++ {
-		if byMail {
-			j.mailReturn(ctx, &mailer, one)
-		}
 		select {
 		case slots <- struct{}{}:
 		case <-ctx.Done():
@@ -192,6 +191,10 @@ func (s *Joins) ownRevocations() (own []*wire.Revocation) {
 // It is called after a new device revocation.
 func (s *Joins) RetryReturns() {
 	for _, j := range s.returning() {
+		select {
+		case j.revoked <- struct{}{}:
+		default:
+		}
 		j.resetBackoff.Store(true)
 		j.retryNow()
 	}
