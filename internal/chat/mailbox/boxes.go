@@ -225,6 +225,7 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	k.Boxes = append(k.Boxes[max(0, len(k.Boxes)+1-maxBoxes):], b)
 	m.week, m.skipsOldBoxes, k.changed = 0, false, true
 	k.LookedAt, k.ListensUntil = m.wall(), 0
+	m.hasLooked = true
 	k.OwesLetter = k.OwesLetter || !m.peers.AnyMemberConnected() // it confirms the box
 	for _, r := range k.Recipients {
 		r.ToldAt = 0

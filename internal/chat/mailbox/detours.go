@@ -57,7 +57,8 @@ func (m *Mailbox) pendingRelays() []string {
 func (m *Mailbox) isOpen() bool { return len(m.Relays()) > 0 || len(m.choice.relays) > 0 }
 
 // isListening reports whether this device reads the chat's boxes. While the mailbox is off and no member is
-// connected, it looks once a day whether it is on again. A browser has no other way, and keeps listening.
+// connected, it looks at each start and once a day whether it is on again. A browser has no other way, and keeps
+// listening.
 func (m *Mailbox) isListening() bool {
 	k, members := &m.stored, m.facts.State().Members
 	if !m.enabled || k.lastOpen() == nil {
@@ -68,13 +69,14 @@ func (m *Mailbox) isListening() bool {
 	}
 	since := m.wall() - k.LookedAt
 	expectsNews := m.wall() < k.ListensUntil || len(k.Leads) > 0 || members[m.facts.Self()].IsBrowser()
-	isDue := expectsNews || since >= lookInterval || since < 0
+	isDue := expectsNews || !m.hasLooked || since >= lookInterval || since < 0
 	return isDue && len(members) > 1 && !m.peers.AnyMemberConnected()
 }
 
 // endLook records that a mailbox that is off was read to its end.
 func (m *Mailbox) endLook() {
 	m.stored.LookedAt, m.stored.changed = m.wall(), true
+	m.hasLooked = true
 	m.hailLeads()
 	m.judgeExpulsions()
 }

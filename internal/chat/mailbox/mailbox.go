@@ -97,6 +97,7 @@ type Mailbox struct {
 
 	partingUntil  int64 // Mono ms; see SayFarewell
 	skipsOldBoxes bool  // entries from before the newest box go there too
+	hasLooked     bool  // stored.LookedAt is of this run
 
 	inbox       inbox
 	schedule    schedule

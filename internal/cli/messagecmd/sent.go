@@ -55,10 +55,8 @@ func awaitMailed(ctx context.Context, t *task.Task, m demes.MessageView) demes.M
 	defer cancel()
 	path := t.InChat(append([]string{"messages"}, strings.Split(m.ID, "/")...)...)
 	for isUnposted(m) && !wording.AwaitsInvited(t.Chat) && timing.Sleep(ctx, task.PollInterval) {
-		if len(t.Chat.Invited) > 0 {
-			if chat, err := client.Get[demes.ChatView](ctx, t.Node, t.InChat()); err == nil {
-				t.Chat = chat
-			}
+		if chat, err := client.Get[demes.ChatView](ctx, t.Node, t.InChat()); err == nil {
+			t.Chat = chat // the sign depends on it
 		}
 		if now, err := client.Get[demes.MessageView](ctx, t.Node, path); err == nil {
 			m = now

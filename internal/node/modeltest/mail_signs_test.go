@@ -44,3 +44,22 @@ func TestMailSaysThatAMemberHasToAnswerAfterOffAndOn(t *testing.T) {
 		})
 	})
 }
+
+func TestMailIsOnAgainAtTheNextStartOfEachMember(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, _, ben, _ *device) {
+		var word string
+		w.during(ben, func() { w.turnMailboxOff(ben) })
+		w.visit(ana)
+		w.during(ben, func() {
+			w.setRelays(ben, 0)
+			word = w.sayPadded(ben, 0).words[0]
+		})
+		w.visit(ana)
+		w.visit(ben)
+		w.during(ana, func() {
+			if !ana.finds(word) {
+				w.fatalf("T1: both have opened DeMes again, and Ana lacks %s: %s", word, describe(ana))
+			}
+		})
+	})
+}
