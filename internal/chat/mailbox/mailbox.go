@@ -354,6 +354,10 @@ func (m *Mailbox) isActive() bool {
 	return m.isOpen() || m.nextRange().box != nil
 }
 
+// PostsMessages reports whether a new message can still get into a box. After the mailbox was turned off, it can until
+// that change has been posted.
+func (m *Mailbox) PostsMessages() bool { return m.isActive() && !m.nextRange().isClosed }
+
 // publishStatus tells the chat's other components whether the store-and-forward relays are usable, and which of
 // this device's events are stored there.
 func (m *Mailbox) publishStatus() {

@@ -13,6 +13,8 @@ import (
 	"github.com/demes-chat/demes/internal/cli/wording"
 )
 
+const closingSign = "The mailbox is being turned off. Until the members have been told through it, messages may still be left there"
+
 // Mailbox makes "demes chat mailbox".
 func Mailbox(p *task.Program) *cobra.Command {
 	var spares []string
@@ -84,6 +86,14 @@ func closeMailbox(ctx context.Context, t *task.Task) error {
 	if err := t.Node.Call(ctx, "DELETE", t.InChat("mailbox"), nil, nil); err != nil {
 		return err
 	}
+	mailbox, err := task.AwaitMailbox(ctx, t, t.InChat("mailbox"), func(v demes.MailboxView) bool { return !v.Closing })
+	if err != nil {
+		return err
+	}
+	if mailbox.Closing {
+		t.Warn(closingSign, "To see whether it is off: demes chat mailbox")
+		return nil
+	}
 	t.Warn("Messages now travel only while members are online together", "To undo that: demes chat mailbox on")
 	return nil
 }
@@ -110,6 +120,9 @@ func showMailbox(ctx context.Context, t *task.Task) error {
 	}
 	if len(mailbox.Relays) == 0 {
 		t.PrintResult(mailbox, "off\n")
+		if mailbox.Closing && !t.JSON {
+			t.Warn(closingSign, "")
+		}
 		return nil
 	}
 	t.PrintResultTable(mailbox, relayRows(mailbox))

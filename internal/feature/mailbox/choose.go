@@ -53,6 +53,7 @@ func (o Operations) applyAndView(ctx context.Context, id demes.ChatID, do func(*
 		for _, url := range c.Mailbox().ProvisionalSpares(c.Views().Provisional().Unsettled) {
 			v.Spares = append(v.Spares, view(url))
 		}
+		v.Closing = len(v.Relays) == 0 && c.Mailbox().PostsMessages()
 		v.MayChange = c.Mailbox().MaySetRelays()
 		return nil
 	})
