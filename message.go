@@ -112,10 +112,11 @@ type FileView struct {
 	Voice      bool   `json:"voice,omitempty"`       // a voice message
 	Waveform   []byte `json:"waveform,omitempty"`    // of a sound: up to 64 levels from 0 to 255, in base64
 
-	Waits    FileWait     `json:"waits,omitempty" enum:"connection,mailbox,posting,tomorrow,later" doc:"What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow or later because today's budget is spent."`
-	WaitsFor *Peer        `json:"waits_for,omitempty" doc:"With waits, for a file that is not here: somebody who has it. Missing if that is another device of the user, or nobody is known."`
-	LackedBy []string     `json:"lacked_by,omitempty" doc:"For a file that is here and waits for a connection: the offline devices that lack it."`
-	Reduced  *ReducedFile `json:"reduced,omitempty" doc:"A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id."`
+	Waits         FileWait     `json:"waits,omitempty" enum:"connection,mailbox,posting,tomorrow,later" doc:"What the file waits for. If it is not here, it cannot be read now: it arrives over a connection, or may also arrive by mailbox. If it is here, this device has sent it and a member who is offline lacks it: it needs a connection, is still to be posted to the mailbox (do not say that DeMes can be closed), or is posted tomorrow or later because today's budget is spent."`
+	PostedPercent int          `json:"posted_percent,omitempty" doc:"With waits, for a file that is still to be posted: how much of it the mailbox has."`
+	WaitsFor      *Peer        `json:"waits_for,omitempty" doc:"With waits, for a file that is not here: somebody who has it. Missing if that is another device of the user, or nobody is known."`
+	LackedBy      []string     `json:"lacked_by,omitempty" doc:"For a file that is here and waits for a connection: the offline devices that lack it."`
+	Reduced       *ReducedFile `json:"reduced,omitempty" doc:"A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id."`
 
 	Path string `json:"path,omitempty" doc:"Only of an imported file: the route of its bytes, below that of its chat."`
 }

@@ -52,7 +52,9 @@ func MailSign(chat demes.ChatView, messages ...demes.MessageView) string {
 		return "Waiting for " + demes.NamesTitle(chat.Invited) + " to join. You can close DeMes"
 	case chat.AwaitsMember && slices.ContainsFunc(messages, IsUnsent):
 		return "Not sent yet. It goes out when another member has opened DeMes, and you open it again"
-	case slices.ContainsFunc(messages, IsUnsent) || anyFileWaits(messages, demes.WaitsForPosting):
+	case anyFileWaits(messages, demes.WaitsForPosting):
+		return "Not sent yet. Keep DeMes open: " + postingProgress(messages)
+	case slices.ContainsFunc(messages, IsUnsent):
 		return "Not sent yet. Keep DeMes open"
 	case anyFileWaits(messages, demes.WaitsForLater):
 		return "Files go out over the next days, when DeMes is open: the mailbox has a daily limit"

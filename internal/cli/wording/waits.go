@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/console"
 )
 
 // anyFileWaits reports whether a file of one of the messages waits for the given thing.
@@ -16,6 +17,21 @@ func anyFileWaits(messages []demes.MessageView, wait demes.FileWait) bool {
 // HasFileWaiting reports whether a file of a message waits for the given thing.
 func HasFileWaiting(m demes.MessageView, wait demes.FileWait) bool {
 	return slices.ContainsFunc(m.Files, func(f demes.FileView) bool { return f.Waits == wait })
+}
+
+// postingProgress says how far the files are that wait to be posted. There must be one.
+func postingProgress(messages []demes.MessageView) string {
+	var files []demes.FileView
+	for _, m := range messages {
+		files = append(files, m.Files...)
+	}
+	files = slices.DeleteFunc(files, func(f demes.FileView) bool { return f.Waits != demes.WaitsForPosting })
+	furthest := slices.MaxFunc(files, func(a, b demes.FileView) int { return a.PostedPercent - b.PostedPercent })
+	progress := fmt.Sprintf("the mailbox has %d%% of the file %s", furthest.PostedPercent, console.InQuotes(console.Plain(furthest.Name)))
+	if len(files) > 1 {
+		progress += fmt.Sprintf(", and %d more to come", len(files)-1)
+	}
+	return progress
 }
 
 // FileWait says what a file waits for. It is empty if it waits for nothing.

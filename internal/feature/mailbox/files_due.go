@@ -171,23 +171,32 @@ func (m *fileMail) needsRequest(f dueFile, r fileRecord) bool {
 
 // postStatus returns what each of this device's small files waits for, if left bytes may still be posted today. It
 // also lists the missing files that do not come by mail.
-func (m *fileMail) postStatus(files []replicate.SmallFile, origins map[demes.Hash]origin, a agenda, left int64) map[demes.Hash]demes.FileWait {
-	status := map[demes.Hash]demes.FileWait{}
+func (m *fileMail) postStatus(files []replicate.SmallFile, origins map[demes.Hash]origin, a agenda, left int64) map[demes.Hash]replicate.PostStatus {
+	status := map[demes.Hash]replicate.PostStatus{}
 	for _, f := range files {
 		if m.needsConnection(f, origins[f.ID]) {
-			status[f.ID] = demes.WaitsForConnection
+			status[f.ID] = replicate.PostStatus{Waits: demes.WaitsForConnection}
 		} else if f.Message.Device == m.self {
-			status[f.ID] = ""
+			status[f.ID] = replicate.PostStatus{}
 		}
 	}
 	days := forecast{today: left, tomorrow: m.limits.daily()}
 	for _, f := range a.posts {
 		wait := days.book(f)
 		if f.Message.Device == m.self {
-			status[f.ID] = wait
+			status[f.ID] = replicate.PostStatus{Waits: wait, Percent: f.postedPercent()}
 		}
 	}
 	return status
+}
+
+// postedPercent returns the share of a file's bytes that is not due.
+func (f dueFile) postedPercent() int {
+	posted := f.size
+	for _, index := range f.parts {
+		posted -= f.partSize(index)
+	}
+	return int(100 * max(posted, 0) / max(f.size, 1))
 }
 
 // needsConnection reports whether the mailbox does not bring a file to this device, or to a reader that lacks it.

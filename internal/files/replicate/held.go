@@ -105,8 +105,9 @@ type Copies struct {
 	Members int  // devices of members, with this one
 	Keepers int
 
-	Waits  demes.FileWait
-	Holder demes.DeviceID // a device that has the file, if it waits to arrive here
+	Waits         demes.FileWait
+	PostedPercent int            // of a file that waits to be posted
+	Holder        demes.DeviceID // a device that has the file, if it waits to arrive here
 }
 
 // Copies counts the devices of a chat that hold a complete copy of a file. Config.Changed is called when the
@@ -146,6 +147,9 @@ func (d *Drive) countCopies(in Chat, chat demes.ChatID, id demes.Hash) (c Copies
 	}
 	if f := d.files[id]; f != nil {
 		c.Waits, c.Holder = d.waitOf(in, chat, f, c)
+	}
+	if c.Waits.IsUnposted() {
+		c.PostedPercent = d.mailed[chat][id].Percent
 	}
 	return c
 }

@@ -113,7 +113,7 @@ type Drive struct {
 	started bool
 	closed  bool
 
-	mailed map[demes.ChatID]map[demes.Hash]demes.FileWait // the chats that use a mailbox; see SetPostStatus
+	mailed map[demes.ChatID]map[demes.Hash]PostStatus // the chats that use a mailbox; see SetPostStatus
 
 	awake      context.Context // cancelled while this device sleeps
 	fallAsleep context.CancelFunc
@@ -155,7 +155,7 @@ func New(cfg Config) *Drive {
 	}
 	d := &Drive{
 		Config: cfg, files: map[demes.Hash]*file{}, others: map[source]*holding{}, unsaved: map[demes.ChatID]bool{},
-		serving: map[demes.DeviceID]int{}, changed: make(chan struct{}), mailed: map[demes.ChatID]map[demes.Hash]demes.FileWait{},
+		serving: map[demes.DeviceID]int{}, changed: make(chan struct{}), mailed: map[demes.ChatID]map[demes.Hash]PostStatus{},
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.awake, d.fallAsleep = context.WithCancel(d.ctx)

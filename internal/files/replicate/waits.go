@@ -21,10 +21,16 @@ func (d *Drive) SetMailbox(chat demes.ChatID, inUse bool) {
 	d.notifyWatchers()
 }
 
+// PostStatus says how far a small file is on its way to a chat's mailbox.
+type PostStatus struct {
+	Waits   demes.FileWait
+	Percent int // of its bytes, which the mailbox has; 0 unless some wait to be posted
+}
+
 // SetPostStatus records what each small file that this device has sent to a chat waits for, before it is in the
 // chat's mailbox. A file that is not listed counts as waiting to be posted. A missing file is listed if it does not
 // come by mail.
-func (d *Drive) SetPostStatus(chat demes.ChatID, status map[demes.Hash]demes.FileWait) {
+func (d *Drive) SetPostStatus(chat demes.ChatID, status map[demes.Hash]PostStatus) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if before, inUse := d.mailed[chat]; inUse && !maps.Equal(before, status) {
@@ -44,7 +50,7 @@ func (d *Drive) waitOf(in Chat, chat demes.ChatID, f *file, c Copies) (wait deme
 			return "", holder
 		}
 		holder = d.preferredHolder(in, chat, f.id, message.Device)
-		comesByMail := hasMailbox && isSmall && status[f.id] != demes.WaitsForConnection
+		comesByMail := hasMailbox && isSmall && status[f.id].Waits != demes.WaitsForConnection
 		if comesByMail && !f.noRoom {
 			return demes.WaitsForMailbox, holder
 		}
@@ -53,7 +59,8 @@ func (d *Drive) waitOf(in Chat, chat demes.ChatID, f *file, c Copies) (wait deme
 	if !hasMailbox || message.Device != d.Self {
 		return "", holder
 	}
-	wait, isListed := status[f.id]
+	listed, isListed := status[f.id]
+	wait = listed.Waits
 	switch {
 	case !isSmall:
 		wait = demes.WaitsForConnection

@@ -18,6 +18,7 @@ func (m Messages) completeFile(c *chat.Chat, f *demes.FileView, sentAt time.Time
 	}
 	copies := m.drive.Copies(m.chat, id)
 	f.Here, f.Copies, f.Keepers, f.Waits = copies.Here, copies.Members, copies.Keepers, copies.Waits
+	f.PostedPercent = copies.PostedPercent
 	if holder := copies.Holder; holder != (demes.DeviceID{}) && !c.Roster().IsMine(holder) {
 		f.WaitsFor = &demes.Peer{Device: holder.String(), Account: c.Roster().PersonOf(holder).String(), Name: wire.GetLine(c.Roster().Name(holder))}
 	}
@@ -32,7 +33,7 @@ func (m Messages) completeFile(c *chat.Chat, f *demes.FileView, sentAt time.Time
 	f.Reduced.Here = reduced.Here
 	bothMissing := !f.Here && f.Waits != "" && reduced.Waits == demes.WaitsForMailbox
 	if bothMissing || f.Here && reduced.Waits.IsUnposted() {
-		f.Waits, f.LackedBy = reduced.Waits, nil
+		f.Waits, f.PostedPercent, f.LackedBy = reduced.Waits, reduced.PostedPercent, nil
 	}
 }
 

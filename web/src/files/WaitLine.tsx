@@ -8,7 +8,8 @@ import { isOnlyPreview } from './Original'
 /** Of several files, the one whose wait comes first here is told. */
 const ORDER = ['posting', 'later', 'tomorrow', 'mailbox', 'connection'] as const
 
-function sentWait({ waits, reduced }: ChatFile): string {
+function sentWait({ waits, reduced, posted_percent: percent }: ChatFile): string {
+  if (waits === 'posting' && percent !== undefined) return t('The mailbox has {percent}% of it', { percent })
   if (waits === 'posting') return t('Not in the mailbox yet')
   if (waits === 'tomorrow') return t('Goes out tomorrow: today’s limit for the mailbox is reached')
   if (waits === 'later') return t('Goes out in a few days: the mailbox has a daily limit')

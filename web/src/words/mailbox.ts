@@ -29,6 +29,7 @@ export const mailbox = {
   'Waiting for the others. You can close DeMes.': ['Wartet auf die anderen. Du kannst DeMes schließen.', 'در انتظار دیگران. می‌توانید DeMes را ببندید.'],
   'Waiting for your other devices. You can close DeMes.': ['Wartet auf deine anderen Geräte. Du kannst DeMes schließen.', 'در انتظار دستگاه‌های دیگر شما. می‌توانید DeMes را ببندید.'],
   'A file goes out tomorrow, when DeMes is open.': ['Eine Datei wird morgen gesendet, wenn DeMes geöffnet ist.', 'یک فایل فردا، وقتی DeMes باز باشد، فرستاده می‌شود.'],
+  'The mailbox has {percent}% of it': ['{percent} % davon sind im Briefkasten', '{percent}٪ آن در صندوق پستی است'],
   'Not in the mailbox yet': ['Noch nicht im Briefkasten', 'هنوز در صندوق پستی نیست'],
   'Goes out tomorrow: today’s limit for the mailbox is reached': ['Wird morgen gesendet: Das heutige Limit für den Briefkasten ist erreicht', 'فردا فرستاده می‌شود: سقف امروز صندوق پستی پر شده است'],
   'Too large for the mailbox.': ['Zu groß für den Briefkasten.', 'برای صندوق پستی خیلی بزرگ است.'],
