@@ -40,9 +40,11 @@ func Status(p *task.Program) *cobra.Command {
 		waiting, err := client.Get[task.JoinList](ctx, t.Node, "/joins")
 		problems = append(problems, unchecked("joins", err)...)
 		problems = append(problems, checkMailedJoins(waiting.Failed)...)
-		problems = append(problems, checkMailboxConsent(t.NetworkSettings(ctx), list)...)
+		settings := t.NetworkSettings(ctx)
+		problems = append(problems, checkMailboxConsent(settings, list)...)
 		for _, chat := range list.Chats {
 			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat))
+			problems = append(problems, checkUnsent(ctx, t.Node, chat, settings)...)
 		}
 		switch {
 		case t.JSON:
@@ -94,6 +96,25 @@ func checkMailboxConsent(settings demes.NetworkSettings, list task.ChatList) []c
 	}
 	return []check{{Name: "mailbox", Detail: "Mailboxes are off on this device, so it reaches only members who are online",
 		Advice: "To agree to them: demes node network --mailboxes on"}}
+}
+
+// checkUnsent returns a problem if one of the user's newest messages in a chat with a mailbox, or one of their files,
+// has not left this device.
+func checkUnsent(ctx context.Context, node *client.Client, chat demes.ChatView, settings demes.NetworkSettings) []check {
+	isShared := len(chat.Members)+len(chat.Invited) > 1
+	if !chat.Mailbox || !isShared || chat.Phase != demes.PhaseLive {
+		return nil
+	}
+	page, err := client.Get[demes.PageView](ctx, node, client.Path("chats", chat.ID, "messages"))
+	unsent := slices.DeleteFunc(page.Messages, func(m demes.MessageView) bool { return !m.Mine || !wording.AwaitsPosting(m) })
+	if len(unsent) == 0 {
+		return unchecked("unsent messages", err)
+	}
+	sign, advice := wording.MailSign(chat, unsent...), "To see whether the mailbox works: demes chat mailbox -c "+wording.Short(chat.ID)
+	if !settings.Mailboxes {
+		sign, advice = "Not sent yet. It goes out when another member is online", "This chat has a mailbox, which this device does not use. To agree: demes node network --mailboxes on"
+	}
+	return []check{{Name: "unsent", Detail: console.InQuotes(chat.Title) + ": " + sign, Advice: advice}}
 }
 
 // checkScheduled returns the scheduled messages of a chat that were refused, or are overdue.

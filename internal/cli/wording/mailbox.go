@@ -37,6 +37,11 @@ func IsUnsent(m demes.MessageView) bool {
 	return !m.Mailed && (m.State == demes.StatePending || m.OnlyHere)
 }
 
+// AwaitsPosting reports whether a message is unsent, or one of its files has yet to be posted to the mailbox.
+func AwaitsPosting(m demes.MessageView) bool {
+	return IsUnsent(m) || slices.ContainsFunc(m.Files, func(f demes.FileView) bool { return f.Waits.IsUnposted() })
+}
+
 // AwaitsInvited reports whether this device is alone in a chat, and a relay has the invitations of the others.
 func AwaitsInvited(chat demes.ChatView) bool { return chat.InvitedByMail && len(chat.Members) == 1 }
 

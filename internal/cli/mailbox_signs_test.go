@@ -1,0 +1,114 @@
+package cli
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/node/nodetest"
+)
+
+// leftAlone gives Ann a chat with a mailbox, whose other members have read it and are offline.
+func (s *scene) leftAlone(others ...*nodetest.Person) demes.ChatID {
+	chat := s.ann.Found("Ducks")
+	s.run("node", "network", "--mailboxes", "on")
+	s.run("chat", "mailbox", "on")
+	for _, p := range others {
+		s.must(p.ChangeNetworkSettings(s.t.Context(), demes.NetworkChange{Mailboxes: new(true)}))
+		p.Enter(s.ann.Link(chat))
+	}
+	time.Sleep(time.Minute)
+	for _, p := range others {
+		p.Stop()
+	}
+	time.Sleep(time.Minute)
+	return chat
+}
+
+func TestTheStatusSaysWhatIsNotSent(t *testing.T) {
+	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
+		s.leftAlone(s.Add("Bo", canMail))
+		relay.SetDown(true)
+		s.run("send", "hello?")
+		s.wantShown("status", "Not sent yet. Keep DeMes open.")
+		s.run("node", "network", "--mailboxes", "off")
+		s.wantShown("status", "Not sent yet", "which this device does not use")
+		relay.SetDown(false)
+		s.run("node", "network", "--mailboxes", "on")
+		s.Until("the status names nothing unsent", func() bool {
+			time.Sleep(time.Second)
+			return !strings.Contains(s.run("status"), "Not sent")
+		})
+	})
+}
+
+func TestTheStatusSaysHowFarAFileIsPosted(t *testing.T) {
+	longtest.OrRace(t)
+	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
+		chat := s.leftAlone(s.Add("Bo", canMail))
+		relay.SetFaults(relaytest.Faults{PerMinute: 15}) // about two parts
+		s.ann.Share(chat, demes.NewFile{Name: "big.bin", Type: "application/octet-stream"}, make([]byte, 4*demes.MaxMailedFile))
+		var shown []string
+		for range 30 {
+			time.Sleep(2 * time.Second)
+			shown = append(shown, s.run("status"))
+		}
+		all := strings.Join(slices.Compact(shown), "")
+		if !regexp.MustCompile(`Keep DeMes open: the mailbox has (25|50|75)% of the file`).MatchString(all) {
+			s.t.Errorf("the status never shows a part of the file as posted:\n%s", all)
+		}
+	})
+}
+
+func TestTheShellSaysWhetherTheMailboxHasARevocation(t *testing.T) {
+	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
+		phone, tablet := s.AddDevice(s.ann, "phone", canMail), s.AddDevice(s.ann, "tablet", canMail)
+		s.leftAlone(s.Add("Bo", canMail), phone, tablet)
+		s.wantShown("device revoke "+phone.DeviceID.String(), "the news is there")
+		relay.SetDown(true)
+		s.wantShown("device revoke "+tablet.DeviceID.String(), "does not have the news")
+		s.wantShown("device list", "does not have the news")
+	})
+}
+
+func TestNoTextIsPostedOnceTheMailboxIsCalledOff(t *testing.T) {
+	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+		bo := s.Add("Bo", canMail)
+		chat := s.leftAlone(bo)
+		s.wantShown("chat mailbox off", "Messages now travel only")
+		s.run("send", "after")
+		time.Sleep(time.Minute)
+		s.ann.Stop()
+		bo.Start()
+		time.Sleep(time.Minute)
+		if v := bo.View(chat); v.Mailbox || v.Desk.Unread > 0 {
+			s.t.Errorf("Bo's mailbox is on: %v, and he has got %d messages", v.Mailbox, v.Desk.Unread)
+		}
+	})
+}
+
+func TestAMailboxIsNotCalledOffWhileTheChangeWaits(t *testing.T) {
+	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+		s.metOnce(canMail)
+		s.wantShown("chat mailbox off", "The mailbox is being turned off")
+		s.wantShown("chat mailbox", "The mailbox is being turned off")
+	})
+}
+
+func TestSendSaysThatAMemberHasToAnswerAfterOffAndOn(t *testing.T) {
+	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+		s.leftAlone(s.Add("Bo", canMail))
+		s.run("chat", "mailbox", "off")
+		s.ann.Stop()
+		s.ann.Start()
+		s.server.Open(s.ann.Node)
+		s.run("chat", "mailbox", "on")
+		s.wantShown("send again", "when another member has opened DeMes")
+	})
+}
