@@ -54,7 +54,8 @@ type DevicesView struct {
 	Pending *PendingDevice `json:"pending,omitempty"` // waits for the user's word
 	CanAdd  bool           `json:"can_add"`           // this device can add and renew devices: it has the account's words
 	// Awaited: the user has confirmed a new device, which has not asked since. It is added when it does.
-	Awaited bool `json:"awaited,omitempty"`
+	Awaited       bool   `json:"awaited,omitempty"`
+	ConfirmedCode string `json:"confirmed_code,omitempty" doc:"The code of the device that the user has confirmed, until its link expires."`
 	// CanMail: a new device can leave its request in a mailbox.
 	CanMail bool `json:"can_mail,omitempty"`
 	// LinkUntil is when the link for a device that is not online together with this one expires, while it is unused.

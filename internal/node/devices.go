@@ -38,6 +38,7 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 	}
 	v := demes.DevicesView{CanAdd: n.me.HasWords() && !n.isRevoked(), Devices: []demes.DeviceView{}, Pending: n.linker.Pending(), Awaited: n.linker.AwaitsConfirmedDevice()}
 	v.CanMail, v.LinkUntil = n.linker.CanMail(), n.linker.LastingUntil()
+	v.ConfirmedCode = n.linker.ConfirmedCode()
 	v.Unmailed = n.countUnmailedRevocations(ctx)
 	for d, one := range known {
 		view := demes.DeviceView{

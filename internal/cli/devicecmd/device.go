@@ -129,11 +129,16 @@ compare that with the one in demes device list: somebody else may have got the l
 		if err != nil {
 			return err
 		}
-		if pending := devices.Pending; code != "" && (pending == nil || pending.Code != code) {
+		isRepeated := code != "" && code == devices.ConfirmedCode
+		isPending := devices.Pending != nil && code == devices.Pending.Code
+		if code != "" && !isPending && !isRepeated {
 			return demes.Problem(demes.CodeRefused, "No new device shows this code", "Do not confirm another one. Create a new link with demes device add.")
 		}
 		after, err := confirmDevice(ctx, t)
 		err = showDevices(t, after, err)
+		if err == nil && isRepeated && !t.JSON {
+			t.Printf("\nThe device with the code %s is added already. It is listed once it has joined a chat.\n", code)
+		}
 		if err == nil && devices.Pending != nil && !t.JSON {
 			t.Printf("\nThe device with the code %s is added. It is listed once it has joined a chat.\n", devices.Pending.Code)
 		}

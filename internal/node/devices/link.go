@@ -145,6 +145,16 @@ func (l *Linker) AwaitsConfirmedDevice() bool {
 	return d != nil && d.isConfirmed() && !d.welcomed
 }
 
+// ConfirmedCode returns the code of the device that the user has confirmed for the active link, or "".
+func (l *Linker) ConfirmedCode() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if d := l.activeLink(); d != nil && d.isConfirmed() {
+		return d.code
+	}
+	return ""
+}
+
 func (d *deviceLink) isConfirmed() bool {
 	select {
 	case <-d.confirmed:
