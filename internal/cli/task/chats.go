@@ -128,9 +128,25 @@ func chooseChat(all []demes.ChatView, wanted string) (demes.ChatView, error) {
 	case len(all) == 0:
 		return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, "You have no chats yet", `Create one with demes new "TITLE", or join one with demes join LINK.`)
 	case wanted == "":
-		return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, "You are no longer in any of your chats", `Choose an earlier one with --chat, create one with demes new "TITLE", or join one with demes join LINK.`)
+		return demes.ChatView{}, noCurrentChat(all)
 	}
 	return demes.ChatView{}, demes.Problem(demes.CodeUnknownChat, "You have no chat "+console.InQuotes(wanted), "Choose one with --chat: "+titles(all))
+}
+
+// noCurrentChat returns the error for a user whose chats have all ended here, with the reason unless they left.
+func noCurrentChat(all []demes.ChatView) error {
+	const title = "You are no longer in any of your chats"
+	advice := `Choose an earlier one with --chat, create one with demes new "TITLE", or join one with demes join LINK.`
+	for _, c := range all {
+		if c.Problem != nil && c.Problem.Code == demes.CodeDeviceRevoked {
+			return demes.Problem(demes.CodeUnknownChat, c.Problem.Title, "To read an earlier chat, choose it with --chat. "+c.Problem.Detail)
+		}
+	}
+	removed := choose.Only(all, func(c demes.ChatView) bool { return c.Phase == demes.PhaseRemoved })
+	if len(removed) > 0 {
+		return demes.Problem(demes.CodeUnknownChat, title+": you were removed from "+titles(removed), advice)
+	}
+	return demes.Problem(demes.CodeUnknownChat, title, advice)
 }
 
 // isRestored reports whether a chat came with a backup, and can only be read so far.

@@ -49,3 +49,16 @@ func outcome(name string, err error) string {
 	}
 	return name
 }
+
+func TestAUserWithoutACurrentChatIsToldWhy(t *testing.T) {
+	revoked := &demes.ProblemView{Code: demes.CodeDeviceRevoked, Title: "This device was removed from your account"}
+	for want, chat := range map[string]demes.ChatView{
+		"you were removed from": {Title: "Ducks", Phase: demes.PhaseRemoved},
+		revoked.Title:           {Title: "Ducks", Phase: demes.PhaseRemoved, Problem: revoked},
+	} {
+		_, err := chooseChat([]demes.ChatView{chat}, "")
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("the error is %v, want %q", err, want)
+		}
+	}
+}
