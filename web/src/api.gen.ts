@@ -2613,10 +2613,17 @@ export interface components {
             awaited?: boolean;
             can_add: boolean;
             can_mail?: boolean;
+            /** @description The code of the device that the user has confirmed, until its link expires. */
+            confirmed_code?: string;
             devices: components["schemas"]["Device"][];
             /** Format: date-time */
             link_until?: string;
             pending?: components["schemas"]["PendingDevice"];
+            /**
+             * Format: int64
+             * @description The number of chats with a mailbox in which no relay has a revocation yet that the members may lack. Do not say that DeMes can be closed.
+             */
+            unmailed?: number;
         };
         EditInputBody: {
             /** @description The new text. At most 16 KiB of UTF-8. An empty one removes the caption of files. */
@@ -2691,6 +2698,11 @@ export interface components {
             /** @description Only of an imported file: the route of its bytes, below that of its chat. */
             path?: string;
             place?: string;
+            /**
+             * Format: int64
+             * @description With waits, for a file that is still to be posted: how much of it the mailbox has.
+             */
+            posted_percent?: number;
             preview?: string;
             /** @description A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id. */
             reduced?: components["schemas"]["ReducedFile"];
@@ -3191,6 +3203,8 @@ export interface components {
             locked: boolean;
         };
         Mailbox: {
+            /** @description The mailbox was turned off, but this device still posts there, until the change has settled and a relay has it. */
+            closing?: boolean;
             /** @description The user may turn it on and off, and choose the relays: the founder and admins, and in a chat of two both people. */
             may_change: boolean;
             /** @description Empty: the chat has no mailbox. */
@@ -4004,6 +4018,11 @@ export interface components {
             /** @description Only of an imported file: the route of its bytes, below that of its chat. */
             path?: string;
             place?: string;
+            /**
+             * Format: int64
+             * @description With waits, for a file that is still to be posted: how much of it the mailbox has.
+             */
+            posted_percent?: number;
             preview?: string;
             /** @description A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id. */
             reduced?: components["schemas"]["ReducedFile"];
