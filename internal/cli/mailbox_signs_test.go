@@ -78,9 +78,10 @@ func TestTheShellSaysWhetherTheMailboxHasARevocation(t *testing.T) {
 }
 
 func TestNoTextIsPostedOnceTheMailboxIsCalledOff(t *testing.T) {
-	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		bo := s.Add("Bo", canMail)
 		chat := s.leftAlone(bo)
+		relay.SetFaults(relaytest.Faults{Delay: time.Second})
 		s.wantShown("chat mailbox off", "Messages now travel only")
 		s.run("send", "after")
 		time.Sleep(time.Minute)
@@ -102,9 +103,11 @@ func TestAMailboxIsNotCalledOffWhileTheChangeWaits(t *testing.T) {
 }
 
 func TestSendSaysThatAMemberHasToAnswerAfterOffAndOn(t *testing.T) {
-	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		s.leftAlone(s.Add("Bo", canMail))
 		s.run("chat", "mailbox", "off")
+		time.Sleep(time.Minute)
+		relay.SetFaults(relaytest.Faults{Delay: time.Second / 5})
 		s.ann.Stop()
 		s.ann.Start()
 		s.server.Open(s.ann.Node)

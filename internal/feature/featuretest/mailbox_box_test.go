@@ -85,26 +85,25 @@ func TestAMemberWhoIsAwayFollowsTheMailboxToOtherRelays(t *testing.T) {
 	})
 }
 
-func TestAMailboxThatIsOffIsOnlyReadOnceADay(t *testing.T) {
+func TestAMailboxThatIsOffIsOnlyReadAtAStartAndOnceADay(t *testing.T) {
 	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		w.joinByMail(ann, bo)
 		w.visit(ann, func() { w.must(ann.DeleteMailbox(ctx, w.chat)) })
 		w.visit(bo)
-		before := w.relays[0].Stats().Dials
-		w.visit(bo, w.says(bo, "One"))
-		w.visit(ann, w.says(ann, "Two"))
-		if dials := w.relays[0].Stats().Dials - before; dials > 0 {
-			t.Errorf("a relay was dialled %d times", dials)
+		before, posts := w.relays[0].Stats().Dials, w.posts()
+		wantLooks := func(want int) func() {
+			return func() {
+				if dials := w.relays[0].Stats().Dials - before; dials != want {
+					t.Errorf("a relay was dialled %d times, want %d", dials, want)
+				}
+			}
 		}
-		time.Sleep(day)
-		posts := w.posts()
-		w.visit(bo)
-		looked := w.relays[0].Stats().Dials
-		w.visit(bo)
-		if now := w.relays[0].Stats().Dials; looked == before || now != looked || w.posts() != posts {
-			t.Errorf("the next day's visits dial %d and %d times, and post %d notes", looked-before, now-looked, w.posts()-posts)
+		w.visit(ann, w.says(ann, "One"), pause(time.Minute), wantLooks(1))
+		w.visit(bo, w.says(bo, "Two"), pause(19*time.Hour), wantLooks(2), pause(5*time.Hour), wantLooks(3))
+		if now := w.posts(); now != posts {
+			t.Errorf("the visits post %d notes", now-posts)
 		}
 	})
 }

@@ -55,7 +55,12 @@ func TestMailIsOnAgainAtTheNextStartOfEachMember(t *testing.T) {
 			word = w.sayPadded(ben, 0).words[0]
 		})
 		w.visit(ana)
-		w.visit(ben)
+		w.during(ben, func() {
+			w.pass(postTime)
+			if sign := ben.sign(w.chat); strings.Contains(sign, "Keep DeMes open") {
+				w.fatalf("T1: Ben has posted everything, and is told %q", sign)
+			}
+		})
 		w.during(ana, func() {
 			if !ana.finds(word) {
 				w.fatalf("T1: both have opened DeMes again, and Ana lacks %s: %s", word, describe(ana))
