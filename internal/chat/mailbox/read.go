@@ -92,6 +92,9 @@ func (m *Mailbox) Step(letters [][]byte) {
 		}
 	}
 	m.retryWaiting()
+	if len(letters) > 0 {
+		m.reads.SaveMarks() // before the caller persists its cursors: a silent member does not repeat a receipt
+	}
 	m.schedule.scheduleGapCheck(m.now())
 }
 

@@ -192,3 +192,23 @@ func TestAFileReceiptThatHasExpiredIsPostedAgain(t *testing.T) {
 		})
 	})
 }
+
+func TestARestoredDeviceLearnsWhoHasTheFilesOfItsAccount(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo, cy := w.family()
+		backup, content := w.backUp(ann), noise(100)
+		w.visit(ann, w.shares(ann, "a", content))
+		w.visitInTurn(1, bo, cy, ann)
+		w.weekly(3, bo, cy)
+		phone := w.restored("Ann's new phone", backup)
+		w.visit(phone, func() { w.agree(phone, true) })
+		for range 6 {
+			w.visitInTurn(1, bo, cy, phone)
+			time.Sleep(day)
+		}
+		w.visit(phone, w.has(phone, "a", content), func() {
+			wantReceipts(w.t, phone, w.chat, w.idOf(w.last(phone)), "Bo delivered, Cy delivered")
+		})
+	})
+}

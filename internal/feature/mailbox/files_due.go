@@ -55,7 +55,7 @@ type agenda struct {
 
 // isInvolved reports whether this device may have to post or request a file, so that its origin is needed.
 func (m *fileMail) isInvolved(f replicate.SmallFile) bool {
-	return !f.Here || f.Message.Device == m.self || slices.ContainsFunc(m.get(f.ID).parts(), partRecord.isRequested)
+	return !f.Here || f.MayBeOwn || slices.ContainsFunc(m.get(f.ID).parts(), partRecord.isRequested)
 }
 
 // travels reports whether the mailbox carries a file at all.
@@ -147,14 +147,15 @@ func (f dueFile) isOwedTo(d demes.DeviceID, posted time.Time) bool {
 
 func weekOf(t time.Time) int64 { return t.UnixMilli() / secretLifetime.Milliseconds() }
 
-// needsQuery reports whether the receipt of a reader is overdue, for a file that this device has sent and posted.
+// needsQuery reports whether the receipt of a reader is overdue, for a file of this account that went by mail. A
+// device that was added later has not seen the earlier receipts.
 func (m *fileMail) needsQuery(f dueFile, r fileRecord) bool {
-	wasPosted := f.Message.Device == m.self && r.Confirmed != 0
+	wasPosted := f.audience != nil && r.Confirmed != 0
 	if !wasPosted || time.Since(time.UnixMilli(max(r.Confirmed, r.Asked))) < queryBackoff.Delay(r.Asks) {
 		return false
 	}
 	return slices.ContainsFunc(m.drive.OfflineWithout(m.chat, f.ID, f.original), func(d demes.DeviceID) bool {
-		reader := f.readers[d]
+		reader := f.audience[d]
 		wantsIt := f.isImport || reader.joined.Before(f.sentAt.Add(maxFileAge))
 		return reader.readsMail && reader.limit > demes.MaxMailedFile && wantsIt // earlier releases do not respond
 	})

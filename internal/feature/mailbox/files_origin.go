@@ -24,7 +24,8 @@ type origin struct {
 	sentAt     time.Time
 	size       int64
 	original   demes.Hash                    // the photo of which the file is the reduced copy, or else the file itself
-	readers    map[demes.DeviceID]fileReader // only for a message of this device
+	audience   map[demes.DeviceID]fileReader // only for a message of this account
+	readers    map[demes.DeviceID]fileReader // the same, only for a message of this device
 }
 
 // fileReader is a device that may read the message of a file.
@@ -66,11 +67,13 @@ func (of originFinder) find(f replicate.SmallFile) origin {
 	}
 	self := facts.State().Members[facts.Self()]
 	o.isHistory = self == nil || o.sentAt.UnixMilli() < self.SinceMs
-	o.out = v.Mailed || v.HeldBy > 1 || f.Message.Device != facts.Self()
-	if f.Message.Device != facts.Self() {
-		return o
+	o.out = f.Message.Device != facts.Self() || facts.Mail().Has(f.Message.Seq) || v.HeldBy > 1
+	if v.Mine {
+		o.audience = of.readersOf(f.Message, cmp.Or(entry.Index, facts.State().Head.Index))
 	}
-	o.readers = of.readersOf(f.Message, cmp.Or(entry.Index, facts.State().Head.Index))
+	if f.Message.Device == facts.Self() {
+		o.readers = o.audience
+	}
 	for _, reader := range o.readers {
 		o.out = o.out || !reader.joined.IsZero()
 	}

@@ -64,7 +64,7 @@ func (co *Courier) reviewFiles(ctx context.Context) {
 	peers := m.drive.Network.Chat(co.id).Peers
 	if !maps.Equal(peers, p.peers) || p.wasRead != co.reported.read {
 		p.peers, p.wasRead = peers, co.reported.read
-		maps.DeleteFunc(p.origins, func(_ demes.Hash, o origin) bool { return o.readers != nil })
+		maps.DeleteFunc(p.origins, func(_ demes.Hash, o origin) bool { return o.audience != nil })
 	}
 	files, ok := co.currentFiles()
 	if !ok || !co.loadOrigins(ctx, files) {

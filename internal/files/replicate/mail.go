@@ -15,20 +15,24 @@ type SmallFile struct {
 	Message demes.EventID // a message that references it; one of this device, if there is any
 	Here    bool          // this device stores all of it
 	NoRoom  bool          // it does not fit into this device's quotas
+
+	MayBeOwn bool // the author of Message is no current device of another account
 }
 
 // SmallFiles returns the files of a chat that have at most demes.MaxMailedInParts bytes. ok is false until the drive
 // has loaded which peers hold them.
 func (d *Drive) SmallFiles(chat demes.ChatID) (files []SmallFile, ok bool) {
-	isOpen := d.Network.Chat(chat).Open
+	in := d.Network.Chat(chat)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for id, f := range d.files {
 		if message, isIn := d.messageOf(f, chat); isIn && f.size <= demes.MaxMailedInParts {
-			files = append(files, SmallFile{ID: id, Message: message, Here: d.Blobs.Has(id), NoRoom: f.noRoom})
+			author, isPeer := in.Peers[message.Device]
+			mayBeOwn := !isPeer || author.Account == in.Mine
+			files = append(files, SmallFile{ID: id, Message: message, Here: d.Blobs.Has(id), NoRoom: f.noRoom, MayBeOwn: mayBeOwn})
 		}
 	}
-	return files, d.started && isOpen
+	return files, d.started && in.Open
 }
 
 // messageOf returns a message of the chat that references f, preferring one of this device. d.mu must be held.
