@@ -10,6 +10,7 @@ import (
 func (n *Node) NetworkSettings(context.Context) demes.NetworkSettings {
 	settings := n.mail.FillSettings(n.transport.Settings())
 	settings.WebApp, settings.WakeBrowsers = n.WebApp(), n.waking.WakesOthers()
+	settings.WakeAsked = n.waking.WasAsked()
 	return settings
 }
 

@@ -10431,6 +10431,8 @@ type LetterBody struct {
 	Accepted         []*Acceptance          `protobuf:"bytes,26,rep,name=accepted,proto3" json:"accepted,omitempty"`
 	Slip             *Slip                  `protobuf:"bytes,27,opt,name=slip,proto3" json:"slip,omitempty"`                                                 // the letter then has no number
 	BelievesAccounts [][]byte               `protobuf:"bytes,28,rep,name=believes_accounts,json=believesAccounts,proto3" json:"believes_accounts,omitempty"` // with a join that returns: it also accepts the answer of their devices
+	Wakes            bool                   `protobuf:"varint,29,opt,name=wakes,proto3" json:"wakes,omitempty"`                                              // the sender sends pushes; only said in a chat with a browser
+	Lapsed           [][]byte               `protobuf:"bytes,30,rep,name=lapsed,proto3" json:"lapsed,omitempty"`                                             // SHA-256 of each subscription that its push service has ended
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -10657,6 +10659,20 @@ func (x *LetterBody) GetSlip() *Slip {
 func (x *LetterBody) GetBelievesAccounts() [][]byte {
 	if x != nil {
 		return x.BelievesAccounts
+	}
+	return nil
+}
+
+func (x *LetterBody) GetWakes() bool {
+	if x != nil {
+		return x.Wakes
+	}
+	return false
+}
+
+func (x *LetterBody) GetLapsed() [][]byte {
+	if x != nil {
+		return x.Lapsed
 	}
 	return nil
 }
@@ -15164,7 +15180,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xc4\a\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xf2\a\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -15199,7 +15215,9 @@ const file_demes_proto_rawDesc = "" +
 	"\tfarewells\x18\x19 \x03(\fR\tfarewells\x120\n" +
 	"\baccepted\x18\x1a \x03(\v2\x14.demes.v1.AcceptanceR\baccepted\x12\"\n" +
 	"\x04slip\x18\x1b \x01(\v2\x0e.demes.v1.SlipR\x04slip\x12+\n" +
-	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\"C\n" +
+	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\x12\x14\n" +
+	"\x05wakes\x18\x1d \x01(\bR\x05wakes\x12\x16\n" +
+	"\x06lapsed\x18\x1e \x03(\fR\x06lapsed\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +

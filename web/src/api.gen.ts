@@ -2428,6 +2428,11 @@ export interface components {
             waiting_count?: number;
             waiting_for?: string[];
             waiting_text?: string;
+            /**
+             * @description Only in a browser that wants pushes for this chat: whether some member has agreed to send them.
+             * @enum {string}
+             */
+            woken?: "members" | "nobody";
         };
         ChatEvent: {
             chat: string;
@@ -3414,6 +3419,8 @@ export interface components {
             mailboxes_fixed?: boolean;
             port_mapping: boolean;
             port_mapping_fixed: boolean;
+            /** @description The user has answered that question, with yes or no. */
+            wake_asked?: boolean;
             /** @description The user has agreed that this device wakes members who use the browser app, through their push services. */
             wake_browsers?: boolean;
             /** @description The address of the browser app that this device's invitations name. Empty: they name none. */

@@ -121,6 +121,7 @@ type Mailbox struct {
 type (
 	storedDispatches = dispatch.Stored
 	storedJoinBoxes  = joinbox.Stored
+	storedWaking     = waking.Stored
 )
 
 // storedState is the part of the mailbox that survives a restart. It is stored as JSON under its field names.
@@ -130,6 +131,7 @@ type storedState struct {
 	Boxes []*box // oldest first
 	storedJoinBoxes
 	storedDispatches
+	storedWaking
 
 	// What needs no posting, because the box or every other device has it.
 	Line     uint64                  // of the log that these indexes refer to
@@ -184,8 +186,6 @@ type storedState struct {
 	LacksPosted   session.Positions `json:",omitzero"`  // the missing contents in this device's last letter
 	CouncilPosted demes.Hash        `json:",omitzero"`  // the councilHash when the whole order was last posted
 	SidePosted    sideNews          `json:",omitzero"`  // what this device's last letter said of its side
-
-	Subscription waking.PostedSubscription `json:",omitzero"`
 }
 
 // Components are the other parts of a chat that its Mailbox uses.
@@ -229,7 +229,7 @@ func (m *Mailbox) initParts() {
 	m.readers = &readers{localLog: m.localLog, roster: m.roster, peers: m.peers, hosts: m.hosts, reads: m.reads, out: m.out, stored: k}
 	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.storedDispatches, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.readers.isCutOff})
 	m.joinBoxes = joinbox.New(m.facts, m.peers, m.membership, &k.storedJoinBoxes, joinbox.Owner{Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce})
-	m.waking = waking.NewSchedule(m.facts, m.roster, k, &k.Subscription)
+	m.waking = waking.NewSchedule(m.facts, m.roster, k, &k.storedWaking, m.wakingChanged)
 	m.stragglers = &stragglers{
 		localLog: m.localLog, roster: m.roster, hosts: m.hosts, stored: k, readers: m.readers, joinBoxes: m.joinBoxes, revocations: &m.revocations, slips: &m.slips[Short],
 	}
@@ -374,7 +374,7 @@ func (m *Mailbox) publishStatus() {
 	if m.IsUnannounced() || m.stored.isAloneOnSpares() || m.isLeftBehind() {
 		own = span{}
 	}
-	m.status.SetMail(session.Mail{Open: m.read && m.isOpen(), First: own.First, Last: own.Last, HoldMs: m.joinBoxes.Hold()})
+	m.status.SetMail(session.Mail{Open: m.read && m.isOpen(), First: own.First, Last: own.Last, Unpushed: m.waking.Untried(), HoldMs: m.joinBoxes.Hold()})
 }
 
 // Review does the periodic work for messaging through store-and-forward relays: it rotates secrets, refreshes the

@@ -217,7 +217,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	}
 	r.WroteAt = int64(min(l.GetNumber(), uint64(max(m.wall(), 0))))
 	m.recordOnline(l.from)
-	r.Subscription = m.waking.HandleLetter(l.from, l.GetSubscription())
+	r.Subscription, r.Wakes = m.waking.HandleLetter(l.from, l.LetterBody), l.GetWakes()
 	if id := l.GetResend(); id != 0 && id != r.Resend && !m.roster.IsOut(l.from) {
 		r.Resend, r.Answered, r.Index = id, false, index
 		m.repostFor(l.from, r)

@@ -32,6 +32,7 @@ type recipient struct {
 	Side   *recovery.Report `json:",omitempty"` // in its last letter; nil: that had none
 
 	Subscription []byte `json:",omitempty"` // the encoded push subscription in its last letter
+	Wakes        bool   `json:",omitempty"` // that letter said that it sends pushes
 
 	Box       uint64 `json:",omitempty"` // it knows the boxes up to this log index
 	NamesBox  bool   `json:",omitempty"` // its release says so in letters, and follows pointers

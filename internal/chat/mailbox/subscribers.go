@@ -3,10 +3,31 @@ package mailbox
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
+	"github.com/demes-chat/demes/internal/chat/session"
 )
 
 // Waking returns the schedule of Web Push messages.
 func (m *Mailbox) Waking() *waking.Schedule { return m.waking }
+
+// wakingChanged persists the schedule of pushes, on which the sign for closing DeMes depends.
+func (m *Mailbox) wakingChanged() {
+	m.persist()
+	m.publishStatus()
+	m.out.Notify(session.Notice{Kind: session.NoticeMode})
+}
+
+// WakeState returns whether this device is woken for new messages.
+func (m *Mailbox) WakeState() demes.WakeState {
+	if !m.waking.IsSubscribed() {
+		return ""
+	}
+	for d, r := range m.stored.Recipients {
+		if r.Wakes && !m.roster.IsOut(d) && !m.roster.IsMine(d) && m.IsReadBy(d) {
+			return demes.WokenByMembers
+		}
+	}
+	return demes.WokenByNobody
+}
 
 // Subscribers implements waking.Readers.
 func (k *storedState) Subscribers() map[demes.DeviceID]waking.Subscriber {

@@ -250,7 +250,8 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	body.Revoked, body.Revocations = m.revocations.hash, m.unconfirmedRevocations()
 	body.Accepted = m.joinBoxes.Accepted()
 	body.Lacks = m.reads.OwnLacks().Wire()
-	body.Council, body.Subscription = m.composeCouncil(), m.waking.Subscription()
+	body.Council = m.composeCouncil()
+	m.waking.Compose(body)
 	for _, e := range m.copyCheck.proofs {
 		body.Events = append(body.Events, wire.PutEvent(e))
 	}
@@ -328,8 +329,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	m.dispatches.Posted(l.dispatched)
 	m.council.Posted(l.body.GetCouncil())
 	m.recordWherePosted(l)
-	m.waking.Posted(l.body.GetSubscription())
-	m.waking.Add(l.body.GetEvents())
+	m.waking.Posted(l.body)
 	s.urgent, s.hasNewMessage = false, s.hasNewMessage && !bytes.Equal(s.lastHave, wire.Marshal(m.have()))
 	s.scheduleGapCheck(m.now())
 	m.publishStatus()

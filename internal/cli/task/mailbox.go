@@ -20,7 +20,7 @@ Deliver messages while you are offline?`
 
 // How long a command waits for a relay's acknowledgement.
 const (
-	mailedTimeout       = 12 * time.Second // for a person: letters are batched for up to ten seconds
+	mailedTimeout       = 15 * time.Second // for a person: a letter or a push is delayed by up to ten seconds
 	scriptMailedTimeout = 4 * time.Second  // for a script, which may have many more to send
 )
 

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -20,8 +21,12 @@ import (
 // valueState is the profile key under which the state is stored, as JSON.
 const valueState = "wake"
 
-// maxPushes bounds the pushes in progress. Further ones are dropped.
-const maxPushes = 256
+const (
+	// maxPushes bounds the pushes in progress. Further ones wait.
+	maxPushes = 256
+	// closeTimeout is how long Close waits for the pushes in progress.
+	closeTimeout = 3 * time.Second
+)
 
 // Store is the subset of the profile's store that this package uses; see journal.Store.
 type Store interface {
@@ -29,7 +34,7 @@ type Store interface {
 	SetValue(name string, data []byte) error
 }
 
-// Pusher sends pushes without content; see push.Waker.
+// Pusher sends pushes without content; see push.Waker. Its errors may be a serviceError.
 type Pusher interface {
 	Wake(ctx context.Context, endpoint string, key []byte) error
 	Close()
@@ -47,6 +52,7 @@ type Config struct {
 // state is what survives a restart.
 type state struct {
 	WakesOthers bool `json:"wakes_others,omitempty"`
+	WasAsked    bool `json:"was_asked,omitempty"`
 
 	// Only in a browser.
 	On         bool   `json:"on,omitempty"`
@@ -63,13 +69,14 @@ type Service struct {
 	slots  chan struct{} // a semaphore for the pushes in progress
 	pushes sync.WaitGroup
 
-	mu    sync.Mutex
-	state state
+	mu       sync.Mutex
+	state    state
+	outcomes map[demes.ChatID][]outcome
 }
 
 // Open loads the user's choices. If they cannot be read, nobody is woken.
 func Open(cfg Config) *Service {
-	s := &Service{cfg: cfg, slots: make(chan struct{}, maxPushes)}
+	s := &Service{cfg: cfg, slots: make(chan struct{}, maxPushes), outcomes: map[demes.ChatID][]outcome{}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	raw, err := cfg.Store.Value(valueState)
 	if err != nil || json.Unmarshal(raw, &s.state) != nil {
@@ -78,10 +85,12 @@ func Open(cfg Config) *Service {
 	return s
 }
 
-// Close cancels the pushes in progress, and waits for them. The chats must have stopped.
+// Close waits for the pushes in progress, and cancels them after closeTimeout. The chats must have stopped.
 func (s *Service) Close() {
-	s.cancel()
+	timeout := time.AfterFunc(closeTimeout, s.cancel)
 	s.pushes.Wait()
+	timeout.Stop()
+	s.cancel()
 	if s.cfg.Pusher != nil {
 		s.cfg.Pusher.Close()
 	}
@@ -113,6 +122,9 @@ func (s *Service) update(edit func(*state) error) error {
 // WakesOthers reports whether the user has agreed that this device contacts the push services of other members.
 func (s *Service) WakesOthers() bool { return s.current().WakesOthers }
 
+// WasAsked reports whether the user has decided on that.
+func (s *Service) WasAsked() bool { return s.current().WasAsked || s.WakesOthers() }
+
 // CheckWakesOthers returns a user-facing error if this node cannot have that setting.
 func (s *Service) CheckWakesOthers(on bool) error {
 	if on && s.cfg.Browser {
@@ -124,49 +136,39 @@ func (s *Service) CheckWakesOthers(on bool) error {
 // SetWakesOthers persists the user's choice, which CheckWakesOthers must have accepted.
 func (s *Service) SetWakesOthers(on bool) error {
 	return s.update(func(next *state) error {
-		next.WakesOthers = on
+		next.WakesOthers, next.WasAsked = on, true
 		return nil
 	})
 }
 
-// Prepare gives a chat this browser's subscription, unless the user has muted that chat. The chat's goroutine calls
-// it before each iteration of its event loop.
+// Prepare gives a chat the user's choice and the outcomes of its pushes. In a browser it gives it the subscription,
+// unless the user has muted that chat. The chat's goroutine calls it before each iteration of its event loop.
 func (s *Service) Prepare(c *chat.Chat, isMuted func() bool) {
+	schedule, now := c.Mailbox().Waking(), s.current()
 	if !s.cfg.Browser {
+		schedule.SetWakes(now.WakesOthers && s.cfg.Pusher != nil)
+		for _, one := range s.drainOutcomes(c.Facts().ChatID()) {
+			schedule.Finished(one.wake, one.result)
+		}
 		return
 	}
 	var subscription *wire.Subscription
-	if now := s.current(); now.Endpoint != "" && !isMuted() {
+	if now.Endpoint != "" && !isMuted() {
 		subscription = &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey}
 	}
-	c.Mailbox().Waking().SetSubscription(subscription)
+	schedule.SetSubscription(subscription)
 }
 
-// Update sends the pushes that a chat asks for, and replaces a key that a former member knows. The chat's goroutine
-// calls it after each iteration of its event loop.
+// Update sends the pushes that a chat asks for, and replaces a subscription that is of no more use. The chat's
+// goroutine calls it after each iteration of its event loop.
 func (s *Service) Update(c *chat.Chat) {
-	if c.Mailbox().Waking().IsSubscriptionExposed() {
+	if c.Mailbox().Waking().MustResubscribe() {
 		if err := s.update(replaceKey); err != nil {
 			s.cfg.Log.Warn("the key of the push subscription was not replaced", "err", err)
 		}
 	}
-	for _, subscription := range c.Mailbox().Waking().DrainWakes() {
-		if s.cfg.Pusher != nil && s.WakesOthers() {
-			s.startPush(subscription)
-		}
+	for _, wake := range c.Mailbox().Waking().DrainWakes() {
+		id := c.Facts().ChatID()
+		s.pushes.Go(func() { s.push(id, wake) })
 	}
-}
-
-func (s *Service) startPush(to *wire.Subscription) {
-	select {
-	case s.slots <- struct{}{}:
-	default:
-		return
-	}
-	s.pushes.Go(func() {
-		defer func() { <-s.slots }()
-		if err := s.cfg.Pusher.Wake(s.ctx, to.GetEndpoint(), to.GetKey()); err != nil {
-			s.cfg.Log.Debug("a browser was not woken", "err", err)
-		}
-	})
 }

@@ -67,7 +67,7 @@ var pushBackoff = timing.Backoff[time.Duration]{Min: minRetryDelay, Max: maxRetr
 
 // deliver sends one browser's pushes, one at a time, until the context ends.
 func (s *Sender) deliver(ctx context.Context, r *receiver) {
-	for retry := minRetryDelay; ctx.Err() == nil; {
+	for failures := 0; ctx.Err() == nil; {
 		first, has := r.queue.since()
 		if !has {
 			select {
@@ -81,14 +81,14 @@ func (s *Sender) deliver(ctx context.Context, r *receiver) {
 		if !has {
 			continue
 		}
-		got := s.send(ctx, r, next)
-		if got.err == nil || !got.isTransient() {
-			retry = minRetryDelay
+		delay := s.send(ctx, r, next).retryDelay(failures + 1)
+		if delay == 0 {
+			failures = 0
 			continue
 		}
+		failures++
 		r.queue.add(next)
-		timing.Sleep(ctx, max(retry, got.wait))
-		retry = pushBackoff.Next(retry)
+		timing.Sleep(ctx, delay)
 	}
 }
 

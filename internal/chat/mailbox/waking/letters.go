@@ -1,0 +1,93 @@
+package waking
+
+import (
+	"bytes"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// postedSubscription describes the subscription in this device's last letter.
+type postedSubscription struct {
+	Hash demes.Hash // zero: there was none
+	Gone int        // how many former members the chat had when the subscription was first posted
+}
+
+// SetSubscription sets the push subscription that this device's letters list. nil means none.
+func (w *Schedule) SetSubscription(s *wire.Subscription) {
+	var next []byte
+	if s != nil {
+		next = wire.Marshal(s)
+	}
+	if !bytes.Equal(next, w.own) {
+		w.own = next
+		w.onChanged()
+	}
+}
+
+// MustResubscribe reports whether the caller should replace the key of this device's subscription. Either its push
+// service has ended it, or a member has left since it was first posted, who could go on sending pushes.
+func (w *Schedule) MustResubscribe() bool {
+	posted, hash := w.stored.Subscription, hashOrZero(w.own)
+	isExposed := posted.Hash == hash && posted.Gone != len(w.facts.State().Gone)
+	return w.own != nil && (isExposed || w.ownEnded == hash)
+}
+
+// IsSubscribed reports whether this device's letters list a subscription.
+func (w *Schedule) IsSubscribed() bool { return w.own != nil }
+
+func (w *Schedule) handleLapsed(hashes [][]byte) {
+	for _, raw := range hashes {
+		if w.own != nil && wire.HashOf(raw) == demes.Sum(w.own) {
+			w.ownEnded = demes.Sum(w.own)
+		}
+	}
+}
+
+// Compose adds to a letter what this device says about pushes.
+func (w *Schedule) Compose(l *wire.LetterBody) {
+	l.Subscription, l.Wakes = w.own, w.wakes && w.hasBrowser()
+	for _, d := range demes.SortedDevices(w.stored.Lapsed) {
+		hash := w.stored.Lapsed[d]
+		l.Lapsed = append(l.Lapsed, hash[:])
+	}
+}
+
+func (w *Schedule) hasBrowser() bool {
+	for _, m := range w.facts.State().Members {
+		if m.IsBrowser() {
+			return true
+		}
+	}
+	return false
+}
+
+// HasUnposted reports whether Compose has news since the last letter.
+func (w *Schedule) HasUnposted() bool {
+	next := &wire.LetterBody{}
+	w.Compose(next)
+	return w.stored.Subscription.Hash != hashOrZero(w.own) || w.stored.NewsPosted != newsHash(next)
+}
+
+// Posted records a letter that a relay has accepted.
+func (w *Schedule) Posted(l *wire.LetterBody) {
+	if hash := hashOrZero(l.GetSubscription()); hash != w.stored.Subscription.Hash {
+		w.stored.Subscription = postedSubscription{Hash: hash, Gone: len(w.facts.State().Gone)}
+	}
+	w.stored.NewsPosted = newsHash(l)
+	w.Add(l.GetEvents())
+}
+
+func newsHash(l *wire.LetterBody) demes.Hash {
+	if !l.GetWakes() && len(l.GetLapsed()) == 0 {
+		return demes.Hash{}
+	}
+	return demes.Sum(wire.Marshal(&wire.LetterBody{Wakes: l.GetWakes(), Lapsed: l.GetLapsed()}))
+}
+
+func hashOrZero(raw []byte) demes.Hash {
+	if len(raw) == 0 {
+		return demes.Hash{}
+	}
+	return demes.Sum(raw)
+}
