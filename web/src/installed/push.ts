@@ -2,6 +2,7 @@
 import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
 import type { Push, PushSubscription } from '../api/types'
+import { closeByTag } from '../shell/notify'
 import { keptKey } from '../state/browserKey'
 import { isRemote } from '../state/desktop'
 import { currentLanguage, t } from '../words/words'
@@ -64,6 +65,5 @@ export async function turnPushOff(api: Api, browser: string): Promise<void> {
 
 /** Takes away the notifications of a chat. The node cannot: a push that shows nothing is not allowed. */
 export async function closePushes(chat: string): Promise<void> {
-  const registration = working ? await navigator.serviceWorker.getRegistration() : undefined
-  for (const shown of (await registration?.getNotifications({ tag: chat })) ?? []) shown.close()
+  if (working) await closeByTag(chat)
 }

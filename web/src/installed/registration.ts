@@ -14,15 +14,20 @@ export async function registerWorker(): Promise<ServiceWorkerRegistration> {
 
 const register = () => void registerWorker().catch(() => undefined) // the page works without
 
+/** Opens the chat of a notification that the user clicks. */
+export function followClicks(store: Store): void {
+  navigator.serviceWorker.addEventListener('message', ({ data }: MessageEvent<{ chat?: unknown }>) => {
+    if (typeof data.chat === 'string') store.dispatch({ type: 'lasting', change: { wantedChat: data.chat } })
+  })
+}
+
 /**
  * Starts the worker, which reports clicks on its notifications. Other programs use localhost too, so the page leaves a worker
  * there only if it is installed, or for push. The window of the desktop's icon only looks installed.
  */
 export function startWorker(store: Store): void {
   if (!canHaveWorker() || isUnderWorker()) return
-  navigator.serviceWorker.addEventListener('message', ({ data }: MessageEvent<{ chat?: unknown }>) => {
-    if (typeof data.chat === 'string') store.dispatch({ type: 'lasting', change: { wantedChat: data.chat } })
-  })
+  followClicks(store)
   if (isRemote()) return register()
   addEventListener('appinstalled', register)
   const stop = store.subscribe(() => {

@@ -3,6 +3,7 @@ import { useRequest } from '../account/useRequest'
 import { inApp } from '../android/port'
 import { StayConnected } from '../android/StayConnected'
 import type { NotifySettings } from '../api/types'
+import { canPush } from '../installed/push'
 import { PushPart } from '../installed/PushDialog'
 import { isRemote } from '../state/desktop'
 import { Button } from '../ui/Button'
@@ -84,7 +85,7 @@ export function NotifyPart() {
     <div className="notify-settings">
       <p className="hint">{t('For all chats on this device. To mute one chat, use its menu.')}</p>
       <Settings />
-      {canNotify() && <Permission />}
+      {canNotify() && !(isWebapp() && canPush()) && <Permission />}
       {inApp() ? <StayConnected /> : (
         <section className="account-part" aria-labelledby={push}>
           <h3 id={push}>{t('Push notifications')}</h3>

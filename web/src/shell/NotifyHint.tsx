@@ -7,11 +7,18 @@ import type { State } from '../state/state'
 import { Button } from '../ui/Button'
 import { later } from '../ui/later'
 import { useLastValue } from '../ui/useLastValue'
+import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 import { useStore } from './context'
 import { canNotify } from './notify'
 
 const PushHint = later(async () => (await import('../installed/PushHint')).PushHint)
+const WakeHint = later(async () => (await import('../webapp/WakeHint')).WakeHint)
+const WakeOffer = later(async () => (await import('../webapp/WakeOffer')).WakeOffer)
+
+/** Whether the user has yet to say if this device wakes browsers, and one needs that. */
+const mayWake = ({ network, rooms }: State) => network?.wake_asked === false && network.mailboxes === true && !isWebapp() &&
+  Object.values(rooms).some(({ chat }) => chat.phase === 'live' && chat.members.some(({ browser }) => browser === true))
 
 const somebodyWrote = (state: State) =>
   Object.values(state.rooms).some(({ chat, last }) => last !== null && !isOwn(chat, chat.me, last))
@@ -20,6 +27,8 @@ const somebodyWrote = (state: State) =>
 export function NotifyHint({ children }: { children?: ReactNode }) {
   const wrote = useLastValue(useStore((state) => (!hasIcon(state) && somebodyWrote(state)) || null)) !== null
   const [open, setOpen] = useState(() => canNotify() && Notification.permission === 'default' && !storedAnswers.get('notify'))
+  if (useStore(mayWake)) return <WakeOffer />
+  if (isWebapp() && canPush()) return <WakeHint>{children}</WakeHint>
   if (isRemote() && canPush()) return <PushHint>{children}</PushHint>
   if (!open || !wrote) return children
   const done = () => {

@@ -7,6 +7,7 @@ import { partnerOf } from '../state/partner'
 import type { State } from '../state/state'
 import { harmlessName, harmlessText } from '../text/harmless'
 import { displayName, displayNames } from '../text/namesakes'
+import { isWebapp } from '../webapp/site'
 import { t, currentDirection, currentLanguage, inSentence } from '../words/words'
 
 type Note = NonNullable<Extract<LiveEvent, { type: 'notify' }>['detail']>
@@ -68,22 +69,40 @@ let works = true
 /** Whether this page may show notifications. */
 export const mayNotify = () => works && canNotify() && Notification.permission === 'granted'
 
-const shown = new Map<string, Notification>()
+const shown = new Map<string, { close(): void }>()
+
+/** Shows a notification through the service worker, which handles a click on it. A phone allows no other way. */
+async function showByWorker({ chat, title }: ChatNotification, options: NotificationOptions): Promise<void> {
+  const registration = await navigator.serviceWorker.getRegistration()
+  if (registration === undefined) throw new Error('there is no service worker')
+  const showing = registration.showNotification(title, { ...options, icon: '/icon-192.png', data: chat })
+  shown.set(chat, { close: () => void showing.then(() => closeByTag(chat)).catch(() => undefined) })
+  await showing
+}
+
+/** Closes the service worker's notifications with a tag. */
+export async function closeByTag(tag: string): Promise<void> {
+  const registration = await navigator.serviceWorker.getRegistration()
+  for (const notice of (await registration?.getNotifications({ tag })) ?? []) notice.close()
+}
+
+function showByPage({ chat, title }: ChatNotification, options: NotificationOptions, open: () => void): void {
+  const notice = new Notification(title, { ...options, icon: '/icon.svg' })
+  shown.set(chat, notice)
+  notice.addEventListener('click', () => {
+    window.focus()
+    open()
+    notice.close()
+  })
+}
 
 /** Shows a notification in place of the chat's last one. Unless it is silent, the system plays its own sound. */
 export function show(news: ChatNotification, silent: boolean, open: () => void): void {
-  const options = { body: news.body, dir: currentDirection(), lang: currentLanguage(), tag: news.chat, icon: '/icon.svg', renotify: news.corrects !== true, silent }
-  try {
-    const notice = new Notification(news.title, options)
-    shown.set(news.chat, notice)
-    notice.addEventListener('click', () => {
-      window.focus()
-      open()
-      notice.close()
-    })
-  } catch {
-    works = false // some browsers only allow this in a service worker
-  }
+  const options = { body: news.body, dir: currentDirection(), lang: currentLanguage(), tag: news.chat, renotify: news.corrects !== true, silent }
+  const byPage = async () => showByPage(news, options, open)
+  const byWorker = () => showByWorker(news, options)
+  const [first, second] = isWebapp() ? [byWorker, byPage] : [byPage, byWorker]
+  first().catch(second).catch(() => (works = false))
 }
 
 /** Closes the notifications of the chats that pass a test. */

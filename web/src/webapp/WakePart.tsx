@@ -5,6 +5,7 @@ import { canPush } from '../installed/push'
 import { useSession } from '../shell/context'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
+import { NobodyWakes } from './NobodyWakes'
 import { turnWakeOff, turnWakeOn } from './wake'
 
 /** The switch by which a member in a browser agrees to be woken by Web Push. */
@@ -28,6 +29,7 @@ export function WakePart() {
         <span>{t('Notify me')}</span>
       </label>
       <p id={hint} className="hint">{t('Members with the installed DeMes can then notify you, if they agree. Your browser’s maker sees when and from where, but no names or texts.')}</p>
+      {on && <NobodyWakes />}
       <ProblemText problem={problem} />
     </div>
   )

@@ -3,7 +3,9 @@ import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
 import type { Wake } from '../api/types'
 import { canPush } from '../installed/push'
+import { canHaveWorker, followClicks } from '../installed/registration'
 import { subscribeWith } from '../installed/subscription'
+import { closeByTag } from '../shell/notify'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
 import { t } from '../words/words'
@@ -45,19 +47,33 @@ export async function renewWake(api: Api): Promise<void> {
   if (wake.on) await subscribe(api, wake)
 }
 
-const devicesIn = ({ rooms }: State) => Object.values(rooms).flatMap(({ chat }) => chat.members.map(({ device }) => device)).join()
+/** Changes whenever the node may have replaced its key. */
+const occasionIn = ({ rooms }: State) => Object.values(rooms).map(({ chat }) => `${chat.woken} ${chat.members.map(({ device }) => device).join()}`).join()
 
-/** Renews the subscription whenever the members of a chat change, and whenever the page comes into view. */
+/** The tag of a push's notification, which names no chat. */
+const PUSH_TAG = 'demes'
+
+/** Renews the subscription when the node needs that, and whenever the page comes into view. Then it also closes the last push. */
 export function keepWakeCurrent({ api, store }: Session): void {
+  if (!canHaveWorker()) return
+  followClicks(store)
+  const wantedChat = new URLSearchParams(location.hash.slice(1)).get('chat') // a click has opened this page
+  if (wantedChat !== null) store.dispatch({ type: 'lasting', change: { wantedChat } })
   let last: Promise<void> = Promise.resolve()
   const renew = () => {
     last = last.then(() => renewWake(api)).catch(() => undefined) // it is retried at the next occasion
   }
   let known = ''
   store.subscribe(() => {
-    const devices = devicesIn(store.get())
-    if (devices !== known) renew()
-    known = devices
+    const occasion = occasionIn(store.get())
+    if (occasion !== known) renew()
+    known = occasion
   })
-  document.addEventListener('visibilitychange', () => document.hidden || renew())
+  const onVisible = () => {
+    if (document.hidden) return
+    renew()
+    closeByTag(PUSH_TAG).catch(() => undefined) // the user can dismiss it
+  }
+  document.addEventListener('visibilitychange', onVisible)
+  onVisible()
 }

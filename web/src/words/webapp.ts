@@ -99,6 +99,18 @@ export const webapp = {
     'Mitglieder mit installiertem DeMes können dich dann benachrichtigen, wenn sie zustimmen. Der Hersteller deines Browsers sieht, wann und woher, aber keine Namen oder Texte.',
     'آن‌گاه اعضایی که DeMes را نصب کرده‌اند، اگر موافق باشند، می‌توانند به شما اطلاع دهند. سازندهٔ مرورگرتان زمان و مبدأ را می‌بیند، اما نام‌ها و متن‌ها را نه.',
   ],
+  'Your browser’s maker then sees when a member notifies you, and from where, but no names or texts.': [
+    'Der Hersteller deines Browsers sieht dann, wann und woher dich ein Mitglied benachrichtigt, aber keine Namen oder Texte.',
+    'آن‌گاه سازندهٔ مرورگرتان می‌بیند که عضوی کِی و از کجا به شما اطلاع می‌دهد، اما نام‌ها و متن‌ها را نه.',
+  ],
+  'Nobody in {chats} notifies you yet while DeMes is closed. That needs a member who has installed DeMes, and agrees when it asks.': [
+    'In {chats} benachrichtigt dich noch niemand, solange DeMes geschlossen ist. Dazu braucht es ein Mitglied, das DeMes installiert hat und auf Nachfrage zustimmt.',
+    'در {chats} هنوز کسی وقتی DeMes بسته است به شما اطلاع نمی‌دهد. برای این کار عضوی لازم است که DeMes را نصب کرده باشد و هنگام پرسش موافقت کند.',
+  ],
+  'Somebody uses DeMes in a browser. Notify them of new messages?': [
+    'Jemand nutzt DeMes im Browser. Über neue Nachrichten benachrichtigen?',
+    'کسی از DeMes در مرورگر استفاده می‌کند. پیام‌های تازه به او اطلاع داده شود؟',
+  ],
   'Wake members who use a browser': ['Mitglieder wecken, die einen Browser nutzen', 'بیدار کردن اعضایی که از مرورگر استفاده می‌کنند'],
   'DeMes asks their browser’s maker, such as Apple or Google, to notify them. That company sees your IP address and when you write, but no names or texts.': [
     'DeMes bittet den Hersteller ihres Browsers, etwa Apple oder Google, sie zu benachrichtigen. Dieser sieht deine IP-Adresse und wann du schreibst, aber keine Namen oder Texte.',

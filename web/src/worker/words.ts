@@ -2,6 +2,7 @@
 const WORDS = {
   'You have new messages.': { de: 'Du hast neue Nachrichten.', fa: 'پیام‌های تازه دارید.' },
   'New message': { de: 'Neue Nachricht', fa: 'پیام تازه' },
+  'Open DeMes, so that notifications keep working.': { de: 'Öffne DeMes, damit Benachrichtigungen weiter ankommen.', fa: 'DeMes را باز کنید تا اعلان‌ها همچنان برسند.' },
   'DeMes can’t be reached': { de: 'DeMes ist nicht erreichbar', fa: 'DeMes در دسترس نیست' },
   'Your chats are on the computer that runs DeMes. Check that it is running there, and that this device is online.': {
     de: 'Deine Chats liegen auf dem Computer, auf dem DeMes läuft. Prüfe, ob es dort läuft und ob dieses Gerät online ist.',

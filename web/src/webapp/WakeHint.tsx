@@ -1,0 +1,56 @@
+import { type ReactNode, useEffect, useState } from 'react'
+import { useRequest } from '../account/useRequest'
+import { useSession, useStore } from '../shell/context'
+import type { State } from '../state/state'
+import { storedAnswers } from '../state/storage'
+import { Button } from '../ui/Button'
+import { ProblemText } from '../ui/ProblemText'
+import { t } from '../words/words'
+import { NobodyWakes, unwokenChats } from './NobodyWakes'
+import { turnWakeOn } from './wake'
+
+const hasCompany = ({ rooms }: State) => Object.values(rooms).some(({ chat }) => chat.members.length > 1)
+
+/** Whether the user has yet to dismiss a hint, and the function that does so. */
+function useUnanswered(question: string): [boolean, () => void] {
+  const [answered, setAnswered] = useState<string | null>(null)
+  const answer = () => {
+    storedAnswers.set(question)
+    setAnswered(question)
+  }
+  return [answered !== question && !storedAnswers.get(question), answer]
+}
+
+function Offer({ onAnswer }: { onAnswer: () => void }) {
+  const { api } = useSession()
+  const { problem, busy, run } = useRequest()
+  const turnOn = () => run(() => turnWakeOn(api).then(onAnswer))
+  return (
+    <section className="list-hint" aria-label={t('Notifications')}>
+      <p><strong>{t('Get notified about new messages?')}</strong> {t('Your browser’s maker then sees when a member notifies you, and from where, but no names or texts.')}</p>
+      <ProblemText problem={problem} />
+      <div className="account-buttons">
+        <Button look="primary" aria-busy={busy} onClick={() => busy || void turnOn()}>{t('Turn on')}</Button>
+        <Button look="quiet" onClick={onAnswer}>{t('Not now')}</Button>
+      </div>
+    </section>
+  )
+}
+
+/** Offers a browser's user notifications once, and then warns once of each chat in which nobody sends them. Otherwise it shows its children. */
+export function WakeHint({ children }: { children?: ReactNode }) {
+  const { api } = useSession()
+  const [isOff, setOff] = useState(false)
+  useEffect(() => void api.wake().then(({ on }) => setOff(!on), () => undefined), [api]) // the settings show a failure
+  const [isOffered, answerOffer] = useUnanswered('wake')
+  const [isWarned, answerWarning] = useUnanswered(`unwoken ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
+  const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]
+  if (isOff && isOffered && isShared && Notification.permission !== 'denied') return <Offer onAnswer={answerOffer} />
+  if (!isUnwoken || !isWarned) return children
+  return (
+    <section className="list-hint" aria-label={t('Notifications')}>
+      <NobodyWakes />
+      <div className="account-buttons"><Button look="quiet" onClick={answerWarning}>{t('Dismiss')}</Button></div>
+    </section>
+  )
+}

@@ -1,0 +1,65 @@
+import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
+import { afterEach, expect, it, vi } from 'vitest'
+import { show, withdraw } from '../shell/notify'
+import { NotifyHint } from '../shell/NotifyHint'
+import { chat, member, node } from '../testing/samples'
+import { withApi } from '../testing/withApi'
+
+afterEach(() => {
+  cleanup()
+  vi.unstubAllGlobals()
+  localStorage.clear()
+  document.head.innerHTML = ''
+})
+
+const hint = <NotifyHint>another hint</NotifyHint>
+const family = (more: object = {}) => chat({ title: 'Family', members: [member('alice'), member('bob', { browser: true })], ...more })
+
+/** Makes the page the browser app on a phone, where only the service worker shows notifications. */
+function onPhone() {
+  document.head.innerHTML = '<meta name="demes-webapp" content="{}">'
+  const shown = new Map()
+  const registration = {
+    pushManager: { getSubscription: async () => null, subscribe: async () => ({ toJSON: () => ({ endpoint: 'https://push.example/1' }) }) },
+    showNotification: async (title: string, options: NotificationOptions) => void shown.set(options.tag, { title, ...options }),
+    getNotifications: async ({ tag }: { tag: string }) => [{ close: () => shown.delete(tag) }],
+  }
+  vi.stubGlobal('navigator', { userAgent: 'A phone', serviceWorker: { ready: Promise.resolve(registration), getRegistration: async () => registration } })
+  vi.stubGlobal('PushManager', Object)
+  vi.stubGlobal('Notification', { permission: 'default', requestPermission: async () => 'granted' })
+  return shown
+}
+
+it.each([true, false])('shows and withdraws a notification through the service worker (browser app: %s)', async (isWebapp) => {
+  const shown = onPhone()
+  if (!isWebapp) document.head.innerHTML = ''
+  show({ chat: 'c1', title: 'Family', body: 'Come now' }, false, () => undefined)
+  await waitFor(() => expect(shown.get('c1')).toMatchObject({ title: 'Family', body: 'Come now', data: 'c1' }))
+  withdraw(() => true)
+  await waitFor(() => expect(shown.size).toBe(0))
+})
+
+it('subscribes with one tap, before anybody has written, and then says that nobody sends pushes', async () => {
+  onPhone()
+  const subscribeToWake = vi.fn(async () => undefined)
+  const { session } = withApi({ wake: async () => ({ on: false, key: 'AQID' }), subscribeToWake }, hint, [family()])
+  const becomes = (woken: string) => act(() => session.store.dispatch({ type: 'opened', node, chats: [family({ woken })], asOf: 1, at: 0 }))
+  fireEvent.click(await screen.findByRole('button', { name: 'Turn on' }))
+  await screen.findByText('another hint')
+  expect(subscribeToWake).toHaveBeenCalledWith('https://push.example/1')
+  becomes('nobody')
+  await screen.findByText(/Nobody in .?Family.? notifies you yet/)
+  becomes('members')
+  await screen.findByText('another hint')
+})
+
+it.each([['Turn on', true], ['No, thanks', false]])('asks an installed member once, when a browser is in a chat: %s', async (name, on) => {
+  const changeNetwork = vi.fn(async () => ({ mailboxes: true, wake_asked: true }))
+  const { session } = withApi({ changeNetwork }, hint, [chat()])
+  act(() => session.store.dispatch({ type: 'network', settings: { mailboxes: true, wake_asked: false } as never }))
+  await screen.findByText('another hint')
+  act(() => session.store.dispatch({ type: 'opened', node, chats: [family()], asOf: 1, at: 0 }))
+  fireEvent.click(await screen.findByRole('button', { name }))
+  await screen.findByText('another hint')
+  expect(changeNetwork).toHaveBeenCalledWith({ wake_browsers: on })
+})
