@@ -115,3 +115,27 @@ func TestSendSaysThatAMemberHasToAnswerAfterOffAndOn(t *testing.T) {
 		s.wantShown("send again", "when another member has opened DeMes")
 	})
 }
+
+func TestATextFromWhileTheMailboxWasOffIsShownAsPosted(t *testing.T) {
+	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+		bo := s.Add("Bo", canMail)
+		s.leftAlone(bo)
+		visitInTurn := func() {
+			s.ann.Stop()
+			bo.Start()
+			time.Sleep(6 * time.Second)
+			bo.Stop()
+			s.ann.Start()
+			s.server.Open(s.ann.Node)
+			time.Sleep(3 * time.Second)
+		}
+		s.run("chat", "mailbox", "off")
+		s.run("send", "off")
+		visitInTurn()
+		s.run("chat", "mailbox", "on")
+		s.run("send", "on")
+		visitInTurn()
+		time.Sleep(time.Minute)
+		s.wantShown("chat mailbox", "You can close DeMes")
+	})
+}
