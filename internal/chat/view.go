@@ -46,6 +46,7 @@ func (c *Chat) View() demes.ChatView {
 	}
 	shown.Show(&v)
 	v.Mailbox = len(c.mailbox.ProvisionalRelays(shown.Unsettled)) > 0
+	v.Mail, v.Unposted = c.mailbox.State(), c.mailbox.HasUnposted()
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
 	c.metadata.ShowRights(&v)
 	v.NextSeesAll = f.GivesEverything()

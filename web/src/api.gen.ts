@@ -2384,6 +2384,11 @@ export interface components {
             keys: components["schemas"]["Keys"];
             knocks?: components["schemas"]["Knock"][];
             latency: components["schemas"]["Latency"];
+            /**
+             * @description Why this device may lack what others have left in the mailbox: it is still connecting or reading, or no relay answers. Missing once it has read everything.
+             * @enum {string}
+             */
+            mail?: "updating" | "unreachable";
             /** @description The chat has a mailbox. This device uses it only if its network settings allow that. */
             mailbox?: boolean;
             /** @description The user may pin and unpin messages. */
@@ -2420,6 +2425,8 @@ export interface components {
             /** Format: int64 */
             term: number;
             title: string;
+            /** @description An offline member lacks a message of this device, and so does the mailbox. Others may have it. Ask the user to stay online. */
+            unposted?: boolean;
             untitled?: boolean;
             /**
              * Format: int64

@@ -16,6 +16,7 @@
 //	revocations.go passing on revocations
 //	copies.go      detecting that this device is an old copy
 //	receipts.go    delivery and read receipts
+//	exchange.go    what the user sees of reading and posting
 //	dispatch/      frames for one device
 //	enclosures.go  contents for one device; requester.go asks, responder.go answers, history_parts.go paces a history
 //	council.go     the part of a letter with which voters run Raft
@@ -104,6 +105,7 @@ type Mailbox struct {
 	copyCheck   copyCheck
 	revocations revocations
 	choice      choice
+	exchange    exchange
 	slips       [Lanes]SlipQueue
 
 	readers    *readers
@@ -432,6 +434,7 @@ func (m *Mailbox) Save() {
 	if m.read && !m.isParting() {
 		m.scheduleLetter()
 	}
+	m.notifyExchange()
 	if !m.stored.changed {
 		return
 	}

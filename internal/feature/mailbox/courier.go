@@ -48,6 +48,7 @@ type Courier struct {
 	invites   *openBox
 	guests    guests
 	reported  readStatus
+	isCutOff  bool // as last reported: no relay of the newest box answers
 	slipPosts [mailbox.Lanes]slipPost
 	busy      bool        // a background task waits for the rate limit, or posts
 	results   chan func() // the continuation of that task, to run when it has ended
@@ -231,6 +232,7 @@ func (co *Courier) run(ctx context.Context) {
 		}
 		plan := co.snapshot().plan
 		co.applyPlan(ctx, plan)
+		co.reportCutOff(ctx)
 		co.deliverLetters(ctx, plan.Version)
 		co.reviewFiles(ctx)
 		co.postSlips(ctx)
@@ -302,6 +304,15 @@ func (co *Courier) replace(ctx context.Context, was *openBox, want mailbox.Box) 
 		}
 	})
 	return b
+}
+
+// reportCutOff notifies the chat when all relays of its newest box have failed, and when one works again.
+func (co *Courier) reportCutOff(ctx context.Context) {
+	box := co.newest.Load()
+	isCutOff := box != nil && !slices.ContainsFunc(box.States(), mayDeliver)
+	if isCutOff != co.isCutOff && co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().SetUnreachable(isCutOff) }) {
+		co.isCutOff = isCutOff
+	}
 }
 
 // deliverLetters hands the chat the letters (messages) newly received from Nostr relays, and notifies the chat

@@ -1,0 +1,85 @@
+package mailbox
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+)
+
+// maxUnpostedScan limits how many of this device's newest events HasUnposted reads in search of a message.
+const maxUnpostedScan = 32
+
+// exchange is what the user sees of this device's exchange with the relays.
+type exchange struct {
+	unreachable bool // no relay of the newest box answers
+
+	// What the view was last notified of.
+	state  demes.MailState
+	own    uint64
+	posted span
+}
+
+// SetUnreachable records whether all relays of the newest box have failed.
+func (m *Mailbox) SetUnreachable(unreachable bool) { m.exchange.unreachable = unreachable }
+
+// State returns why this device may lack what the members have posted, or "" if it has read it all or uses no mailbox.
+func (m *Mailbox) State() demes.MailState {
+	switch {
+	case !m.IsOn() || !m.active || m.read:
+		return ""
+	case m.exchange.unreachable:
+		return demes.MailUnreachable
+	}
+	return demes.MailUpdating
+}
+
+// HasUnposted reports whether a message of this device is neither at a relay nor with an offline member who reads
+// the mailbox.
+func (m *Mailbox) HasUnposted() bool {
+	if !m.IsOn() {
+		return false
+	}
+	id := demes.EventID{Device: m.facts.Self(), Seq: m.lastSeqOf(m.facts.Self())}
+	for range min(id.Seq, maxUnpostedScan) {
+		entry := journal.Entry{Event: m.facts.Pending().Get(id)}
+		if entry.Event == nil {
+			entry, _, _ = m.facts.Store().Event(m.facts.ChatID(), id) // an error ends the chat
+		}
+		if entry.Event == nil || !m.readers.isNeeded(id, entry.Index) {
+			return false
+		}
+		if entry.Event.Kind == demes.KindMessage {
+			return m.isAwaitedByMail(entry)
+		}
+		id.Seq--
+	}
+	return false
+}
+
+// isAwaitedByMail reports whether an offline member who reads the mailbox lacks a message. It also goes by the
+// delivery receipts, because the recipients are updated only while the box is read.
+func (m *Mailbox) isAwaitedByMail(message journal.Entry) bool {
+	for d, member := range m.facts.State().Members {
+		if m.peers.IsConnected(d) || !m.IsReadBy(d) {
+			continue
+		}
+		joinedLater := message.Index != 0 && member.SinceIndex >= message.Index
+		isDelivered := message.Position != 0 && m.reads.HeldBy(d) >= message.Position
+		if !joinedLater && !isDelivered && !m.readers.holds(d, m.stored.Recipients[d], message.Event.ID, message.Index) {
+			return true
+		}
+	}
+	return false
+}
+
+// notifyExchange has the view rebuilt if State or HasUnposted may have changed.
+func (m *Mailbox) notifyExchange() {
+	self, now := m.facts.Self(), exchange{unreachable: m.exchange.unreachable}
+	if m.IsOn() {
+		now.state, now.own, now.posted = m.State(), m.lastSeqOf(self), m.stored.Posted[self]
+	}
+	if now != m.exchange {
+		m.exchange = now
+		m.out.Notify(session.Notice{Kind: session.NoticeMembers})
+	}
+}
