@@ -34,7 +34,7 @@ export function AppCard({ message, app, file }: { message: Message; app: App; fi
   const [starting, setStarting] = useState(false)
   const hasApps = useCan('mini_apps')
   const canRun = hasApps && message.state_missing !== true
-  const whyNot = hasApps ? t('This device lacks what was done here before you joined, so you can’t open it.') : t('This needs the installed DeMes')
+  const whyNot = hasApps ? t('This device lacks what was done here before you joined, so you can’t open it.') : t('Mini apps don’t run in a browser.')
   const start = async (place?: string) => {
     setStarting(true)
     await session.attempt(session.api.startApp(message.chat, message.id).then((run) => session.store.dispatch({ type: 'app', app: { message, place, ...run } })))

@@ -7,6 +7,7 @@ import { useCalls, useChat } from './useCalls'
 const OwnStrip = soon(async () => (await import('./Strips')).OwnStrip)
 const ElsewhereStrip = soon(async () => (await import('./Strips')).ElsewhereStrip)
 const VoiceStrip = soon(async () => (await import('../files/VoiceStrip')).VoiceStrip)
+const LeftOutDialog = soon(async () => (await import('./LeftOutDialog')).LeftOutDialog)
 const Ringing = soon(async () => (await import('./Ringing')).Ringing)
 
 function SwitchDialog() {
@@ -29,11 +30,13 @@ export function CallsAnywhere() {
   const own = useCalls((calls) => calls.own)
   const isJoined = useCalls(({ views }) => views.joined() !== undefined)
   const ringing = useChat(useCalls((calls) => calls.ringing()?.chat))
+  const warned = useChat(useCalls((calls) => calls.warning?.chat))
   return (
     <>
       {own !== null ? <OwnStrip own={own} /> : isJoined && <ElsewhereStrip />}
       <VoiceStrip />
       {ringing !== undefined && <Ringing chat={ringing} />}
+      {warned !== undefined && <LeftOutDialog chat={warned} />}
       <SwitchDialog />
     </>
   )

@@ -6,6 +6,7 @@ import type { Chat } from '../api/types'
 import { type MicrophoneUser, releaseMicrophone, takeMicrophone } from '../files/soundOwner'
 import { setAskBeforeLeaving } from '../shell/leaving'
 import { can } from '../state/capabilities'
+import { people } from '../state/people'
 import { canPost } from '../state/rights'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
@@ -23,6 +24,9 @@ export function canJoinCall(chat: Chat): boolean {
 
 export const canStartCall = (chat: Chat) => canJoinCall(chat) && canPost(chat, chat.me)
 
+/** The others who have only browsers, which cannot be in a call. */
+export const leftOutOfCalls = (chat: Chat) => people(chat, chat.me).filter(({ you, devices }) => !you && devices.every(({ browser }) => browser === true))
+
 /** Whether the page still has a chat to be in a call of. */
 function isOpen({ gate, quit, rooms }: State, id: string): boolean {
   const chat = rooms[id]?.chat
@@ -35,6 +39,8 @@ export class Calls {
   own: OwnCallState | null = null
   /** The chat whose call the user wants while in another one. The page asks first. */
   wanted: string | null = null
+  /** The call that the user wants to start although some cannot take part. The page names them first. */
+  warning: { chat: string; manner: Manner } | null = null
   readonly #session: Session
   readonly #listeners = new Set<() => void>()
   #call: OwnCall | null = null
@@ -61,8 +67,23 @@ export class Calls {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Starts or joins the call of a chat, unless that would end another one. */
+  /** Starts or joins the call of a chat, unless the user has to be warned first. */
   ask(chat: string, manner: Manner = 'voice'): void {
+    const room = this.#session.store.get().rooms[chat]
+    const isNew = this.views.goingOn(chat) === undefined && this.own?.chat !== chat
+    if (room === undefined || !isNew || leftOutOfCalls(room.chat).length === 0) return this.#joinUnlessBusy(chat, manner)
+    this.warning = { chat, manner }
+    this.#changed()
+  }
+
+  endWarning(goesOn: boolean): void {
+    const { warning } = this
+    this.warning = null
+    this.#changed()
+    if (goesOn && warning !== null) this.#joinUnlessBusy(warning.chat, warning.manner)
+  }
+
+  #joinUnlessBusy(chat: string, manner: Manner): void {
     const current = this.own?.chat ?? this.views.joined()?.chat
     if (current === undefined || current === chat) return this.join(chat, manner)
     this.wanted = chat

@@ -46,6 +46,20 @@ it.each<[string, Partial<Chat>]>([
   expect([button('Start a call'), session.calls.own]).toEqual([null, null])
 })
 
+it('names who has only a browser before a call starts, and calls the others on request', async () => {
+  const { session } = await show({ members: [member('alice'), member('bob'), member('cy', { browser: true })] })
+  await click('Start a call')
+  expect([screen.getByRole('dialog').textContent, session.calls.own]).toEqual([expect.stringMatching(/browser.?cy.? can’t take part/u), null])
+  await click('Call the others')
+  expect(session.calls.own?.chat).toBe('c1')
+})
+
+it('starts no call that nobody could take part in', async () => {
+  const { session } = await show({ members: [member('alice'), member('cy', { browser: true })] })
+  press('KeyC')
+  expect([screen.getByRole('dialog').textContent, session.calls.own]).toEqual([expect.not.stringContaining('Call the others'), null])
+})
+
 it('lets a member join but not start where only admins post', async () => {
   const { set } = await show({ members: [member('alice'), member('bob')], settings: { ...chat().settings, admins_post: true } })
   expect(button('Start a call')).toBeNull()

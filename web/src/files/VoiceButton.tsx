@@ -1,15 +1,17 @@
 import { useEffect, useRef, useState } from 'react'
 import { useCan, useSession, useStore } from '../shell/context'
 import { IconButton } from '../ui/Button'
+import { soon } from '../ui/later'
 import { t } from '../words/words'
 import { Bars } from './Bars'
-import { playingTime } from './kinds'
 import { MAX_MAILED } from './limit'
-import { microphoneProblem, record } from './recording'
+import { microphoneProblem, type Progress, record } from './recording'
 import { setAskBeforeLeaving } from '../shell/leaving'
 import { attach } from './uploads'
 
 export { canRecord } from './recording'
+
+const RecorderTime = soon(async () => (await import('./RecorderTime')).RecorderTime)
 
 /** So many of the latest levels fill the widest field. */
 const SHOWN_LEVELS = 150
@@ -36,12 +38,12 @@ interface VoiceButtonProps {
 /** Records a voice message. It is sent at once, or attached, so that the user can listen to it first. */
 export function VoiceButton(props: VoiceButtonProps) {
   const session = useSession()
-  const maxBytes = useCan('connections') ? undefined : MAX_MAILED
+  const maxBytes = useCan('connections') ? Infinity : MAX_MAILED
   const mailLimit = useStore((state) => Math.min(...(state.rooms[props.chat]?.chat.members ?? []).map((member) => member.mail_limit ?? Infinity)))
   const latest = useRef(props)
   latest.current = props
   const current = useRef<Take>(null)
-  const [shown, setShown] = useState<{ ms: number; levels: number[] } | null>(null)
+  const [shown, setShown] = useState<{ progress: Progress; levels: number[] } | null>(null)
   const recording = shown !== null
   useEffect(() => {
     setAskBeforeLeaving(current, recording)
@@ -65,7 +67,7 @@ export function VoiceButton(props: VoiceButtonProps) {
     current.current = own
     try {
       own.stop = await record({
-        onLevels: (levels) => setShown({ ms: levels.at(-1)?.at ?? 0, levels: levels.slice(-SHOWN_LEVELS).map(({ level }) => level) }),
+        onLevels: (levels, progress) => setShown({ progress, levels: levels.slice(-SHOWN_LEVELS).map(({ level }) => level) }),
         onEnd: (recorded) => {
           current.current = null
           setShown(null)
@@ -74,14 +76,14 @@ export function VoiceButton(props: VoiceButtonProps) {
           if (recorded !== null && own.ending === 'send' && recorded.file.size <= mailLimit) latest.current.onSend()
           if (own.abandoned !== true) requestAnimationFrame(latest.current.onAttached) // the field is hidden until then
         },
-      }, maxBytes)
+      }, maxBytes, Math.min(maxBytes, mailLimit) < Infinity)
     } catch (error) {
       current.current = null
       return session.report(microphoneProblem(error))
     }
     if (own.stop === undefined) current.current = null
     else if (own.abandoned === true) end('discard')
-    else setShown({ ms: 0, levels: [] })
+    else setShown({ progress: { ms: 0, bytes: 0, measuredMs: 0 }, levels: [] })
   }
 
   if (shown === null) return <IconButton label={t('Record a voice message')} icon="microphone" className="composer-voice" onClick={() => void start()} />
@@ -95,7 +97,7 @@ export function VoiceButton(props: VoiceButtonProps) {
       }}
     >
       <IconButton label={t('Discard the recording')} keys="Esc" icon="trash" className="composer-voice" onClick={() => end('discard')} />
-      <span className="recorder-time" role="timer">{playingTime(shown.ms / 1000)}</span>
+      <RecorderTime chat={props.chat} progress={shown.progress} maxBytes={maxBytes} mailLimit={mailLimit} />
       <Bars levels={[...Array<number>(SHOWN_LEVELS - shown.levels.length).fill(0), ...shown.levels]} played={1} fit="xMaxYMid slice" />
       <IconButton label={t('Stop recording')} icon="stop" className="composer-voice recorder-stop" autoFocus onClick={() => end('keep')} />
       <IconButton label={t('Send')} icon="send" className="composer-send" onClick={() => end('send')} />

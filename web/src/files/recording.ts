@@ -14,9 +14,28 @@ const MEASURE_EVERY_MS = 80
 /** A recording that was forgotten stops after an hour. It is kept, and not sent. */
 const LONGEST_MS = 3_600_000
 
-/** A recording with a size limit is measured this often. It stops in time for one more part, also at four times the bit rate. */
+/** A recording whose size matters is measured this often. It stops in time for one more part, also at four times the bit rate. */
 const PART_MS = 1_000
 const LAST_PART_BYTES = 20_000
+
+/** How far a recording has come. */
+export interface Progress {
+  ms: number
+  /** Its size and its length when it was last measured. */
+  bytes: number
+  measuredMs: number
+}
+
+/** The container adds a little to the bit rate. */
+const BYTES_PER_MS = (1.05 * BITS_PER_SECOND) / 8_000
+/** Before this, the header would spoil the measured rate. */
+const STEADY_AFTER_MS = 10_000
+
+/** Returns the length in milliseconds at which a recording comes near a size. A browser may ignore the bit rate that it is asked for. */
+export function lengthLimit(maxBytes: number, { bytes, measuredMs }: Progress): number {
+  const rate = Math.max(BYTES_PER_MS, bytes / Math.max(measuredMs, STEADY_AFTER_MS))
+  return Math.min(LONGEST_MS, (maxBytes - LAST_PART_BYTES) / rate)
+}
 
 export interface Recorded {
   file: File
@@ -24,7 +43,7 @@ export interface Recorded {
 }
 
 interface Listener {
-  onLevels: (levels: readonly Level[]) => void
+  onLevels: (levels: readonly Level[], progress: Progress) => void
   /** Also called if the microphone goes away. null: nothing was recorded. */
   onEnd: (recorded: Recorded | null) => void
 }
@@ -59,9 +78,9 @@ class InCall extends Error {}
 
 /**
  * Starts to record, and returns the function that stops it; undefined if a call began while the browser asked. A later call stops it,
- * and so does coming near `maxBytes`.
+ * and so does coming near `maxBytes`. Its size is measured only if `isMeasured`.
  */
-export async function record({ onLevels, onEnd }: Listener, maxBytes?: number): Promise<(() => void) | undefined> {
+export async function record({ onLevels, onEnd }: Listener, maxBytes = Infinity, isMeasured = maxBytes < Infinity): Promise<(() => void) | undefined> {
   let [isOusted, stream] = [false, null as MediaStream | null]
   const user = { giveWay: () => void (isOusted = true) }
   const release = () => {
@@ -77,17 +96,20 @@ export async function record({ onLevels, onEnd }: Listener, maxBytes?: number): 
     const stop = () => void (recorder.state !== 'inactive' && recorder.stop())
     const parts: Blob[] = []
     const levels: Level[] = []
-    recorder.start(maxBytes === undefined ? undefined : PART_MS)
+    recorder.start(isMeasured ? PART_MS : undefined)
+    let measured = { bytes: 0, measuredMs: 0 }
     const begin = performance.now()
     const timer = setInterval(() => {
       const at = performance.now() - begin
       levels.push({ at, level: loudness.level() })
-      onLevels(levels)
-      if (at >= LONGEST_MS) stop()
+      const progress = { ...measured, ms: at }
+      onLevels(levels, progress)
+      if (at >= lengthLimit(maxBytes, progress)) stop()
     }, MEASURE_EVERY_MS)
     recorder.addEventListener('dataavailable', ({ data }) => {
       parts.push(data)
-      if (maxBytes !== undefined && new Blob(parts).size > maxBytes - LAST_PART_BYTES) stop()
+      measured = { bytes: measured.bytes + data.size, measuredMs: performance.now() - begin }
+      if (measured.bytes > maxBytes - LAST_PART_BYTES) stop()
     })
     recorder.addEventListener('stop', () => {
       const length = Math.min(LONGEST_MS, Math.max(1, Math.round(performance.now() - begin)))

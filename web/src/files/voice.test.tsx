@@ -1,12 +1,14 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import { draw } from '../testing/draw'
+import { preloadParts } from '../ui/later'
 import { Attachments } from './Attachments'
 import { microphoneProblem } from './recording'
 import { useUploads } from './uploads'
 import { VoiceButton } from './VoiceButton'
 import { barsOf, waveformOf } from './waveform'
 
+beforeAll(preloadParts)
 afterEach(() => {
   cleanup()
   vi.unstubAllGlobals()

@@ -14,7 +14,7 @@ export function EvictionHint({ onBackup, children }: { onBackup: () => void; chi
   }
   return (
     <aside className="words-hint" aria-label={t('Backup')}>
-      <p>{t('This browser may delete your chats when it needs space.')}</p>
+      <p>{t('This browser may delete your chats. A private window always does.')}</p>
       <div className="account-buttons">
         <Button look="primary" onClick={onBackup}>{t('Save a backup')}</Button>
         <Button look="quiet" onClick={dismiss}>{t('Dismiss')}</Button>

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import type { Invite, Node } from '../api/types'
+import { CallLine } from '../calls/CallLine'
 import { AddMenu } from '../chat/AddMenu'
 import { ChatBar } from '../chat/ChatBar'
 import { Composer } from '../chat/Composer'
@@ -13,7 +14,7 @@ import { InviteCard } from '../members/InviteCard'
 import { inviteSentences } from '../members/inviteWords'
 import { Members } from '../members/Members'
 import { draw } from '../testing/draw'
-import { after, chat, member, node, roomOf } from '../testing/samples'
+import { after, chat, member, message, node, roomOf } from '../testing/samples'
 import { invitation, shortInvitation } from '../text/invitation'
 
 afterEach(cleanup)
@@ -37,6 +38,11 @@ it('calls nobody offline and offers no call on a node without connections', () =
   expect(container.textContent).toContain('2 members')
   expect(container.textContent).not.toMatch(/offline|online|Not connected/u)
   expect(screen.queryByRole('button', { name: 'Start a call' })).toBeNull()
+})
+
+it('says why a browser cannot join a call', () => {
+  const { container } = show(IN_BROWSER, chat(), <CallLine message={message('bob', 1, { call: {} })} />)
+  expect(container.textContent).toContain('Calls don’t work in a browser')
 })
 
 it('tells an installed member who uses a browser, and does not call them offline', () => {
