@@ -82,11 +82,11 @@ export function NameForm({ starts, onSubmit }: { starts: boolean; onSubmit: (int
         <div id="consent" className="stack">
           <p className="hint">{t('Messages travel, encrypted, through public servers run by others, which see your IP address, and when and how much is sent.')}</p>
           <p className="hint">{t('In a browser, DeMes comes from a website. Whoever controls that site could read this chat.')}</p>
+          {mayBeEvicted.useValue() && <p className="hint"><strong>{t('This browser may delete your chats. A private window always does.')}</strong></p>}
         </div>
         <Button look="primary" type="submit" aria-describedby="consent" disabled={!isComplete}>{starts ? t('Agree and start') : t('Agree and join')}</Button>
       </form>
       <DownloadBar />
-      {mayBeEvicted.useValue() && <p className="hint">{t('This browser may delete your chats. A private window always does.')}</p>}
     </Screen>
   )
 }

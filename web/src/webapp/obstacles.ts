@@ -53,7 +53,8 @@ const CHROMIUM_DISK_QUOTA = 10 * 1024 ** 3
 
 /**
  * Guesses whether this is a private window of Chromium, whose file system works but is deleted with the window. The guess is
- * wrong on a very small disk, and on a computer with very much memory.
+ * wrong on a very small disk, on a computer with very much memory, and where Chromium reports one quota for all windows. So the
+ * name form warns whenever persistent storage is refused, as it is in every private window.
  */
 export async function seemsPrivate(): Promise<boolean> {
   if (!('userAgentData' in navigator)) return false

@@ -11,6 +11,7 @@ import { type Introduction, Invited, NameForm, Visitor, type Wish } from './Entr
 import { findInvitation, type Invitation } from './invite'
 import { type NodePort, preload, startNode } from './node/bridge'
 import { supervise } from './node/supervisor'
+import { isNewcomer } from './newcomer'
 import { browserObstacle, hasProfile, seemsPrivate, storageObstacle } from './obstacles'
 import { requestPersistence } from './persistence'
 import { RestoreFirst } from './RestoreFirst'
@@ -35,7 +36,7 @@ function reportLifecycle(port: NodePort): void {
   document.addEventListener('visibilitychange', () => (document.hidden ? port.hidden() : port.check()))
   document.addEventListener('resume', () => port.check())
   addEventListener('pagehide', () => port.hidden())
-  for (const type of ['pageshow', 'online']) addEventListener(type, () => port.check())
+  for (const type of ['pageshow', 'online', 'offline']) addEventListener(type, () => port.check())
 }
 
 const offerInvitation = ({ store }: Session, link: string) => store.dispatch({ type: 'lasting', change: { invitedBy: link } })
@@ -113,12 +114,15 @@ class Webapp {
   }
 
   /** Starts the node, asks a new user for their name meanwhile, and shows the messenger. */
-  async #enter(wish: Wish, isReturning: boolean): Promise<void> {
+  async #enter(given: Wish, isReturning: boolean): Promise<void> {
     void requestPersistence()
     const tookOver = await this.#becomeActiveTab()
     this.#port = this.#startNode()
-    const isNewUser = !isReturning && wish.kind !== 'restore'
-    const introduction = isNewUser ? await this.#ask<Introduction>((submit) => <NameForm starts={wish.kind === 'start'} onSubmit={submit} />) : null
+    this.#show(<Loading tookOver={tookOver} />)
+    const isNew = !isReturning || (await isNewcomer(portTransport(await this.#port)))
+    const wish = isNew && given.kind === 'open' ? await this.#askWish(null, false) : given
+    const needsName = isNew && wish.kind !== 'restore'
+    const introduction = needsName ? await this.#ask<Introduction>((submit) => <NameForm starts={wish.kind === 'start'} onSubmit={submit} />) : null
     this.#show(<Loading tookOver={tookOver} />)
     const port = await this.#port
     if (this.#isOver) return
