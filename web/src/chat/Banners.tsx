@@ -1,7 +1,7 @@
 import { RevokedHere, RevokedMembers } from '../account/Revoked'
 import type { Chat, Progress } from '../api/types'
 import { ownProblem } from '../state/apart'
-import { isHostStalled } from '../state/waiting'
+import { isHostStalled } from '../state/host'
 import { Icon } from '../ui/Icon'
 import { UpdateLink } from '../ui/ProjectLink'
 import { fromNode } from '../words/fromNode'

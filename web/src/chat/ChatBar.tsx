@@ -16,11 +16,14 @@ import { displayName } from '../text/namesakes'
 import { formatDuration, formatList, lastSeen } from '../text/time'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { soon } from '../ui/later'
 import { Name } from '../ui/Name'
 import { tRich, t } from '../words/words'
 import { ChatFace } from './ChatFace'
 import { ChatMenu } from './ChatMenu'
 import { whyOver } from './over'
+
+const ChatStaleness = soon(async () => (await import('../mailbox/Staleness')).ChatStaleness)
 
 /** Here another button would leave the title no room, so "Invite" is in the menu. */
 const NARROW_BAR = '(max-width: 30rem)'
@@ -87,6 +90,7 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
   const invite = live && isGroup(chat) ? onInvite : undefined
   const isNarrow = useMedia(NARROW_BAR)
   const about = partner !== undefined ? () => openCard?.(partner) : onDetails
+  const who = <Presence chat={chat} me={me} names={names} />
   return (
     <header className="bar">
       <IconButton label={t('All chats')} icon="back" className="only-narrow" onClick={() => session.select(null)} />
@@ -98,7 +102,7 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
           <h1 className="bar-title"><bdi role="presentation" className="person-link" onClick={about}>{title}</bdi></h1>
           <Timer seconds={chat.settings.disappear_after_s} />
         </div>
-        <p className="bar-sub"><span><Presence chat={chat} me={me} names={names} /></span> <Crown chat={chat} me={me} names={names} /></p>
+        <p className="bar-sub"><span>{chat.mail === undefined ? who : <ChatStaleness chat={chat}>{who}</ChatStaleness>}</span> <Crown chat={chat} me={me} names={names} /></p>
       </div>
       <CallButton chat={chat} />
       <IconButton label={t('Search messages')} keys="Ctrl+F" icon="search" onClick={onSearch} />

@@ -5,7 +5,6 @@ import { PinnedBar } from '../board/PinnedBar'
 import { ChatCall } from '../calls/ChatCall'
 import { RankingProvider } from '../host/RankingProvider'
 import { Knocks } from '../lobby/Knocks'
-import { MailLine } from '../mailbox/MailLine'
 import { PersonCards } from '../members/PersonCards'
 import { Partner } from '../members/PersonLink'
 import { ScheduledLine } from '../scheduled/ScheduledLine'
@@ -26,12 +25,13 @@ import { BlockedBar } from './BlockedBar'
 import { ChatBar } from './ChatBar'
 import { Composer } from './Composer'
 import { Typing } from './Typing'
-import { UnreachableLine } from './UnreachableLine'
-import { WaitingLine } from './WaitingLine'
 import { whyOver } from './over'
 import { useComposerTarget } from './useComposerTarget'
 
 const KeeperHint = soon(async () => (await import('../keeper/KeeperHint')).KeeperHint)
+const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine)
+const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
+const WaitingLine = soon(async () => (await import('./WaitingLine')).WaitingLine)
 const MailboxHint = soon(async () => (await import('../mailbox/MailboxHint')).MailboxHint)
 const Panel = later(async () => (await import('../members/Panel')).Panel)
 const InviteDialog = laterDialog(async () => (await import('../members/InviteDialog')).InviteDialog)

@@ -1,5 +1,5 @@
 import { useKnowsPresence } from '../shell/presence'
-import { useEffect, useState } from 'react'
+import { useState } from 'react'
 import { useStore } from '../shell/context'
 import { usesMailbox } from '../state/mailbox'
 import type { Room } from '../state/state'
@@ -9,6 +9,7 @@ import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { isTouchScreen } from '../ui/touchScreen'
 import { laterDialog } from '../ui/later'
+import { useLasting } from '../ui/useLasting'
 import { t } from '../words/words'
 
 const KeeperGuide = laterDialog(async () => (await import('./KeeperGuide')).KeeperGuide)
@@ -16,23 +17,13 @@ const KeeperGuide = laterDialog(async () => (await import('./KeeperGuide')).Keep
 /** Everybody seems offline for a moment when DeMes starts or the host changes. */
 export const PATIENCE_MS = 3_000
 
-function useLasting(holds: boolean): boolean {
-  const [lasted, setLasted] = useState(false)
-  useEffect(() => {
-    if (!holds) return setLasted(false)
-    const timer = setTimeout(() => setLasted(true), PATIENCE_MS)
-    return () => clearTimeout(timer)
-  }, [holds])
-  return holds && lasted
-}
-
 /** Explains keepers while messages wait for people who are offline, until the user has had enough of that. */
 export function KeeperHint({ room, names, me }: { room: Room; names: Map<string, string>; me: string }) {
   const [dismissed, setDismissed] = useState(() => storedAnswers.get('keeper'))
   const [guiding, setGuiding] = useState(false)
   const knows = useKnowsPresence()
   const byMail = useStore((state) => usesMailbox(state, room.chat))
-  const shown = useLasting(knows && !dismissed && !byMail && lacksKeeper(room, me))
+  const shown = useLasting(knows && !dismissed && !byMail && lacksKeeper(room, me), PATIENCE_MS)
   const hasKeeper = room.chat.members.some((member) => member.keeper)
   const dismiss = () => {
     storedAnswers.set('keeper')

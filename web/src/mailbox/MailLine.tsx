@@ -5,10 +5,14 @@ import { useIsConnected } from '../shell/presence'
 import { undelivered, usesMailbox } from '../state/mailbox'
 import type { Room } from '../state/state'
 import { Icon } from '../ui/Icon'
+import { useLasting } from '../ui/useLasting'
 import { t } from '../words/words'
 import { invitedSign, mailedSign, unsentSign } from './signs'
 
-/** Says below the messages whether DeMes can be closed, while some of the user's have reached nobody. It is silent during a call, which closing would end. */
+/** A message that some have got is posted for the others within this time. */
+export const POSTING_MS = 5_000
+
+/** Says below the messages whether DeMes can be closed, while some of the user's have not reached everybody or the mailbox. It is silent during a call, which closing would end. */
 export function MailLine({ room, names }: { room: Room; names: Map<string, string> }) {
   const { chat } = room
   const uses = useStore((state) => usesMailbox(state, chat))
@@ -22,12 +26,14 @@ export function MailLine({ room, names }: { room: Room; names: Map<string, strin
   const unsent = queued || waits.has('posting') || (invited === null && waiting.some((message) => message.mailed !== true))
   // With somebody online, a message is there in a moment.
   const needsMailbox = waits.has('posting') || waiting.some((message) => message.mailed === true)
-  const shown = uses && isConnected && (needsMailbox || (alone && waiting.length > 0))
+  const lacksSome = useLasting(chat.unposted === true && chat.phase === 'live', POSTING_MS)
+  const shown = uses && isConnected && (needsMailbox || lacksSome || (alone && waiting.length > 0))
   const deferred = waits.has('later') ? t('Files go out over the next days, when DeMes is open.') : t('A file goes out tomorrow, when DeMes is open.')
   const posted = waits.has('later') || waits.has('tomorrow') ? deferred : mailedSign(chat, names)
+  const sent = lacksSome ? t('Not sent to everybody yet. Keep DeMes open.') : invited ?? posted
   return (
     <div role="status" className="mail-line">
-      {shown && !inCall && <p><Icon name={unsent ? 'clock' : 'mailbox'} /><span>{unsent ? unsentSign(chat) : invited ?? posted}</span></p>}
+      {shown && !inCall && <p><Icon name={unsent || lacksSome ? 'clock' : 'mailbox'} /><span>{unsent ? unsentSign(chat) : sent}</span></p>}
     </div>
   )
 }

@@ -15,6 +15,7 @@ import { UserMenu } from './UserMenu'
 import type { DialogName } from './useShortcuts'
 
 const Returning = soon(async () => (await import('./Returning')).Returning)
+const ListStaleness = soon(async () => (await import('../mailbox/Staleness')).ListStaleness)
 const WaitingJoins = soon(async () => (await import('./WaitingJoins')).WaitingJoins)
 
 export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (dialog: DialogName) => void }) {
@@ -22,6 +23,7 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
   const selected = useStore((state) => state.selected)
   const isRejoining = useStore((state) => state.returning.length > 0)
   const hasJoins = useStore((state) => state.joins.length > 0)
+  const mayBeStale = Object.values(rooms).some(({ chat }) => chat.mail !== undefined)
   const [showArchived, setShowArchived] = useState(false)
   const chosen = chosenFolder.useValue()
   const folder = useMemo(() => shownFolder(rooms, chosen), [rooms, chosen])
@@ -32,7 +34,7 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
     <nav className="list" aria-label={t('Chats')} data-region tabIndex={-1}>
       <header className="list-head">
         <Logo />
-        <span className="list-brand">DeMes</span>
+        <span className="list-brand">DeMes {mayBeStale && <ListStaleness />}</span>
         <IconButton label={t('Start or join a chat')} keys="Alt+N" icon="plus" onClick={() => onOpen('new')} />
       </header>
       <ListSearch focusCount={focusCount}>

@@ -1,6 +1,6 @@
 import type { Join } from '../api/types'
 import { Question, useUnasked } from '../mailbox/Question'
-import { mailedJoinSign } from '../mailbox/signs'
+import { useJoinSign } from '../mailbox/useJoinSign'
 import { cancelJoin, hasFailed } from '../state/joining'
 import { harmlessLine, harmlessName } from '../text/harmless'
 import { formatDate } from '../text/time'
@@ -35,11 +35,11 @@ function FailedJoin({ join }: { join: Join }) {
 function WaitingJoin({ join }: { join: Join }) {
   const session = useSession()
   const { expires_at: until } = join
-  const mailed = mailedJoinSign(join) // it has the deadline
+  const { mailed, isEarly } = useJoinSign(join) // it has the deadline
   return (
     <li className="returning">
       <Title join={join} />
-      <span className="hint" role="status">{mailed ?? progressOf(join)}</span>
+      <span className="hint" role="status">{isEarly ? t('Waiting for a member to let you in.') : mailed ?? progressOf(join)}</span>
       {until !== undefined && mailed === null && <span className="hint">{t('DeMes keeps trying until {date}.', { date: formatDate(until) })}</span>}
       <Button look="quiet" onClick={() => cancelJoin(session, join.join)}>{t('Cancel')}</Button>
     </li>

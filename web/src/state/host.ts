@@ -10,6 +10,11 @@ const MAX_ADJACENT_LINES = 3
 /** Whether a chat's host is shown outside its panel: in a group that has other people. */
 export const showsHost = (chat: Chat) => chat.phase === 'live' && isGroup(chat) && people(chat, chat.me).length > 1
 
+/** Whether the chat has a host that has long done nothing for this device. */
+export function isHostStalled(chat: Chat): boolean {
+  return chat.can_continue?.some((device) => device.device === chat.host?.device) === true
+}
+
 /** Returns the changes of host that get a line among the messages. */
 export function listedHostChanges(chat: Chat): HostChange[] {
   if (!showsHost(chat)) return []

@@ -3,6 +3,7 @@ import type { Chat, Device } from '../api/types'
 import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
 import { currentLanguage, t } from '../words/words'
+import { isHostStalled } from './host'
 import { awaitsPosition } from './messages'
 import { accountOf, isBeingRemoved, isOwn, isSamePerson, people } from './people'
 import type { Room } from './state'
@@ -29,11 +30,6 @@ export interface Waiting extends Missing {
   words: string
   /** Nothing can be sent, whoever else is online. The line then offers to continue; the details always do. */
   stuck: boolean
-}
-
-/** Whether the chat has a host that has long done nothing for this device. */
-export function isHostStalled(chat: Chat): boolean {
-  return chat.can_continue?.some((device) => device.device === chat.host?.device) === true
 }
 
 /** Names a missing device: by its owner, unless the owner is here with another one. */

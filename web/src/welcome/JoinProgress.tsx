@@ -1,7 +1,7 @@
 import { useRef } from 'react'
 import type { Join, JoinState } from '../api/types'
 import { Question, useUnasked } from '../mailbox/Question'
-import { mailedJoinSign } from '../mailbox/signs'
+import { useJoinSign } from '../mailbox/useJoinSign'
 import { cancelJoin, hasFailed } from '../state/joining'
 import { harmlessLine } from '../text/harmless'
 import { useCan, useSession } from '../shell/context'
@@ -56,7 +56,9 @@ export function JoinProgress({ join }: { join: Join }) {
   const { title, detail } = STATES[join.state]
   const waiting = (join.state === 'waiting' || join.problem?.code === 'unreachable') && !over && join.waits_for ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(join.waits_for)) }) : null
   const asks = useUnasked() && join.mailbox === true && !over
-  const mailed = mailedJoinSign(join)
+  const { mailed, isEarly } = useJoinSign(join)
+  const mailedTitle = isEarly ? t('Asking to join…') : t('Your request is in the mailbox')
+  const mailedDetail = isEarly ? t('Waiting for a member to let you in.') : mailed
   const leaveButton = useRef<HTMLButtonElement>(null)
   const leave = () => {
     session.stopFollowingJoin()
@@ -70,8 +72,8 @@ export function JoinProgress({ join }: { join: Join }) {
           {over ? <Icon name="failed" /> : <span className="ripple" />}
         </span>
         <div>
-          <strong>{mailed === null ? fromNode(join.problem?.title ?? t(title)) : t('Your request is in the mailbox')}</strong>
-          <p className="hint">{mailed ?? (join.unanswered === true || join.unreachable === true ? null : waiting) ?? (join.problem && fromNode(join.problem.detail)) ?? (detail === null ? '' : t(detail))}</p>
+          <strong>{mailed === null ? fromNode(join.problem?.title ?? t(title)) : mailedTitle}</strong>
+          <p className="hint">{mailedDetail ?? (join.unanswered === true || join.unreachable === true ? null : waiting) ?? (join.problem && fromNode(join.problem.detail)) ?? (detail === null ? '' : t(detail))}</p>
         </div>
       </div>
       {!over && (

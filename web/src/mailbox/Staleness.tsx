@@ -1,0 +1,47 @@
+/** Says that chats may lack what others have written, because their mailboxes have not been read. */
+import type { ReactNode } from 'react'
+import type { Chat } from '../api/types'
+import { useCan, useStore } from '../shell/context'
+import { usesMailbox } from '../state/mailbox'
+import type { State } from '../state/state'
+import { useLasting } from '../ui/useLasting'
+import { t } from '../words/words'
+
+/** Reading a mailbox usually takes less, and is then not mentioned. */
+export const STALE_AFTER_MS = 1_000
+
+/** A member who is online passes on what is new, and a chat without others gets nothing. */
+function stalenessOf({ phase, mail, members, invited = [], me }: Chat): Chat['mail'] {
+  const others = members.filter(({ device }) => device !== me)
+  const dependsOnMail = phase === 'live' && others.length + invited.length > 0 && !others.some(({ online }) => online)
+  return dependsOnMail ? mail : undefined
+}
+
+/** There is no connection only if no mailbox answers. A single chat with dead servers says so in its own bar. */
+function stalenessOfAll(state: State): Chat['mail'] {
+  const chats = Object.values(state.rooms).map(({ chat }) => chat).filter((chat) => chat.phase === 'live' && usesMailbox(state, chat))
+  const stale = new Set(chats.map(stalenessOf))
+  if (stale.has('updating')) return 'updating'
+  return stale.has('unreachable') && chats.every(({ mail }) => mail !== undefined) ? 'unreachable' : undefined
+}
+
+function useWords(staleness: Chat['mail']): string | null {
+  const canConnect = useCan('connections')
+  const isKnown = useStore((state) => state.connection !== 'lost')
+  if (!useLasting(isKnown && staleness !== undefined, STALE_AFTER_MS)) return null
+  if (staleness === 'updating') return t('Updating…')
+  return canConnect ? t('No connection to the mailbox') : t('No connection')
+}
+
+const Sign = ({ words }: { words: string }) => <span className="staleness"><span className="pill-dot" aria-hidden="true" />{words}</span>
+
+/** Takes the place of its children while a chat is stale. */
+export function ChatStaleness({ chat, children }: { chat: Chat; children: ReactNode }) {
+  const words = useWords(stalenessOf(chat))
+  return words === null ? children : <span role="status"><Sign words={words} /></span>
+}
+
+export function ListStaleness() {
+  const words = useWords(useStore(stalenessOfAll))
+  return words !== null && <span className="list-staleness" role="status"><Sign words={words} /></span>
+}

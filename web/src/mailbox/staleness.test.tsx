@@ -1,0 +1,58 @@
+import { act, cleanup, screen } from '@testing-library/react'
+import type { ReactNode } from 'react'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import type { Chat, Join, Node } from '../api/types'
+import { draw } from '../testing/draw'
+import { chat, member, node, roomOf } from '../testing/samples'
+import { JoinProgress } from '../welcome/JoinProgress'
+import { MailLine, POSTING_MS } from './MailLine'
+import { ChatStaleness, ListStaleness, STALE_AFTER_MS } from './Staleness'
+import { ANSWER_MS } from './useJoinSign'
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => {
+  cleanup()
+  vi.useRealTimers()
+})
+
+const IN_BROWSER: Node = { ...node, capabilities: [] }
+const settings = { dht: false, port_mapping: false, dht_fixed: false, port_mapping_fixed: false, mailboxes: true, mailboxes_asked: true }
+const apart = (more: Partial<Chat>, isOnline = false) => chat({ mailbox: true, members: [member('alice'), member('bob', { online: isOnline })], ...more })
+const show = (part: ReactNode, on: Node, ...chats: Chat[]) => draw(part, { type: 'opened', node: on, chats, asOf: 0, at: 0 }, { type: 'network', settings })
+const pass = (ms: number) => act(() => void vi.advanceTimersByTime(ms))
+
+it.each<[string, Node, Chat, string]>([
+  ['a browser without a relay', IN_BROWSER, apart({ mail: 'unreachable' }), 'No connection'],
+  ['an installed member without a relay', node, apart({ mail: 'unreachable' }), 'No connection to the mailbox'],
+  ['a member who is still reading', node, apart({ mail: 'updating' }), 'Updating…'],
+  ['a member who is connected to another', node, apart({ mail: 'unreachable' }, true), ''],
+  ['a member who has read everything', IN_BROWSER, apart({}), ''],
+])('tells %s how current the chat and the list are, after a moment', (_, on, shown, words) => {
+  const { container } = show(<><h1><ListStaleness /></h1><p><ChatStaleness chat={shown}>2 members</ChatStaleness></p></>, on, shown)
+  expect(container.textContent).toBe('2 members')
+  pass(STALE_AFTER_MS)
+  expect([...container.children].map((part) => part.textContent)).toEqual([words, words || '2 members'])
+})
+
+it('does not call the whole list disconnected for one chat’s dead servers', () => {
+  const { container } = show(<ListStaleness />, IN_BROWSER, apart({ mail: 'unreachable' }), apart({ id: 'c2' }))
+  pass(STALE_AFTER_MS)
+  expect(container.textContent).toBe('')
+})
+
+it('asks to stay while the mailbox lacks a message that only some have', () => {
+  const { session, draw: redraw } = show(null, node, apart({ unposted: true }, true))
+  redraw(<MailLine room={roomOf(session.store.get())} names={new Map()} />)
+  expect(screen.getByRole('status').textContent).toBe('')
+  pass(POSTING_MS)
+  expect(screen.getByRole('status').textContent).toBe('Not sent to everybody yet. Keep DeMes open.')
+})
+
+it('gives a member who is online time to answer, before it sends a guest away', () => {
+  const problem = { code: 'unreachable', title: 'Your request is in the mailbox', detail: 'You will join when Ana next opens DeMes.' }
+  const join: Join = { join: 'j', state: 'connecting', mailed: true, problem, tried: [] }
+  show(<JoinProgress join={join} />, IN_BROWSER)
+  expect(screen.getByRole('status').textContent).toBe('Asking to join…Waiting for a member to let you in.')
+  pass(ANSWER_MS)
+  expect(screen.getByRole('status').textContent).toBe(problem.title + problem.detail)
+})
