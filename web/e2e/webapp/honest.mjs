@@ -56,7 +56,7 @@ async function callsAndRecords({ alice, ben, step }) {
 async function losesRelay({ alice, ben, nodes, step }) {
   step('webapp honest: without the relay both say so, also after a start')
   await nodes.kill('relay')
-  await alice.locator('.bar').getByText('No connection to the mailbox').waitFor()
+  await alice.locator('.bar').getByText('No connection').waitFor()
   await look(alice, 'no mailbox connection')
   await ben.reload()
   await composer(ben).waitFor()

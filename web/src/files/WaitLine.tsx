@@ -1,5 +1,5 @@
 /** Puts into words what the node says that files wait for. */
-import type { ChatFile } from '../api/types'
+import type { Chat, ChatFile } from '../api/types'
 import { useCan, usePersonName, useStore } from '../shell/context'
 import { t } from '../words/words'
 import { LeftOut } from './LeftOut'
@@ -24,8 +24,18 @@ function arrival(file: ChatFile, name: string | undefined): string {
   return name === undefined ? t('Arrives when a device that has it can connect') : t('Arrives when you and {name} can connect', { name })
 }
 
-function withoutConnections(file: ChatFile): string {
-  return file.reduced?.here !== true ? t('Too large or too old for the mailbox. Ask for a new or smaller one') : t('A smaller copy')
+/** The words where one side is a browser, which never connects; null if the usual ones promise no connection. */
+function withoutConnections({ waits, here, reduced }: ChatFile): string | null {
+  if (waits === 'mailbox') return t('Arrives by mailbox')
+  if (waits !== 'connection') return null
+  if (here && reduced !== undefined) return t('Sent as a smaller copy')
+  return reduced?.here === true ? t('A smaller copy') : t('Too large or too old for the mailbox. Ask for a new or smaller one')
+}
+
+/** Whether all that lack a photo of which the user has sent a reduced copy are browsers. */
+function concernsOnlyBrowsers(chat: Chat | undefined, { here, reduced, lacked_by: lacking }: ChatFile): boolean {
+  const others = chat?.members.filter(({ device }) => device !== chat.me && lacking?.includes(device) !== false) ?? []
+  return here && reduced !== undefined && others.length > 0 && others.every(({ browser }) => browser === true)
 }
 
 /** One line for all the files; nothing if none waits. */
@@ -33,14 +43,16 @@ export function WaitLine({ chat, files }: { chat: string; files: readonly ChatFi
   const file = ORDER.flatMap((wait) => files.filter(({ waits }) => waits === wait))[0]
   const large = files.find(({ lacked_by: lacking, reduced }) => lacking !== undefined && reduced === undefined)
   if (large !== undefined && file?.waits === 'connection') return <LeftOut chat={chat} size={large.size} among={large.lacked_by} />
-  return file === undefined ? null : <Wait file={file} />
+  return file === undefined ? null : <Wait chat={chat} file={file} />
 }
 
-function Wait({ file }: { file: ChatFile }) {
+function Wait({ chat: id, file }: { chat: string; file: ChatFile }) {
   const nameOf = usePersonName()
   const holder = file.waits === 'connection' ? file.waits_for?.device : undefined
   const isCutOff = useStore(({ rooms }) => holder !== undefined && Object.values(rooms).some(({ chat }) => chat.members.some((member) => member.device === holder && member.unreachable === true)))
-  const neverConnects = !useCan('connections') && file.waits === 'connection'
-  const words = neverConnects ? withoutConnections(file) : file.here ? sentWait(file) : arrival(file, file.waits_for && nameOf(file.waits_for))
+  const canConnect = useCan('connections')
+  const isForBrowsers = useStore(({ rooms }) => concernsOnlyBrowsers(rooms[id]?.chat, file))
+  const promise = file.here ? sentWait(file) : arrival(file, file.waits_for && nameOf(file.waits_for))
+  const words = (canConnect && !isForBrowsers ? null : withoutConnections(file)) ?? promise
   return <p className="file-original" dir="auto">{isCutOff ? `${words}. ${t('That needs another network, or an always-on computer.')}` : words}</p>
 }

@@ -1,7 +1,7 @@
 /** Says that chats may lack what others have written, because their mailboxes have not been read. */
 import type { ReactNode } from 'react'
 import type { Chat } from '../api/types'
-import { useCan, useStore } from '../shell/context'
+import { useStore } from '../shell/context'
 import { usesMailbox } from '../state/mailbox'
 import type { State } from '../state/state'
 import { useLasting } from '../ui/useLasting'
@@ -26,11 +26,9 @@ function stalenessOfAll(state: State): Chat['mail'] {
 }
 
 function useWords(staleness: Chat['mail']): string | null {
-  const canConnect = useCan('connections')
   const isKnown = useStore((state) => state.connection !== 'lost')
   if (!useLasting(isKnown && staleness !== undefined, STALE_AFTER_MS)) return null
-  if (staleness === 'updating') return t('Updating…')
-  return canConnect ? t('No connection to the mailbox') : t('No connection')
+  return staleness === 'updating' ? t('Updating…') : t('No connection')
 }
 
 const Sign = ({ words }: { words: string }) => <span className="staleness"><span className="pill-dot" aria-hidden="true" />{words}</span>

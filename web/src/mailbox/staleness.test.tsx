@@ -23,7 +23,7 @@ const pass = (ms: number) => act(() => void vi.advanceTimersByTime(ms))
 
 it.each<[string, Node, Chat, string]>([
   ['a browser without a relay', IN_BROWSER, apart({ mail: 'unreachable' }), 'No connection'],
-  ['an installed member without a relay', node, apart({ mail: 'unreachable' }), 'No connection to the mailbox'],
+  ['an installed member without a relay', node, apart({ mail: 'unreachable' }), 'No connection'],
   ['a member who is still reading', node, apart({ mail: 'updating' }), 'Updating…'],
   ['a member who is connected to another', node, apart({ mail: 'unreachable' }, true), ''],
   ['a member who has read everything', IN_BROWSER, apart({}), ''],

@@ -2,7 +2,7 @@ import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import type { ReactNode } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
-import type { Invite, Node } from '../api/types'
+import type { ChatFile, Invite, Node } from '../api/types'
 import { CallLine } from '../calls/CallLine'
 import { AddMenu } from '../chat/AddMenu'
 import { ChatBar } from '../chat/ChatBar'
@@ -10,6 +10,7 @@ import { Composer } from '../chat/Composer'
 import { WaitingLine } from '../chat/WaitingLine'
 import { ChatSettings } from '../details/ChatSettings'
 import { attach, takeAttached } from '../files/uploads'
+import { WaitLine } from '../files/WaitLine'
 import { InviteCard } from '../members/InviteCard'
 import { inviteSentences } from '../members/inviteWords'
 import { Members } from '../members/Members'
@@ -43,6 +44,16 @@ it('calls nobody offline and offers no call on a node without connections', () =
 it('says why a browser cannot join a call', () => {
   const { container } = show(IN_BROWSER, chat(), <CallLine message={message('bob', 1, { call: {} })} />)
   expect(container.textContent).toContain('Calls don’t work in a browser')
+})
+
+const SENT_PHOTO: ChatFile = { id: 'f', name: 'lake.jpg', type: 'image/jpeg', size: 9e6, here: true, copies: 1, waits: 'connection', reduced: { id: 'r', size: 9, here: true } }
+
+it.each<[string, Node, boolean, ChatFile]>([
+  ['Sent as a smaller copy', node, true, SENT_PHOTO],
+  ['Sent as a smaller copy. The original follows when you can connect', node, false, SENT_PHOTO],
+  ['Arrives by mailbox', IN_BROWSER, false, { ...SENT_PHOTO, here: false, waits: 'mailbox', reduced: undefined }],
+])('promises a connection only between installed members: %s', (words, on, browser, file) => {
+  expect(show(on, withBob({ browser }), <WaitLine chat="c1" files={[file]} />).container.textContent).toBe(words)
 })
 
 it('tells an installed member who uses a browser, and does not call them offline', () => {
