@@ -59,7 +59,7 @@ func (r *Receipts) ownLacks() session.Positions {
 // skippedUpTo returns the last index that this device may see and that precedes its log, or 0 if there is none. A late
 // welcome leaves such a gap.
 func (r *Receipts) skippedUpTo() uint64 {
-	last := r.facts.Log().First() - 1
+	last := max(r.facts.Log().First(), 1) - 1 // the log of a new chat begins at 0
 	if last <= r.facts.State().MayReadFrom(r.facts.Self()) {
 		return 0
 	}
