@@ -647,6 +647,7 @@ schema = {
     [5] = { name = "again", form = "bool", encoding = 0 },
     [6] = { name = "relays", form = "size", encoding = 2, repeated = true },
     [7] = { name = "return_key", form = "size", encoding = 2 },
+    [8] = { name = "invitee", form = "size", encoding = 2 },
   },
   ["admission"] = {
     [1] = { name = "body", form = "message", encoding = 2, inner = "admission_body" },
@@ -751,6 +752,7 @@ schema = {
     [5] = { name = "keeper", form = "bool", encoding = 0 },
     [6] = { name = "relays", form = "size", encoding = 2, repeated = true },
     [7] = { name = "votes", form = "bool", encoding = 0 },
+    [8] = { name = "account", form = "id", encoding = 2 },
   },
   ["content"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
@@ -1036,6 +1038,7 @@ schema = {
     [10] = { name = "added", form = "message", encoding = 2, inner = "device_added" },
     [11] = { name = "card", form = "message", encoding = 2, inner = "card" },
     [12] = { name = "out", form = "bool", encoding = 0 },
+    [13] = { name = "cert", form = "message", encoding = 2, inner = "device_cert" },
   },
   ["join_ask"] = {
     [1] = { name = "request", form = "message", encoding = 2, inner = "join_request" },
