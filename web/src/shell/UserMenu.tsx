@@ -12,13 +12,13 @@ import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
 import { Icon } from '../ui/Icon'
 import { Menu, MenuItem, MenuLine } from '../ui/Menu'
-import { later, laterDialog } from '../ui/later'
+import { later, laterDialog, soon } from '../ui/later'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 import { useCan, useSession, useStore } from './context'
-import { NotifyHint } from './NotifyHint'
 import type { DialogName } from './useShortcuts'
 
+const NotifyHint = soon(async () => (await import('./NotifyHint')).NotifyHint)
 const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
 const EvictionHint = later(async () => (await import('../webapp/EvictionHint')).EvictionHint)
 const QuitDialog = laterDialog(async () => (await import('../desktop/Quit')).QuitDialog)
