@@ -56,6 +56,13 @@ func TestInvitesNameTheBrowserApp(t *testing.T) {
 		wantLink("POST", `{"keeper":true}`, "demes://join#")
 
 		want(t, s, 200, ask{method: "PATCH", path: "network/settings", body: `{"web_app":""}`}, &settings)
+		wantLink("PUT", `{"link":"`+web+`"}`, "https://chat.example.org/#join=") // the chat has got the address
+
+		chat := strings.TrimSuffix(path, "/invites")
+		refused(t, s, 400, demes.CodeBadInput, ask{method: "PATCH", path: chat, body: `{"web_app":"http://example.org"}`})
+		want(t, s, 202, ask{method: "PATCH", path: chat, body: `{"web_app":"Other.Example.org"}`}, nil)
+		wantLink("POST", `{}`, "https://other.example.org/#join=")
+		want(t, s, 202, ask{method: "PATCH", path: chat, body: `{"web_app":""}`}, nil)
 		wantLink("PUT", `{"link":"`+web+`"}`, "demes://join#")
 	})
 }

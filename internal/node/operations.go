@@ -71,7 +71,12 @@ func (cs *chats) Chat(ctx context.Context, id demes.ChatID) (demes.ChatView, err
 // FoundChat creates a chat with this device as founder and Raft leader. The chat stays in its lobby (waiting room)
 // phase until StartChat.
 func (cs *chats) FoundChat(ctx context.Context, title string) (demes.ChatView, error) {
-	return cs.found(ctx, title, randomNonce())
+	v, err := cs.found(ctx, title, randomNonce())
+	if err != nil || cs.WebApp() == "" {
+		return v, err
+	}
+	id, _ := demes.ParseChatID(v.ID) // the node wrote it
+	return cs.applyDefaultWebApp(ctx, id)
 }
 
 func randomNonce() (nonce [16]byte) {

@@ -4287,6 +4287,7 @@ type BoardChange struct {
 	//	*BoardChange_Pin
 	//	*BoardChange_Mailbox
 	//	*BoardChange_History
+	//	*BoardChange_WebApp
 	Kind          isBoardChange_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4392,6 +4393,15 @@ func (x *BoardChange) GetHistory() bool {
 	return false
 }
 
+func (x *BoardChange) GetWebApp() string {
+	if x != nil {
+		if x, ok := x.Kind.(*BoardChange_WebApp); ok {
+			return x.WebApp
+		}
+	}
+	return ""
+}
+
 type isBoardChange_Kind interface {
 	isBoardChange_Kind()
 }
@@ -4424,6 +4434,10 @@ type BoardChange_History struct {
 	History bool `protobuf:"varint,7,opt,name=history,proto3,oneof"` // by default, an invite shares all earlier messages, or else none
 }
 
+type BoardChange_WebApp struct {
+	WebApp string `protobuf:"bytes,8,opt,name=web_app,json=webApp,proto3,oneof"` // the address of the browser app that invite links name; empty: none
+}
+
 func (*BoardChange_Description) isBoardChange_Kind() {}
 
 func (*BoardChange_Picture) isBoardChange_Kind() {}
@@ -4437,6 +4451,8 @@ func (*BoardChange_Pin) isBoardChange_Kind() {}
 func (*BoardChange_Mailbox) isBoardChange_Kind() {}
 
 func (*BoardChange_History) isBoardChange_Kind() {}
+
+func (*BoardChange_WebApp) isBoardChange_Kind() {}
 
 // Portrait is the picture of the author's person.
 type Portrait struct {
@@ -14692,7 +14708,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x05title\x18\x06 \x01(\tH\x00R\x05title\x12*\n" +
 	"\x06action\x18P \x01(\v2\x10.demes.v1.ActionH\x00R\x06action\x12,\n" +
 	"\x05board\x18\xf4\x03 \x01(\v2\x15.demes.v1.BoardChangeR\x05boardB\x06\n" +
-	"\x04kind\"\x89\x02\n" +
+	"\x04kind\"\xa4\x02\n" +
 	"\vBoardChange\x12\"\n" +
 	"\vdescription\x18\x01 \x01(\tH\x00R\vdescription\x12\x1a\n" +
 	"\apicture\x18\x02 \x01(\fH\x00R\apicture\x120\n" +
@@ -14701,7 +14717,8 @@ const file_demes_proto_rawDesc = "" +
 	"adminsPost\x12\x12\n" +
 	"\x03pin\x18\x05 \x01(\bH\x00R\x03pin\x12-\n" +
 	"\amailbox\x18\x06 \x01(\v2\x11.demes.v1.MailboxH\x00R\amailbox\x12\x1a\n" +
-	"\ahistory\x18\a \x01(\bH\x00R\ahistoryB\x06\n" +
+	"\ahistory\x18\a \x01(\bH\x00R\ahistory\x12\x19\n" +
+	"\aweb_app\x18\b \x01(\tH\x00R\x06webAppB\x06\n" +
 	"\x04kind\"k\n" +
 	"\bPortrait\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x18\n" +
@@ -16074,6 +16091,7 @@ func file_demes_proto_init() {
 		(*BoardChange_Pin)(nil),
 		(*BoardChange_Mailbox)(nil),
 		(*BoardChange_History)(nil),
+		(*BoardChange_WebApp)(nil),
 	}
 	file_demes_proto_msgTypes[53].OneofWrappers = []any{
 		(*Entry_Event)(nil),

@@ -2321,6 +2321,8 @@ export interface components {
             settings?: components["schemas"]["RulesInput"];
             /** @description One line, at most 100 characters. */
             title?: string;
+            /** @description The https address of the browser app with which every member's invite links begin. An empty one removes it. In a chat of two, both people can change it. */
+            web_app?: string;
         };
         ChangePerson: {
             account: string;
@@ -2435,6 +2437,8 @@ export interface components {
             waiting_count?: number;
             waiting_for?: string[];
             waiting_text?: string;
+            /** @description The address of the browser app with which every member's invite links begin. Whoever controls it can take the keys of guests who join there. Without it, each device's links name its own web_app. */
+            web_app?: string;
             /**
              * @description Only in a browser that wants pushes for this chat: whether some member has agreed to send them.
              * @enum {string}
@@ -3430,7 +3434,7 @@ export interface components {
             wake_asked?: boolean;
             /** @description The user has agreed that this device wakes members who use the browser app, through their push services. */
             wake_browsers?: boolean;
-            /** @description The address of the browser app that this device's invitations name. Empty: they name none. */
+            /** @description This device's address of the browser app: the default for chats that the user leads, and the fallback for chats without one. Empty: none. */
             web_app?: string;
         };
         Node: {

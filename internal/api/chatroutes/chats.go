@@ -249,14 +249,14 @@ func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*route.Answ
 			return nil, problem.BadField("body.without_past", "cannot be combined with history")
 		}
 		link, expires, err := n.InviteWithoutPast(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second)
-		return route.Answered(chatInviteView(n, link, n.WebApp(), expires), err)
+		return answerInvite(ctx, n, in.ChatID(), link, expires, err)
 	}
 	history, err := n.SharesHistory(ctx, in.ChatID(), chosen)
 	if err != nil {
 		return nil, err
 	}
 	link, expires, err := n.Invite(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second, history)
-	return route.Answered(chatInviteView(n, link, n.WebApp(), expires), err)
+	return answerInvite(ctx, n, in.ChatID(), link, expires, err)
 }
 
 type peopleInput struct {

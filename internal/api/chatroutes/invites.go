@@ -48,7 +48,16 @@ func inviteAgain(ctx context.Context, n *node.Node, in *inviteAgainInput) (*rout
 		return nil, err
 	}
 	link, expires, err := n.InviteAgain(ctx, in.ChatID(), old)
-	return route.Answered(chatInviteView(n, link, n.WebApp(), expires), err)
+	return answerInvite(ctx, n, in.ChatID(), link, expires, err)
+}
+
+// answerInvite answers with a link for people, as an address of the chat's browser app, or with err if that is not nil.
+func answerInvite(ctx context.Context, n *node.Node, chat demes.ChatID, link string, expires time.Time, err error) (*route.Answer[demes.InviteView], error) {
+	if err != nil {
+		return nil, err
+	}
+	webApp, err := n.WebAppForInvite(ctx, chat)
+	return route.Answered(chatInviteView(n, link, webApp, expires), err)
 }
 
 // chatInviteView shows a new link of a chat, with the id by which it can be cancelled. webApp is the address

@@ -22,6 +22,7 @@ type changeInput struct {
 	Body struct {
 		Title       *string     `json:"title,omitempty" doc:"One line, at most 100 characters."`
 		Description *string     `json:"description,omitempty" doc:"Plain text of at most 2,000 characters. An empty one removes the description."`
+		WebApp      *string     `json:"web_app,omitempty" maxLength:"4096" doc:"The https address of the browser app with which every member's invite links begin. An empty one removes it. In a chat of two, both people can change it."`
 		Settings    *RulesInput `json:"settings,omitempty" doc:"Fields that are left out do not change."`
 	}
 }
@@ -37,13 +38,18 @@ type RulesInput struct {
 
 func changeChat(ctx context.Context, n *node.Node, in *changeInput) (*route.Empty, error) {
 	id := in.ChatID()
-	if in.Body.Title == nil && in.Body.Description == nil && in.Body.Settings == nil {
+	if in.Body.Title == nil && in.Body.Description == nil && in.Body.Settings == nil && in.Body.WebApp == nil {
 		return nil, problem.BadField("body", "must have a title, a description or settings")
 	}
 	if text := in.Body.Description; text != nil {
 		*text = description(*text)
 		if !wire.ValidDescription(*text) {
 			return nil, problem.BadField("body.description", "must be plain text of at most 2,000 characters")
+		}
+	}
+	if in.Body.WebApp != nil {
+		if err := n.SetChatWebApp(ctx, id, *in.Body.WebApp); err != nil {
+			return nil, err
 		}
 	}
 	if in.Body.Title != nil {

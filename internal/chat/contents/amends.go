@@ -187,8 +187,8 @@ func (c *Contents) applyStoredBoard() error {
 // historyAppliedValue is the storage key that is set once applyStoredHistorySetting has run.
 const historyAppliedValue = "applied-history-setting"
 
-// applyStoredHistorySetting is a migration that applies the changes of the history setting which an earlier release
-// has stored without knowing them.
+// applyStoredHistorySetting is a migration that applies the changes of the history setting and of the browser app's
+// address which an earlier release has stored without knowing them.
 func (c *Contents) applyStoredHistorySetting() error {
 	if !c.hasAmends {
 		return nil
@@ -196,7 +196,8 @@ func (c *Contents) applyStoredHistorySetting() error {
 	entries, err := c.facts.Store().Amends(c.facts.ChatID(), []demes.EventID{wire.BoardTarget()})
 	for _, about := range amends.Open(entries...) {
 		_, isSetting := about.Says.GetBoard().GetKind().(*wire.BoardChange_History)
-		if isSetting && about.Index >= max(c.facts.Log().First(), 1) && about.Void == "" {
+		_, isWebApp := about.Says.GetBoard().GetKind().(*wire.BoardChange_WebApp)
+		if (isSetting || isWebApp) && about.Index >= max(c.facts.Log().First(), 1) && about.Void == "" {
 			c.applyAmend(about.Event, about.Index)
 		}
 	}

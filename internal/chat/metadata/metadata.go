@@ -37,6 +37,7 @@ type Metadata struct {
 	adminsPost    session.Schedule           // 1 where only admins post
 	lacksBoard    bool                       // the base (join snapshot) had none, or no history setting
 	lobbyHistory  *wire.BoardChange          // the history setting, until the chat starts
+	lobbyWebApp   *wire.BoardChange          // the address of the browser app, until the chat starts
 	boardRequests map[demes.DeviceID]request // by member; not persisted
 }
 
@@ -69,7 +70,8 @@ const (
 	partPicture     part = partPrefix + "picture"
 	partAdminsPost  part = partPrefix + "admins-post"
 	partHistory     part = partPrefix + "history"
-	portraitPrefix       = partPrefix + "portrait:" // followed by an account
+	partWebApp      part = partPrefix + "browser-app" // sorts before the portraits, which may be cut off
+	portraitPrefix       = partPrefix + "portrait:"   // followed by an account
 )
 
 // maxBoard limits the size of the board in a base (join snapshot) or a frame, in bytes. The portraits of 120
@@ -81,7 +83,7 @@ func portraitOf(account demes.AccountID) part { return part(portraitPrefix + acc
 
 // posting is the change that determines the current value of a board field.
 type posting struct {
-	part    part // empty: a field of a newer release
+	part    part // empty: a field of a newer release, or an invalid value
 	event   demes.EventID
 	change  *wire.BoardChange
 	proof   *wire.Retitled // its event has no payload
@@ -99,6 +101,10 @@ func newPosting(e *demes.Event, plain []byte, says *wire.BoardChange, index uint
 		p.part = partAdminsPost
 	case *wire.BoardChange_History:
 		p.part = partHistory
+	case *wire.BoardChange_WebApp:
+		if isValidWebApp(kind.WebApp) {
+			p.part = partWebApp
+		}
 	case *wire.BoardChange_Picture:
 		p.part, p.picture = partPicture, demes.PictureID(kind.Picture)
 	case *wire.BoardChange_Portrait:
@@ -259,6 +265,7 @@ func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
 func (md *Metadata) Restore(values map[string][]byte) error {
 	md.lacksBoard = len(values[lacksBoardValue]) > 0
 	md.restoreLobbyChoice(values[lobbyHistoryValue])
+	md.restoreLobbyWebApp(values[lobbyWebAppValue])
 	md.adminsPost = session.ReadSchedule(values[adminsPostValue])
 	for name, value := range values {
 		if !strings.HasPrefix(name, partPrefix) {
@@ -285,6 +292,7 @@ func (md *Metadata) Inherit(values map[string][]byte, upTo uint64) {
 	_ = md.Restore(values) // malformed parts are fetched again
 	md.Unsettle(upTo)
 	md.removePart(partHistory) // it may have been turned off, which the base of an earlier release does not say
+	md.removePart(partWebApp)  // likewise
 	md.LoadBoard(fresh)
 	md.saveAdminsPost()
 	md.PrunePortraits()

@@ -22,6 +22,9 @@ func (md *Metadata) With(unsettled []feature.Change) View {
 	if md.lobbyHistory != nil {
 		v.board[partHistory] = posting{part: partHistory, change: md.lobbyHistory}
 	}
+	if md.lobbyWebApp != nil {
+		v.board[partWebApp] = posting{part: partWebApp, change: md.lobbyWebApp}
+	}
 	for _, c := range unsettled {
 		if says := c.Says.GetBoard(); says == nil {
 			v.Title = cmp.Or(c.Says.GetTitle(), v.Title)
@@ -32,9 +35,10 @@ func (md *Metadata) With(unsettled []feature.Change) View {
 	return v
 }
 
-// Show copies the description, the pictures and the history setting into the chat's UI form v.
+// Show copies the description, the pictures, the browser app's address and the history setting into the chat's UI form v.
 func (mv View) Show(v *demes.ChatView) {
 	v.Description, v.Picture = mv.board[partDescription].change.GetDescription(), mv.board[partPicture].picture
+	v.WebApp, _ = mv.WebApp()
 	mv.showHistory(&v.Settings)
 	for i, m := range v.Members {
 		if !m.Keeper && len(mv.board) > 0 {

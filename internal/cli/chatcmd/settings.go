@@ -39,6 +39,7 @@ func Settings(p *task.Program) *cobra.Command {
 	var disappear humanparse.Span
 	var copies int
 	var history *bool
+	var webApp string
 	command := &cobra.Command{
 		Use:   "settings",
 		Short: "Show or change the settings of a chat",
@@ -47,6 +48,10 @@ Only the founder and admins can do that.
 
 --history is the default for new invite links: they share all earlier messages,
 or none. Links that exist keep what they share; see demes chat invites.
+
+With --web-app, every member's invite links begin with this address, where a guest
+can join in a browser. Whoever controls the address can take the keys of those
+guests. In a chat of two, both people can change it.
 
 The encryption code is the same on every member's device. To be sure that nobody
 intercepts the chat, compare it with the others when you meet or talk on the
@@ -66,6 +71,7 @@ phone.`,
 	command.Flags().Var(cmdline.OnOff(&history), "history", "let new members see earlier messages: `on|off`")
 	cmdline.SpanFlag(command, &disappear, "disappear", "delete new messages from all devices after this `TIME`, such as 24h or 7d; 0 keeps them")
 	command.Flags().IntVar(&copies, "copies", 0, "keep files of more than 5 MB on this `NUMBER` of members' devices; smaller ones are on all")
+	command.Flags().StringVar(&webApp, "web-app", "", "name the browser app at this `ADDRESS` in every member's invite links; off: none")
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
 		change := demes.SettingsChange{History: history}
 		if command.Flags().Changed("copies") {
@@ -81,10 +87,20 @@ phone.`,
 		if command.Flags().Changed("disappear") {
 			change.DisappearAfterS = &seconds
 		}
-		if change == (demes.SettingsChange{}) {
+		body := map[string]any{}
+		if change != (demes.SettingsChange{}) {
+			body["settings"] = change
+		}
+		if webApp == "off" {
+			webApp = ""
+		}
+		if command.Flags().Changed("web-app") {
+			body["web_app"] = webApp
+		}
+		if len(body) == 0 {
 			showSettings(t)
 			adminsPost = t.Chat.Settings.AdminsPost
-		} else if err := t.CallInOrder(ctx, "PATCH", t.InChat(), map[string]demes.SettingsChange{"settings": change}); err != nil {
+		} else if err := t.CallInOrder(ctx, "PATCH", t.InChat(), body); err != nil {
 			return err
 		}
 		if history != nil && !*history {
@@ -151,6 +167,9 @@ func showSettings(t *task.Task) {
 	rows := [][]string{{"title", t.Chat.Title}, {"invites", invites}, {"history", historyText(t.Chat)}, {"messages", messages}, {"copies", fmt.Sprintf("large files on %d devices", t.Chat.Settings.Copies)}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.Chat.Epoch)}}
 	if t.Chat.Settings.AdminsPost {
 		rows = append(rows, []string{"posts", "by the founder and admins"})
+	}
+	if t.Chat.WebApp != "" {
+		rows = append(rows, []string{"web app", t.Chat.WebApp + " (guests who join there trust whoever controls it)"})
 	}
 	if t.Chat.EpochCode != "" {
 		rows = append(rows, []string{"code", identity.Group(t.Chat.EpochCode)})

@@ -42,7 +42,10 @@ messages or names. Off holds for this device, whatever its chats say.
 With --web-app, invite links begin with this address, where a guest can join in a
 browser without installing DeMes. Whoever controls the address can take the keys
 of those guests. With --wake-browsers on, this device notifies such members of new
-messages through their push service, which sees your IP address but no content.`,
+messages through their push service, which sees your IP address but no content.
+
+A chat's own address comes first: see demes chat settings. A chat gets this one
+when you create it, or invite to it as an admin before anybody has chosen one.`,
 		Example: "  demes node network --dht off --port-mapping off",
 		Args:    cmdline.Needs(),
 	}

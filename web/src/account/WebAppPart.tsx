@@ -1,35 +1,11 @@
-import { type FormEvent, useState } from 'react'
 import { useSession } from '../shell/context'
 import { changeNetwork } from '../state/mailbox'
-import { Button } from '../ui/Button'
-import { Field } from '../ui/Field'
-import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
-import { useRequest } from './useRequest'
+import { WebAppForm } from './WebAppForm'
 
-/** The address of the browser app that this device's invitations name. */
+/** This device's address of the browser app: the default and the fallback for its chats. */
 export function WebAppPart({ address }: { address: string }) {
   const session = useSession()
-  const [typed, setTyped] = useState<string | null>(null)
-  const { problem, busy, run } = useRequest()
-  const save = (event: FormEvent) => {
-    event.preventDefault()
-    if (typed === null) return
-    void run(async () => {
-      await changeNetwork(session, { web_app: typed.trim() })
-      setTyped(null)
-    })
-  }
-  return (
-    <form className="stack" onSubmit={save}>
-      <Field
-        label={t('Address of the browser app')}
-        hint={t('Your invite links open it. Whoever controls it can read the chats of guests who join there. Leave it empty for none.')}
-        dir="ltr" placeholder="https://…" inputMode="url" autoComplete="off" autoCapitalize="none" spellCheck={false}
-        value={typed ?? address} onChange={setTyped}
-      />
-      <ProblemText problem={problem} />
-      {typed !== null && <Button type="submit" aria-disabled={busy}>{t('Save')}</Button>}
-    </form>
-  )
+  const hint = t('Your new chats get it, and your links open it where a chat has none. Whoever controls it can read the chats of guests who join there. Leave it empty for none.')
+  return <WebAppForm address={address} hint={hint} onSave={(typed) => changeNetwork(session, { web_app: typed })} />
 }

@@ -1,4 +1,4 @@
-import { useId, useState } from 'react'
+import { useEffect, useId, useState } from 'react'
 import { NetworkDetails } from '../account/NetworkPart'
 import type { Chat, Invite } from '../api/types'
 import { useSettings } from '../details/useSettings'
@@ -23,16 +23,30 @@ import { useNetwork } from './useNetwork'
 /** Creates a chat's invite link, after the question about mailboxes if that is open. */
 function useInviteLink(chat: Chat) {
   const session = useSession()
-  const [last, setLast] = useState<{ invite: Invite; reads: GuestsRead }>()
+  const [last, setLast] = useState<{ invite: Invite; reads: GuestsRead; webApp: string }>()
+  const webApp = useStore((state) => chat.web_app ?? state.network?.web_app ?? '')
   const reads = guestsRead(chat)
   const invite = last?.reads === reads ? last.invite : null // another link would not share what the card says
   const [busy, setBusy] = useState(false)
   /** What the user has pressed before the question. */
   const [asking, setAsking] = useState<'link' | 'mailbox' | null>(null)
+  const isOutdated = invite !== null && last?.webApp !== webApp
+  useEffect(() => {
+    if (!isOutdated) return undefined
+    let current = true
+    const refresh = async () => {
+      const made = await session.invite(chat.id, reads).catch(() => null) // the card then offers to create one
+      if (current) setLast(made === null ? undefined : { invite: made, reads, webApp })
+    }
+    void refresh()
+    return () => {
+      current = false
+    }
+  }, [session, chat.id, reads, webApp, isOutdated])
   const create = async () => {
     setBusy(true)
     // Both at once: the button that takes the focus must be visible.
-    await session.attempt(session.invite(chat.id, reads).then((made) => { setLast({ invite: made, reads }); setBusy(false) }))
+    await session.attempt(session.invite(chat.id, reads).then((made) => { setLast({ invite: made, reads, webApp }); setBusy(false) }))
     setBusy(false)
   }
   const begin = async () => {
@@ -49,7 +63,7 @@ function useInviteLink(chat: Chat) {
     if (yes) await turnOn(session, chat.id)
     await create()
   }
-  return { invite, busy, isAsking: asking !== null, ask: () => setAsking('mailbox'), create, begin, answered }
+  return { invite, webApp, busy: busy || isOutdated, isAsking: asking !== null, ask: () => setAsking('mailbox'), create, begin, answered }
 }
 
 /** The whole message that the main button copies. */
@@ -76,7 +90,7 @@ interface InviteCardProps {
  * The chat's setting says which earlier messages they get.
  */
 export function InviteCard({ chat, primary = true, takesFocus = false }: InviteCardProps) {
-  const { invite, busy, isAsking, ask, create, begin, answered } = useInviteLink(chat)
+  const { invite, webApp, busy, isAsking, ask, create, begin, answered } = useInviteLink(chat)
   const { settings, change } = useSettings(chat)
   const sharesHistory = settings.history === true
   const isSwitching = sharesHistory !== (chat.settings.history === true)
@@ -117,6 +131,7 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
         <Fold title={t('Options')}>
           {link !== undefined && <div className={linkClass}><Invitation text={text} link={link} /></div>}
           {details.map((detail) => <p key={detail} className="hint">{detail}</p>)}
+          {webApp === '' && chat.phase === 'live' && <p className="hint">{t('Guests can join without installing DeMes, also on an iPhone, once an admin enters an address under “Browser app” in the chat’s details.')}</p>}
           {canConnect && <NetworkDetails />}
         </Fold>
       </div>

@@ -116,3 +116,15 @@ it('tells a member the setting, without a switch', async () => {
   expect(screen.getByText(HISTORY)).toBeTruthy()
   expect(screen.queryByRole('checkbox')).toBeNull()
 })
+
+it('follows a change of the address of the browser app', async () => {
+  const { api, draw } = await show({ settings: AGREED })
+  await press('Create invite link')
+  await press('Options')
+  expect(screen.getByText(/enters an address under “Browser app”/u)).toBeTruthy()
+  api.inviteAgain = async () => ({ link: WEB_LINK, expires_at: '2030-01-01T00:00:00Z', only_here: true })
+  await act(async () => draw(<FirstInvite chat={chat({ web_app: 'https://chat.example/' })} />))
+  expect(screen.getByLabelText<HTMLInputElement>('Your link').value).toBe(WEB_LINK)
+  expect(api.invite).toHaveBeenCalledTimes(1)
+  expect(screen.queryByText(/enters an address under/u)).toBeNull()
+})

@@ -121,9 +121,22 @@ export const webapp = {
     'DeMes از سازندهٔ مرورگرشان، مثل اپل یا گوگل، می‌خواهد به آن‌ها اطلاع دهد. آن شرکت نشانی IP شما و زمان نوشتنتان را می‌بیند، اما نام‌ها و متن‌ها را نه.',
   ],
   'Address of the browser app': ['Adresse der Browser-App', 'نشانی برنامهٔ مرورگر'],
-  'Your invite links open it. Whoever controls it can read the chats of guests who join there. Leave it empty for none.': [
-    'Deine Einladungslinks öffnen sie. Wer sie kontrolliert, kann die Chats der Gäste lesen, die dort beitreten. Leer heißt: keine.',
-    'لینک‌های دعوت شما آن را باز می‌کنند. هر کس آن را در اختیار دارد می‌تواند گفتگوهای مهمانانی را که از آن‌جا می‌پیوندند بخواند. اگر نمی‌خواهید، خالی بگذارید.',
+  'Browser app': ['Browser-App', 'برنامهٔ مرورگر'],
+  'Every member’s invite links open this address. Whoever controls it can read the chats of guests who join there.': [
+    'Die Einladungslinks aller Mitglieder öffnen diese Adresse. Wer sie kontrolliert, kann die Chats der Gäste lesen, die dort beitreten.',
+    'لینک‌های دعوت همهٔ اعضا این نشانی را باز می‌کنند. هر کس آن را در اختیار دارد می‌تواند گفتگوهای مهمانانی را که از آن‌جا می‌پیوندند بخواند.',
+  ],
+  'This chat has no address, so each member’s links use the one in their own settings, if any.': [
+    'Dieser Chat hat keine Adresse. Die Links jedes Mitglieds nutzen daher die aus seinen Einstellungen, falls es eine gibt.',
+    'این گفتگو نشانی ندارد، پس لینک‌های هر عضو از نشانیِ تنظیمات خودش استفاده می‌کنند، اگر داشته باشد.',
+  ],
+  'Guests can join without installing DeMes, also on an iPhone, once an admin enters an address under “Browser app” in the chat’s details.': [
+    'Gäste können ohne Installation beitreten, auch auf dem iPhone, sobald ein Admin in den Details des Chats unter „Browser-App“ eine Adresse einträgt.',
+    'وقتی مدیری در جزئیات گفتگو زیر «برنامهٔ مرورگر» نشانی‌ای وارد کند، مهمانان می‌توانند بدون نصب DeMes بپیوندند، حتی با آیفون.',
+  ],
+  'Your new chats get it, and your links open it where a chat has none. Whoever controls it can read the chats of guests who join there. Leave it empty for none.': [
+    'Deine neuen Chats bekommen sie, und deine Links öffnen sie, wo ein Chat keine hat. Wer sie kontrolliert, kann die Chats der Gäste lesen, die dort beitreten. Leer heißt: keine.',
+    'گفتگوهای تازهٔ شما آن را می‌گیرند، و اگر گفتگویی نشانی نداشته باشد لینک‌های شما آن را باز می‌کنند. هر کس آن را در اختیار دارد می‌تواند گفتگوهای مهمانانی را که از آن‌جا می‌پیوندند بخواند. اگر نمی‌خواهید، خالی بگذارید.',
   ],
   '{name} invites you to “{title}” on DeMes, a private group chat. Open this link to join:': [
     '{name} lädt dich zu „{title}“ auf DeMes ein, einem privaten Gruppenchat. Öffne diesen Link, um beizutreten:',

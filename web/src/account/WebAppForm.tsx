@@ -1,0 +1,38 @@
+import { type FormEvent, useState } from 'react'
+import { Button } from '../ui/Button'
+import { Field } from '../ui/Field'
+import { ProblemText } from '../ui/ProblemText'
+import { t } from '../words/words'
+import { useRequest } from './useRequest'
+
+interface WebAppFormProps {
+  address: string
+  hint: string
+  onSave: (address: string) => Promise<unknown>
+}
+
+/** Edits an address of the browser app. The node validates it. */
+export function WebAppForm({ address, hint, onSave }: WebAppFormProps) {
+  const [typed, setTyped] = useState<string | null>(null)
+  const { problem, busy, run } = useRequest()
+  const save = (event: FormEvent) => {
+    event.preventDefault()
+    if (typed === null) return
+    void run(async () => {
+      await onSave(typed.trim())
+      setTyped(null)
+    })
+  }
+  return (
+    <form className="stack" onSubmit={save}>
+      <Field
+        label={t('Address of the browser app')}
+        hint={hint}
+        dir="ltr" placeholder="https://…" inputMode="url" autoComplete="off" autoCapitalize="none" spellCheck={false}
+        value={typed ?? address} onChange={setTyped}
+      />
+      <ProblemText problem={problem} />
+      {typed !== null && <Button type="submit" aria-disabled={busy}>{t('Save')}</Button>}
+    </form>
+  )
+}
