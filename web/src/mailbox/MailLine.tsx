@@ -20,7 +20,7 @@ export function MailLine({ room, names }: { room: Room; names: Map<string, strin
   const alone = useNobodyOnline(chat.id)
   const inCall = useCalls((calls) => calls.isBusy())
   const waiting = undelivered(room)
-  const queued = room.outbox.some((item) => item.echo === undefined && item.problem === undefined)
+  const queued = (room.persisting ?? 0) > 0 || room.outbox.some((item) => item.echo === undefined && item.problem === undefined)
   const invited = invitedSign(chat, names)
   const waits = new Set(room.messages.flatMap(({ files = [] }) => files.map((file) => file.waits)))
   const unsent = queued || waits.has('posting') || (invited === null && waiting.some((message) => message.mailed !== true))

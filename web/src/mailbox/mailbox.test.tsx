@@ -127,6 +127,13 @@ describe('the signs', () => {
     expect(mailedSign(chat({ members: [alice, bob, member('cy')], removing: [{ account: `acc-${name}`, name }] }))).toBe(sign)
   })
 
+  it('do not let the user go while the browser persists a message', async () => {
+    const { store, redraw } = await show((room) => <MailLine room={room} names={new Map()} />, { mailbox: true }, AGREED, [{ ...here, mailed: true }])
+    act(() => store.dispatch({ type: 'persisting', chat: 'c1', change: 1 }))
+    redraw()
+    expect(screen.getByRole('status').textContent).toBe(KEEP)
+  })
+
   it('say that a message waits for a member, not for the network', async () => {
     await show((room) => <MailLine room={room} names={new Map()} />, { mailbox: true, awaits_member: true }, AGREED, [here])
     expect(screen.getByRole('status').textContent).toBe('Not sent yet. It goes out when another member has opened DeMes, and you open it again.')

@@ -75,8 +75,10 @@ it('shows a message only once it is persisted, and resumes it with its files in 
   const voice = { ...photo('voice.webm'), sound: { voice: true, duration_ms: 900 } }
   const forwarded = copyOf('c2', { id: 'f', name: 'far.pdf', type: '', size: 9, here: true, copies: 1 } satisfies ChatFile)
   const added = [first.add('z', { ...photo('lake.jpg'), original: true }, voice, forwarded), first.add('y'), first.add('x')]
-  expect(first.keys()).toEqual([])
+  const persisting = () => first.store.get().rooms['c1']?.persisting
+  expect([first.keys(), persisting()]).toEqual([[], 3])
   await Promise.all(added)
+  expect(persisting()).toBe(0)
   expect(first.queue().map(({ key, volatile }) => [key, volatile])).toEqual([['z', undefined], ['y', undefined], ['x', undefined]])
   expect(sessionStorage).toHaveLength(0)
   endTabs()

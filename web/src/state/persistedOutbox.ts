@@ -70,10 +70,12 @@ export class PersistedOutbox {
     const entry: Entry = { device, owner: this.#owners.own, chat, order, item, phase: 'persisting' }
     this.#register(entry, uploads)
     setInTab(entry, item)
+    this.#store.dispatch({ type: 'persisting', chat, change: 1 })
     const isWhole = await this.#inTurn(this.#write(entry, uploads))
     if (!isWhole) entry.item = { ...item, volatile: true }
     entry.phase = 'waiting'
     this.#follow()
+    this.#store.dispatch({ type: 'persisting', chat, change: -1 })
   }
 
   /** Takes over the device's messages that no living tab sends. */

@@ -207,6 +207,8 @@ function change(state: State, action: Action): State {
       return inRoom(state, action.chat, (room) => (room.chat.mode === 'provisional' ? { ...room, invited: true } : room))
     case 'keeper link':
       return inRoom(state, action.chat, (room) => ({ ...room, keeperLink: action.link }))
+    case 'persisting':
+      return inRoom(state, action.chat, (room) => ({ ...room, persisting: Math.max(0, (room.persisting ?? 0) + action.change) }))
     case 'queued':
       return inRoom(state, action.chat, (room) => ({ ...room, outbox: [...room.outbox, action.item], newAfter: null }))
     case 'accepted':

@@ -96,6 +96,8 @@ export interface Room {
   /** The thread that is shown in place of the messages. */
   thread: Thread | null
   outbox: Queued[]
+  /** How many messages the user has sent that are not in the outbox yet, because the browser is persisting them. */
+  persisting?: number
   /** Who came and went, and what was changed: all that the node has, oldest first. They are loaded with the messages. */
   changes: Change[]
   notices: Notice[]
@@ -236,6 +238,7 @@ export type Action =
   | { type: 'invited'; chat: string }
   | { type: 'keeper link'; chat: string; link: KeeperLink | undefined }
   | { type: 'clock'; at: number }
+  | { type: 'persisting'; chat: string; change: 1 | -1 }
   | { type: 'queued'; chat: string; item: Queued }
   | { type: 'accepted'; chat: string; key: string; message: Message }
   | { type: 'rejected'; chat: string; key: string; problem: Problem }
