@@ -8,7 +8,8 @@ const field = (number: number, content: Buffer) => Buffer.concat([Buffer.of(numb
 function content(...relays: string[]): string {
   const contact = Buffer.concat([field(1, Buffer.alloc(32, 0xfb)), ...relays.map((relay) => field(6, Buffer.from(relay)))])
   const notAfter = Buffer.of(5 * 8, 0x80, 0xd0, 0xb8, 0xe1, 0x98, 0x33)
-  return Buffer.concat([field(1, Buffer.alloc(32, 1)), field(2, Buffer.alloc(32, 2)), field(3, Buffer.alloc(16, 0xff)), field(4, contact), notAfter]).toString('base64url')
+  const suite = Buffer.of(6 * 8, 1)
+  return Buffer.concat([field(1, Buffer.alloc(32, 1)), field(2, Buffer.alloc(32, 2)), field(3, Buffer.alloc(16, 0xff)), field(4, contact), notAfter, suite]).toString('base64url')
 }
 
 const MAILED = content('wss://relay.example')
@@ -21,7 +22,7 @@ it.each([
   ['a message', `Ana invites you. Open this link to join:\n\nhttps://chat.example/#join=${MAILED}\n`],
   ['a link that a mail program has broken', `https://chat.example/#join=${MAILED.slice(0, 70)}\n${MAILED.slice(70)}`],
   ['a link with words after it', `${LINK} see you there`],
-])('finds the invitation in %s', (_, text) => expect(findInvitation(text)).toEqual({ link: LINK, problem: null }))
+])('finds the invitation in %s', (_, text) => expect(findInvitation(text)).toMatchObject({ link: LINK, problem: null }))
 
 it('says why a browser cannot use a link', () => {
   expect(findInvitation(`#join=${content()}`)?.problem).toBe('no mailbox')

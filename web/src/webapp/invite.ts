@@ -1,61 +1,37 @@
-/** Reads an invitation before there is a node, so that a link that cannot work costs no download. The node checks it again. */
+/**
+ * Reads an invitation before there is a node, so that a link that cannot work costs no download. The node checks it again.
+ * Both keep to spec/vectors/links.json.
+ */
 import { LINK_PREFIX } from '../text/link'
+import { type LinkContent, readLinkContent } from './linkContent'
+import { readings } from './readings'
 
 export interface Invitation {
-  /** The link in its `demes:` form. */
+  /** The link in its `demes:` form. This and the next two are empty if no link can be read. */
   link: string
+  chat: string
+  /** What the link's maker calls themselves: untrusted text. */
+  inviter: string
   /** Why a browser cannot use it. */
-  problem: 'damaged' | 'no mailbox' | null
+  problem: 'damaged' | 'several' | 'no mailbox' | null
 }
 
-/** Field numbers of `Link` and `Contact` in spec/demes.proto. */
-const LINK_SECRET = 3
-const LINK_CONTACTS = 4
-const CONTACT_RELAYS = 6
+/** What is left of a link's prefix in a reading. After `#join=`, whose `=` a reading lacks, the content may follow at once. */
+const LINK_START = /demes(?::\/+|\/\/)(?:join|device)\/?[#*]?|(?:(?:join|device)\/?)?[#*]join(?=ci[a-d])|(?:join|device)\/?#/giu
 
-const VARINT = 0
-const LENGTH_DELIMITED = 2
-
-/** Returns the values of one length-delimited field of a Protocol Buffers message. It throws if the message is malformed. */
-function valuesOf(message: Uint8Array, field: number): Uint8Array[] {
-  let offset = 0
-  const readVarint = (): number => {
-    const byte = message[offset++]
-    if (byte === undefined) throw new Error('the message ends within a number')
-    return byte < 128 ? byte : byte - 128 + 128 * readVarint()
-  }
-  const values: Uint8Array[] = []
-  while (offset < message.length) {
-    const tag = readVarint()
-    const number = readVarint()
-    if (tag % 8 === VARINT) continue
-    if (tag % 8 !== LENGTH_DELIMITED || offset + number > message.length) throw new Error('the message has a malformed field')
-    if (Math.floor(tag / 8) === field) values.push(message.subarray(offset, offset + number))
-    offset += number
-  }
-  return values
+/** Returns the content of each invite link that begins in a reading; null for a damaged one. */
+function contentsIn(reading: string): (LinkContent | null)[] {
+  const starts = [...reading.matchAll(LINK_START)]
+  return starts.flatMap(({ 0: prefix, index }, i) => (/device/iu.test(prefix) ? [] : [readLinkContent(reading.slice(index + prefix.length, starts[i + 1]?.index))]))
 }
 
-function problemOf(base64url: string): Invitation['problem'] {
-  try {
-    const link = Uint8Array.from(atob(base64url.replaceAll('-', '+').replaceAll('_', '/')), (letter) => letter.charCodeAt(0))
-    const contacts = valuesOf(link, LINK_CONTACTS)
-    if (contacts.length === 0 || valuesOf(link, LINK_SECRET).length === 0) return 'damaged'
-    return contacts.some((contact) => valuesOf(contact, CONTACT_RELAYS).length > 0) ? null : 'no mailbox'
-  } catch {
-    return 'damaged'
-  }
-}
+const unreadable = (problem: Invitation['problem']): Invitation => ({ link: '', chat: '', inviter: '', problem })
 
-/** What precedes the content of a link: in its `demes:` form, percent-encoded in an address, and in its https form. */
-const LINK_START = /demes:\/\/join#|#join=demes%3A%2F%2Fjoin%23|#join=(?!demes:)/iu
-
-/** Finds the invitation in an address or a pasted message; null if there is none. */
+/** Finds the invitation in an address or a pasted message; null if there is none. A damaged link beside a whole one does not count. */
 export function findInvitation(text: string): Invitation | null {
-  const [, rest] = text.split(LINK_START)
-  if (rest === undefined) return null
-  // Mail programs break long links into lines, and people write on after them.
-  const [unbroken = '', firstWord = ''] = [rest.replace(/\s/gu, ''), rest].map((each) => /^[\w-]*/u.exec(each)?.[0])
-  const content = problemOf(unbroken) === 'damaged' ? firstWord : unbroken
-  return { link: LINK_PREFIX + content, problem: problemOf(content) }
+  const contents = readings(text).flatMap(contentsIn)
+  const [first, ...others] = contents.filter((content) => content !== null)
+  if (first === undefined) return contents.length > 0 || text.includes('#join=') ? unreadable('damaged') : null
+  if (others.some(({ secret }) => secret !== first.secret)) return unreadable('several')
+  return { link: LINK_PREFIX + first.base64url, chat: first.chat, inviter: first.inviter, problem: first.hasRelays ? null : 'no mailbox' }
 }

@@ -49,6 +49,7 @@ const OBSTACLES: Record<Obstacle | NonNullable<Invitation['problem']> | 'no invi
   'private': ['This window can’t keep your chats', 'Open this page in a window that isn’t private, and let it store data.'],
   'full': ['There is no room for your chats', 'Free some space on this device, then reload this page.'],
   'damaged': ['This invite link is damaged', 'Ask for the link again, and open it whole.'],
+  'several': ['This text has several different links', 'Paste only the one that you want to use.'],
   'no invite': ['This is not an invite link', 'For a device link or your 24 words, choose “I already use DeMes”.'],
   'no mailbox': ['This link doesn’t work in a browser', 'Ask whoever invited you to turn on the chat’s mailbox and send a new link.'],
 }
@@ -58,7 +59,7 @@ export function Refusal({ why, invitation, onSkip }: { why: keyof typeof OBSTACL
   const [title, sentence] = OBSTACLES[why]
   return (
     <Screen title={title} sentence={sentence}>
-      {invitation !== null && invitation.problem !== 'damaged' && <OpenInDemes link={invitation.link} />}
+      {invitation !== null && invitation.link !== '' && <OpenInDemes link={invitation.link} />}
       {onSkip !== undefined && <Button look="quiet" onClick={onSkip}>{t('Continue without it')}</Button>}
     </Screen>
   )

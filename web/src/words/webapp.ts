@@ -8,6 +8,8 @@ export const webapp = {
   'Join in this browser': ['In diesem Browser beitreten', 'پیوستن در این مرورگر'],
   'Open in DeMes': ['In DeMes öffnen', 'باز کردن در DeMes'],
   'Paste an invite': ['Einladung einfügen', 'چسباندن دعوت‌نامه'],
+  'This text has several different links': ['Dieser Text enthält mehrere verschiedene Links', 'این متن چند لینک متفاوت دارد'],
+  'Paste only the one that you want to use.': ['Füge nur den ein, den du verwenden willst.', 'فقط همانی را که می‌خواهید استفاده کنید بچسبانید.'],
   'Paste the link or the whole message.': ['Füge den Link oder die ganze Nachricht ein.', 'لینک یا کل پیام را بچسبانید.'],
   'Messages travel, encrypted, through public servers run by others, which see your IP address, and when and how much is sent.': [
     'Nachrichten laufen verschlüsselt über öffentliche Server, die andere betreiben. Diese sehen deine IP-Adresse und wann wie viel gesendet wird.',
