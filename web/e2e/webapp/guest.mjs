@@ -23,6 +23,7 @@ async function invite({ alice, site, step }) {
 async function joins({ alice, ben, site, step }, link) {
   step('webapp guest: Ben taps, types his name, and chats')
   await ben.goto(link)
+  await ben.getByText(/The link says it’s from .?alice/iu).waitFor()
   await choose(ben, 'Join in this browser')
   await look(ben, 'name')
   await introduce(ben, 'Ben')

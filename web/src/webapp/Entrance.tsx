@@ -1,5 +1,6 @@
 /** The screens on which a visitor says what they have come for, and who they are. */
 import { type FormEvent, useState } from 'react'
+import { harmlessLine, harmlessName } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { t } from '../words/words'
@@ -14,9 +15,10 @@ export type Wish = { kind: 'join'; link: string } | { kind: 'start' } | { kind: 
 const MAX_NAME = 64
 const MAX_TITLE = 100
 
-export function Invited({ link, onChoose }: { link: string; onChoose: (wish: Wish) => void }) {
+export function Invited({ invitation: { link, inviter }, onChoose }: { invitation: Invitation; onChoose: (wish: Wish) => void }) {
   return (
     <Screen title="You’re invited to a chat" sentence="DeMes is a private group chat that needs no sign-up.">
+      {harmlessLine(inviter) !== '' && <p>{t('The link says it’s from {name}.', { name: harmlessName(inviter) })}</p>}
       <Button look="primary" onClick={() => onChoose({ kind: 'join', link })}>{t('Join in this browser')}</Button>
       <OpenInDemes link={link} />
     </Screen>

@@ -109,7 +109,7 @@ class Webapp {
   }
 
   async #askWish(invitation: Invitation | null, isReturning: boolean): Promise<Wish> {
-    if (invitation !== null) return this.#ask<Wish>((choose) => <Invited link={invitation.link} onChoose={choose} />)
+    if (invitation !== null) return this.#ask<Wish>((choose) => <Invited invitation={invitation} onChoose={choose} />)
     return isReturning ? { kind: 'open' } : this.#ask<Wish>((choose) => <Visitor onChoose={choose} />)
   }
 

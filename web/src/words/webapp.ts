@@ -3,6 +3,7 @@ import type { Translations } from './words'
 
 export const webapp = {
   'You’re invited to a chat': ['Du bist zu einem Chat eingeladen', 'به یک گفتگو دعوت شده‌اید'],
+  'The link says it’s from {name}.': ['Laut Link kommt die Einladung von {name}.', 'طبق لینک، دعوت از طرف {name} است.'],
   'DeMes in your browser': ['DeMes in deinem Browser', 'DeMes در مرورگر شما'],
   'DeMes is a private group chat that needs no sign-up.': ['DeMes ist ein privater Gruppenchat ohne Registrierung.', 'DeMes گفتگوی گروهی خصوصی است که ثبت‌نام نمی‌خواهد.'],
   'Join in this browser': ['In diesem Browser beitreten', 'پیوستن در این مرورگر'],
