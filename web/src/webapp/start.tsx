@@ -15,6 +15,7 @@ import { isNewcomer } from './newcomer'
 import { browserObstacle, hasProfile, seemsPrivate, storageObstacle } from './obstacles'
 import { requestPersistence } from './persistence'
 import { RestoreFirst } from './RestoreFirst'
+import { hasChosenBrowser, openOrOffer, rememberChoice } from './returning'
 import { downloaded, InstallFirst, Loading, MaybePrivate, OtherTab, Refusal, Stopped } from './screens'
 import { readSite } from './site'
 import { acquireTab, takeOverTab } from './tabLock'
@@ -39,10 +40,11 @@ function reportLifecycle(port: NodePort): void {
   for (const type of ['pageshow', 'online', 'offline']) addEventListener(type, () => port.check())
 }
 
-const offerInvitation = ({ store }: Session, link: string) => store.dispatch({ type: 'lasting', change: { invitedBy: link } })
+const offerInvitation = ({ store }: Session, link: string) => openOrOffer(store, link)
 
 /** Does what the user has asked for at the entrance. A user with a profile confirms an invitation in the messenger's own form. */
 async function fulfil(session: Session, wish: Wish, introduction: Introduction | null): Promise<void> {
+  if (wish.kind === 'join') await rememberChoice(wish.link)
   if (introduction === null) return wish.kind === 'join' ? offerInvitation(session, wish.link) : undefined
   const isIntroduced = (await session.attempt(changeNetwork(session, { mailboxes: true }))) && (await session.rename(introduction.name))
   if (wish.kind === 'join' && isIntroduced) void session.join({ link: wish.link })
@@ -109,6 +111,7 @@ class Webapp {
   }
 
   async #askWish(invitation: Invitation | null, isReturning: boolean): Promise<Wish> {
+    if (invitation !== null && isReturning && (await hasChosenBrowser(invitation.link))) return { kind: 'join', link: invitation.link }
     if (invitation !== null) return this.#ask<Wish>((choose) => <Invited invitation={invitation} onChoose={choose} />)
     return isReturning ? { kind: 'open' } : this.#ask<Wish>((choose) => <Visitor onChoose={choose} />)
   }
@@ -177,7 +180,7 @@ class Webapp {
     const invitation = findInvitation(location.hash)
     if (invitation === null) return
     if (this.#session === null || this.#isOver) return location.reload()
-    offerInvitation(this.#session, invitation.link)
+    offerInvitation(this.#session, invitation.link || location.href) // the node says what is wrong with it
     void clearAddress()
   }
 }
