@@ -101,13 +101,19 @@ func (n driveNetwork) OpenFiles(ctx context.Context, to demes.DeviceID) (wire.St
 	return n.transport.OpenFiles(ctx, to)
 }
 
+// browserMinFree is what files leave of a browser's quota. All of that may be less than what they leave of a disk.
+const browserMinFree = 32 << 20
+
 // openDrive returns the node's file replicator, or nil if files is nil. maxBytes limits the total size of all
 // files; if it is 0, the user's setting applies.
-func openDrive(cs *chats, exports *export.Exports, files *blob.Store, maxBytes int64) *replicate.Drive {
+func openDrive(cs *chats, exports *export.Exports, files *blob.Store, maxBytes int64, isBrowser bool) *replicate.Drive {
 	if files == nil {
 		return nil
 	}
 	limits := replicate.DefaultLimits
+	if isBrowser {
+		limits.MinFree = browserMinFree
+	}
 	if maxBytes > 0 {
 		limits.Total, limits.Strict, limits.MinFree = maxBytes, true, maxBytes/8
 	}
