@@ -96,6 +96,14 @@ func (k *Keys) ageOf(leaf *mls.LeafNode) int64 {
 	return now - k.leaf.sinceMs
 }
 
+// LeafAge returns how long this device has had its MLS leaf key, in ms, or 0 if it has no keys.
+func (k *Keys) LeafAge() int64 {
+	if k.group == nil {
+		return 0
+	}
+	return k.ageOf(k.group.Leaf(k.group.Self()))
+}
+
 // refreshJitter returns a random delay for the key renewal, in ms.
 func (k *Keys) refreshJitter() int64 { return int64(k.facts.Config().Rand() % RefreshJitter) }
 

@@ -376,7 +376,7 @@ func (m *Mailbox) publishStatus() {
 	if m.IsUnannounced() || m.stored.isAloneOnSpares() || m.isLeftBehind() {
 		own = span{}
 	}
-	m.status.SetMail(session.Mail{Open: m.read && m.isOpen(), First: own.First, Last: own.Last, Unpushed: m.waking.Untried(), HoldMs: m.joinBoxes.Hold()})
+	m.status.SetMail(session.Mail{Open: m.read && m.isOpen(), First: own.First, Last: own.Last, Unpushed: m.waking.Untried(), Rejoining: len(m.rejoins.keyless) > 0, HoldMs: m.joinBoxes.Hold()})
 }
 
 // Review does the periodic work for messaging through store-and-forward relays: it rotates secrets, refreshes the

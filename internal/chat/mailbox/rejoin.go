@@ -20,8 +20,9 @@ type rejoins struct {
 	keys       *keys.Keys
 	membership *membership.Membership
 
-	frames map[demes.DeviceID]keyFrame // from each member's newest letter, until it is handled
-	posted demes.Hash                  // of the last frame that this device has posted
+	frames  map[demes.DeviceID]keyFrame // from each member's newest letter, until it is handled
+	keyless map[demes.DeviceID]bool     // the members whose newest letter asks for help, handled or not
+	posted  demes.Hash                  // of the last frame that this device has posted
 }
 
 // keyFrame is a KeysAsk, KeysInfo or Rejoin frame, with the line of its sender.
@@ -33,6 +34,13 @@ type keyFrame struct {
 // recordKeyFrame retains the frame about keys in a member's newest letter. A GroupInfo stays valid when a later
 // letter has none; a request does not.
 func (rj *rejoins) recordKeyFrame(l *letter) {
+	delete(rj.keyless, l.from)
+	if l.GetKeys().GetKeysAsk() != nil || l.GetKeys().GetRejoin() != nil {
+		if rj.keyless == nil {
+			rj.keyless = map[demes.DeviceID]bool{}
+		}
+		rj.keyless[l.from] = true
+	}
 	frames := rj.frames
 	if l.GetKeys() == nil || len(wire.Marshal(l.GetKeys())) > rj.facts.State().MaxCommitSize() {
 		if frames[l.from].GetKeysInfo() == nil {

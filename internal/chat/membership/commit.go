@@ -265,9 +265,15 @@ func (m *Membership) refreshDue() bool {
 
 // RefreshKeys requests an update of this device's MLS keys if one is due, and schedules the next.
 func (m *Membership) RefreshKeys() {
-	if m.keys.ClaimRefresh() && !m.shouldDeferRefresh() && !m.isCommitPendingByMail() {
+	if m.keys.ClaimRefresh() && !m.shouldDeferRefresh() && !m.isCommitPendingByMail() && !m.yieldsToRejoin() {
 		m.refreshWanted = m.facts.State().Live && len(m.facts.State().Members) > 1
 	}
+}
+
+// yieldsToRejoin reports whether a key update waits for a member who rejoins by mail. That takes days, and each commit
+// makes it start over. Keys that are a week overdue wait no longer.
+func (m *Membership) yieldsToRejoin() bool {
+	return m.facts.Mail().Rejoining && m.keys.LeafAge() < 2*keys.RefreshInterval
 }
 
 // isCommitPendingByMail reports whether a commit may be waiting for voters who take turns. A key update would
