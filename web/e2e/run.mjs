@@ -43,11 +43,13 @@ import { together } from './together.mjs'
 import { waiting } from './waiting.mjs'
 import { walk } from './walk.mjs'
 import { webappAlone } from './webapp/alone.mjs'
-import { webappEntrance, webappSafari } from './webapp/entrance.mjs'
+import { webappEntrance } from './webapp/entrance.mjs'
+import { webappFaults } from './webapp/faults.mjs'
 import { webappGuest } from './webapp/guest.mjs'
 import { webappHonest } from './webapp/honest.mjs'
 import { webappKills } from './webapp/kills.mjs'
 import { webappReleases } from './webapp/releases.mjs'
+import { webappSafari } from './webapp/safari.mjs'
 import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
@@ -62,7 +64,7 @@ const PLAN = {
   resisting: [media],
   webkit: [safari],
 }
-const WEBAPP_TESTS = [webappGuest, webappAlone, webappKills, webappEntrance, webappHonest, webappReleases]
+const WEBAPP_TESTS = [webappGuest, webappFaults, webappAlone, webappKills, webappEntrance, webappHonest, webappReleases]
 const WEBAPP_PLAN = { firefox: [webappAlone, webappGuest], chromium: WEBAPP_TESTS, webkit: [webappSafari] }
 /** Ends a test that takes no step for this long: it waits for something without a limit of its own, such as a pressed key. */
 const STALLED_MS = 300_000

@@ -1,6 +1,6 @@
 // WebKit, the engine of Safari, as Debian has it. Playwright drives only its own build, so this speaks plain WebDriver.
 import { spawn } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { until } from './member.mjs'
 import { freePort } from './nodes.mjs'
 
@@ -11,8 +11,14 @@ const SOON_MS = 60_000
 const ELEMENT = 'element-6066-11e4-a52e-4f735466cecf'
 export const ENTER = '\uE007'
 
-/** Starts the driver on a screen of its own. Returns one window, whose elements are named by XPath. */
-async function start() {
+function optionsWith(flags) {
+  if (flags.length === 0) return {}
+  const binary = readdirSync('/usr/lib').flatMap((folder) => ['4.1', '4.0'].map((api) => `/usr/lib/${folder}/webkit2gtk-${api}/MiniBrowser`)).find(existsSync)
+  return { 'webkitgtk:browserOptions': { binary, args: ['--automation', ...flags] } }
+}
+
+/** Starts the driver on a screen of its own. `flags` are for the browser. Returns one window, whose elements are named by XPath. */
+async function start(_preferences, flags = []) {
   const port = await freePort()
   const env = { ...process.env, LANGUAGE: 'en', WEBKIT_DISABLE_COMPOSITING_MODE: '1', NO_AT_BRIDGE: '1' }
   const driver = spawn(XVFB, ['--auto-servernum', '--server-args=-screen 0 1280x900x24', DRIVER, `--port=${port}`], { env, stdio: 'ignore', detached: true })
@@ -25,7 +31,7 @@ async function start() {
   }
   try {
     await until('the driver listens', () => ask('GET', '/status').catch(() => false))
-    const { sessionId } = await ask('POST', '/session', { capabilities: { alwaysMatch: { timeouts: { implicit: SOON_MS } } } })
+    const { sessionId } = await ask('POST', '/session', { capabilities: { alwaysMatch: { timeouts: { implicit: SOON_MS }, ...optionsWith(flags) } } })
     const call = (method, path, body) => ask(method, `/session/${sessionId}${path}`, body)
     const find = async (value) => (await call('POST', '/element', { using: 'xpath', value }))[ELEMENT]
     await call('POST', '/window/rect', { width: 1200, height: 850 })

@@ -73,4 +73,4 @@ export async function webappAlone({ browser, nodes, watch, step }) {
   await removal({ ana, ben, cleo, step })
   await loss({ ana, ben, cleo, step })
 }
-Object.assign(webappAlone, WEBAPP_TEST)
+Object.assign(webappAlone, WEBAPP_TEST, { flags: [] }) // Chromium optimizes the module here, as it does for users

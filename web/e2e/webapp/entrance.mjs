@@ -1,8 +1,7 @@
 // What the browser app says to those who cannot join, before it downloads its node.
 import assert from 'node:assert/strict'
-import { ENTER } from '../webdriver.mjs'
 import { startSite, WEBAPP_TEST } from './site.mjs'
-import { button, choose, eventually, heading, installedMember, look, newVisitor, ordinaryLink, reach } from './visitor.mjs'
+import { button, choose, heading, installedMember, look, newVisitor, ordinaryLink, reach } from './visitor.mjs'
 
 const IPHONE = 'Mozilla/5.0 (iPhone; CPU iPhone OS 18_4 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.4 Mobile/15E148 Safari/604.1'
 /** A name that is not localhost, so that plain HTTP is insecure. Chromium resolves it to loopback. */
@@ -17,7 +16,7 @@ async function invitations(nodes) {
   const invite = async () => (await alice.call('POST', `/chats/${id}/invites`, {})).link
   const unmailed = await invite()
   await alice.call('PUT', `/chats/${id}/mailbox`, {})
-  return { site, alice, id, unmailed, link: await invite() }
+  return { site, unmailed, link: await invite() }
 }
 
 const downloads = (site) => site.requested.filter((address) => address.endsWith('.wasm'))
@@ -84,21 +83,3 @@ export async function webappEntrance({ browser, nodes, watch, step }) {
   await look(page, 'no download')
 }
 Object.assign(webappEntrance, WEBAPP_TEST, { flags: [`--host-resolver-rules=MAP ${INSECURE} 127.0.0.1`] })
-
-/** Joins if this WebKit has the storage, as Safari does. The one for Linux may lack it, and must then say so. */
-export async function webappSafari({ browser: page, nodes, step }) {
-  const { site, alice, id, link } = await invitations(nodes)
-  await page.goto(link)
-  await page.find('//h1')
-  const title = await page.evaluate(() => document.querySelector('h1').textContent)
-  step(`webapp in webkit: ${title}`)
-  if (title !== 'You’re invited to a chat') {
-    assert.match(title, /^This (browser|window) can’t keep your chats$/u)
-    return assert.deepEqual(downloads(site), [])
-  }
-  await page.click('//button[.="Join in this browser"]')
-  await page.type('//input', `Ben${ENTER}`)
-  await page.type('//textarea[@aria-label="Message"]', `hello from WebKit${ENTER}`)
-  await eventually('alice has it', async () => (await alice.call('GET', `/chats/${id}/messages`)).messages.some(({ text }) => text === 'hello from WebKit'))
-}
-Object.assign(webappSafari, WEBAPP_TEST)

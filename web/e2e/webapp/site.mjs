@@ -18,6 +18,9 @@ const TYPES = {
   '.svg': 'image/svg+xml', '.png': 'image/png', '.webmanifest': 'application/manifest+json',
 }
 
+/** The workers that use the file system. */
+const WORKERS = ['assets/node-worker.js', 'assets/storage-probe.js']
+
 const DESCRIPTION = /(?<=name="demes-webapp" content=')[^']*/u
 const sha256 = (content) => createHash('sha256').update(content).digest('hex')
 
@@ -32,7 +35,7 @@ function readBuilt() {
 }
 
 /** Returns the site as a version of the given name that suggests only this relay. Each version has its own name for the module. */
-function release(version, relay) {
+function release(version, relay, prelude) {
   built ??= readBuilt()
   const files = new Map(built)
   const put = (name, text) => files.set(name, { hash: sha256(text), content: Buffer.from(text) })
@@ -41,6 +44,7 @@ function release(version, relay) {
   const module = `node-${version}.wasm`
   files.set(module, files.get(original.module))
   files.delete(original.module)
+  if (prelude !== undefined) for (const name of WORKERS) put(name, `(${prelude})();\n${files.get(name).content}`)
   put('index.html', page
     .replace(DESCRIPTION, JSON.stringify({ ...original, module, version, relays: [relay] }))
     .replace('connect-src ', `connect-src ${relay} ${relay.replace('ws', 'http')} `))
@@ -48,10 +52,10 @@ function release(version, relay) {
   return files
 }
 
-/** Starts a relay and the site. Both end with the nodes. */
-export async function startSite(nodes) {
+/** Starts a relay and the site. Both end with the nodes. The function `prelude` runs in each of WORKERS, before its own code. */
+export async function startSite(nodes, prelude) {
   const relay = await startRelay(nodes)
-  let files = release('first', relay)
+  let files = release('first', relay, prelude)
   const requested = []
   const server = createServer((request, response) => {
     const name = new URL(request.url, 'http://site').pathname.slice(1) || 'index.html'
@@ -79,7 +83,7 @@ export async function startSite(nodes) {
     stop,
     /** Serves another version from now on. The file `spoiled` does not have the hash that site.json names. */
     publish(version, spoiled) {
-      files = release(version, relay)
+      files = release(version, relay, prelude)
       if (spoiled !== undefined) files.set(spoiled, { hash: 'spoiled', content: Buffer.from('spoiled') })
     },
   }

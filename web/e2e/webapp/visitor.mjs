@@ -77,6 +77,17 @@ export async function installedMember(nodes, site, name) {
   return { ...node, url }
 }
 
+/** Runs in a page: returns a small JPEG unlike any other, in base64. */
+export function paintPhoto() {
+  const canvas = Object.assign(document.createElement('canvas'), { width: 640, height: 480 })
+  const brush = canvas.getContext('2d')
+  for (const [at, value] of crypto.getRandomValues(new Uint8Array(16)).entries()) {
+    brush.fillStyle = `hsl(${value} 70% 50%)`
+    brush.fillRect(at * 40, 0, 40, 480)
+  }
+  return canvas.toDataURL('image/jpeg').split(',')[1]
+}
+
 /** Checks that a screen is accessible. */
 export async function look(page, name) {
   assert.deepEqual(await axe(page, name), [])
