@@ -75,6 +75,7 @@ const FAULTS = {
   async offline({ page }, pause) {
     await tellWorker(page, 'offline')
     await page.context().setOffline(true)
+    await page.getByRole('main').getByText('No connection').waitFor()
     await pause()
     await tellWorker(page, 'online')
     await page.context().setOffline(false)

@@ -12,6 +12,7 @@ const row = (text) => `//*[@role="log"]//*[contains(concat(" ", @class, " "), " 
 /** Runs in the workers. WebKit gives a driven session no file system, so the files are in memory, and this test shows nothing about persistence. */
 function filesInMemory() {
   const files = new Map()
+  // oxlint-disable-next-line unicorn/consistent-function-scoping
   const accessTo = (file) => ({
     read(into, { at }) {
       const part = new Uint8Array(file).subarray(at, at + into.byteLength)

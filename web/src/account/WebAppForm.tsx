@@ -1,4 +1,4 @@
-import { type FormEvent, useState } from 'react'
+import { type FormEvent, useEffect, useRef, useState } from 'react'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { ProblemText } from '../ui/ProblemText'
@@ -15,6 +15,10 @@ interface WebAppFormProps {
 export function WebAppForm({ address, hint, onSave }: WebAppFormProps) {
   const [typed, setTyped] = useState<string | null>(null)
   const { problem, busy, run } = useRequest()
+  const form = useRef<HTMLFormElement>(null)
+  useEffect(() => {
+    if (problem !== null) form.current?.scrollIntoView?.({ block: 'nearest' }) // it may be the last row of a panel
+  }, [problem])
   const save = (event: FormEvent) => {
     event.preventDefault()
     if (typed === null) return
@@ -24,7 +28,7 @@ export function WebAppForm({ address, hint, onSave }: WebAppFormProps) {
     })
   }
   return (
-    <form className="stack" onSubmit={save}>
+    <form ref={form} className="stack" onSubmit={save}>
       <Field
         label={t('Address of the browser app')}
         hint={hint}

@@ -18,6 +18,7 @@ import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { soon } from '../ui/later'
 import { Name } from '../ui/Name'
+import { isWebapp } from '../webapp/site'
 import { tRich, t } from '../words/words'
 import { ChatFace } from './ChatFace'
 import { ChatMenu } from './ChatMenu'
@@ -102,7 +103,7 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
           <h1 className="bar-title"><bdi role="presentation" className="person-link" onClick={about}>{title}</bdi></h1>
           <Timer seconds={chat.settings.disappear_after_s} />
         </div>
-        <p className="bar-sub"><span>{chat.mail === undefined ? who : <ChatStaleness chat={chat}>{who}</ChatStaleness>}</span> <Crown chat={chat} me={me} names={names} /></p>
+        <p className="bar-sub"><span>{chat.mail === undefined && !isWebapp() ? who : <ChatStaleness chat={chat}>{who}</ChatStaleness>}</span> <Crown chat={chat} me={me} names={names} /></p>
       </div>
       <CallButton chat={chat} />
       <IconButton label={t('Search messages')} keys="Ctrl+F" icon="search" onClick={onSearch} />

@@ -9,7 +9,7 @@ import { PersonCards } from '../members/PersonCards'
 import { Partner } from '../members/PersonLink'
 import { ScheduledLine } from '../scheduled/ScheduledLine'
 import { useNames, useStore } from '../shell/context'
-import { PANEL_BESIDE, useMedia } from '../shell/useMedia'
+import { ONE_COLUMN, PANEL_BESIDE, useMedia } from '../shell/useMedia'
 import { isGroup, partnerOf } from '../state/partner'
 import { storedPanel } from '../state/storage'
 import { canPost } from '../state/rights'
@@ -29,6 +29,7 @@ import { whyOver } from './over'
 import { useComposerTarget } from './useComposerTarget'
 
 const KeeperHint = soon(async () => (await import('../keeper/KeeperHint')).KeeperHint)
+const WakingHint = soon(async () => (await import('../shell/NotifyHint')).WakingHint)
 const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine)
 const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
 const WaitingLine = soon(async () => (await import('./WaitingLine')).WaitingLine)
@@ -80,6 +81,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
   const [choosingDate, setChoosingDate] = useState(false)
   const target = useComposerTarget(room, me)
   const live = chat.phase === 'live'
+  const hidesList = useMedia(ONE_COLUMN)
   useChatKeys({ KeyM: panel.toggle, KeyI: () => live && isGroup(chat) && setInviting(true) })
   const content = <Panel chat={chat} names={names} me={me} />
   return (
@@ -105,6 +107,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
             <MailboxHint room={room}><KeeperHint room={room} names={names} me={me} /></MailboxHint>
           </UnreachableLine>
         )}
+        {hidesList && <WakingHint />}
         <Boundary><PinnedBar room={room} /></Boundary>
         <Boundary>
           <Messages room={room} names={names} me={me} onReply={target.reply} onEdit={target.edit} choosingDate={choosingDate} onChooseDate={setChoosingDate} />

@@ -27,7 +27,7 @@ export function MailLine({ room, names }: { room: Room; names: Map<string, strin
   // With somebody online, a message is there in a moment.
   const needsMailbox = waits.has('posting') || waiting.some((message) => message.mailed === true)
   const lacksSome = useLasting(chat.unposted === true && chat.phase === 'live', POSTING_MS)
-  const shown = uses && isConnected && (needsMailbox || lacksSome || (alone && waiting.length > 0))
+  const shown = uses && isConnected && (needsMailbox || lacksSome || (alone && (queued || waiting.length > 0)))
   const deferred = waits.has('later') ? t('Files go out over the next days, when DeMes is open.') : t('A file goes out tomorrow, when DeMes is open.')
   const posted = waits.has('later') || waits.has('tomorrow') ? deferred : mailedSign(chat, names)
   const sent = lacksSome ? t('Not sent to everybody yet. Keep DeMes open.') : invited ?? posted

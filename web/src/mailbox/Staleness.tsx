@@ -1,10 +1,11 @@
 /** Says that chats may lack what others have written, because their mailboxes have not been read. */
-import type { ReactNode } from 'react'
+import { type ReactNode, useSyncExternalStore } from 'react'
 import type { Chat } from '../api/types'
 import { useStore } from '../shell/context'
 import { usesMailbox } from '../state/mailbox'
 import type { State } from '../state/state'
 import { useLasting } from '../ui/useLasting'
+import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 
 /** Reading a mailbox usually takes less, and is then not mentioned. */
@@ -25,7 +26,16 @@ function stalenessOfAll(state: State): Chat['mail'] {
   return stale.has('unreachable') && chats.every(({ mail }) => mail !== undefined) ? 'unreachable' : undefined
 }
 
-function useWords(staleness: Chat['mail']): string | null {
+function watchNetwork(onChange: () => void): () => void {
+  const watching = new AbortController()
+  for (const type of ['online', 'offline']) addEventListener(type, onChange, { signal: watching.signal })
+  return () => watching.abort()
+}
+
+function useWords(reported: Chat['mail']): string | null {
+  // The node in a browser needs a timeout to notice that its sockets are dead.
+  const isOffline = useSyncExternalStore(watchNetwork, () => isWebapp() && !navigator.onLine)
+  const staleness = isOffline ? 'unreachable' : reported
   const isKnown = useStore((state) => state.connection !== 'lost')
   if (!useLasting(isKnown && staleness !== undefined, STALE_AFTER_MS)) return null
   return staleness === 'updating' ? t('Updating…') : t('No connection')

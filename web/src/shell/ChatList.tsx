@@ -7,6 +7,7 @@ import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { soon } from '../ui/later'
 import { Logo } from '../ui/Logo'
+import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 import { ChatListItem } from './ChatListItem'
 import { useStore } from './context'
@@ -23,7 +24,7 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
   const selected = useStore((state) => state.selected)
   const isRejoining = useStore((state) => state.returning.length > 0)
   const hasJoins = useStore((state) => state.joins.length > 0)
-  const mayBeStale = Object.values(rooms).some(({ chat }) => chat.mail !== undefined)
+  const mayBeStale = isWebapp() || Object.values(rooms).some(({ chat }) => chat.mail !== undefined)
   const [showArchived, setShowArchived] = useState(false)
   const chosen = chosenFolder.useValue()
   const folder = useMemo(() => shownFolder(rooms, chosen), [rooms, chosen])

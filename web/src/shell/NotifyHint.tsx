@@ -23,12 +23,21 @@ const mayWake = ({ network, rooms }: State) => network?.wake_asked === false && 
 const somebodyWrote = (state: State) =>
   Object.values(state.rooms).some(({ chat, last }) => last !== null && !isOwn(chat, chat.me, last))
 
-/** Offers notifications once, from the first message of somebody else until the user answers. Otherwise it shows its children. */
+/** The hints about waking browsers. Where there is none, it shows its children. */
+export function WakingHint({ children }: { children?: ReactNode }) {
+  if (useStore(mayWake)) return <WakeOffer />
+  return isWebapp() && canPush() ? <WakeHint>{children}</WakeHint> : children
+}
+
 export function NotifyHint({ children }: { children?: ReactNode }) {
+  return <WakingHint><PermissionHint>{children}</PermissionHint></WakingHint>
+}
+
+/** Offers notifications once, from the first message of somebody else until the user answers. Otherwise it shows its children. */
+function PermissionHint({ children }: { children?: ReactNode }) {
   const wrote = useLastValue(useStore((state) => (!hasIcon(state) && somebodyWrote(state)) || null)) !== null
   const [open, setOpen] = useState(() => canNotify() && Notification.permission === 'default' && !storedAnswers.get('notify'))
-  if (useStore(mayWake)) return <WakeOffer />
-  if (isWebapp() && canPush()) return <WakeHint>{children}</WakeHint>
+  if (isWebapp() && canPush()) return children // its one offer includes the permission
   if (isRemote() && canPush()) return <PushHint>{children}</PushHint>
   if (!open || !wrote) return children
   const done = () => {

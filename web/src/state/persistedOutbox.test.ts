@@ -180,8 +180,10 @@ it('keeps a message over a reload if the database refuses it, and says that it i
 it('shows a message although the database never answers', async () => {
   const { add, queue } = await tab()
   vi.useFakeTimers({ toFake: ['setTimeout'] })
-  vi.stubGlobal('indexedDB', { open: () => new EventTarget() })
+  const open = vi.fn(() => new EventTarget())
+  vi.stubGlobal('indexedDB', { open })
   const added = add('a')
+  await vi.waitFor(() => expect(open).toHaveBeenCalled(), { timeout: 10_000, interval: 5 }) // or it would write to the next test's database
   await vi.runAllTimersAsync()
   await added
   expect(queue()[0]?.volatile).toBe(true)

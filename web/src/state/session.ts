@@ -266,12 +266,14 @@ export class Session {
   /** Joins a chat. The state shows the progress. Returns whether it worked. */
   async join(target: JoinTarget): Promise<boolean> {
     forgetInvite(this.store)
-    const chat = await followJoin(this, target)
+    const shown = new Set<string | null>()
+    const stopWatching = this.store.subscribe(() => shown.add(this.store.get().selected))
+    const chat = await followJoin(this, target).finally(stopWatching)
     if (chat === null) return false
     await this.refetch()
     this.stopFollowingJoin()
     this.markRead(chat) // earlier messages are not new
-    this.select(chat)
+    if (!shown.has(chat)) this.select(chat) // a first chat opens by itself, and the user may have left it since
     return true
   }
 

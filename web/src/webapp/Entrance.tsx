@@ -1,12 +1,11 @@
 /** The screens on which a visitor says what they have come for, and who they are. */
 import { type FormEvent, useState } from 'react'
-import { harmlessLine, harmlessName } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { t } from '../words/words'
 import { findInvitation, type Invitation } from './invite'
 import { mayBeEvicted } from './persistence'
-import { DownloadBar, OpenInDemes, Refusal, Screen } from './screens'
+import { Inviter, DownloadBar, OpenInDemes, Refusal, Screen } from './screens'
 
 /** What the user wants once the node runs. `open` is just to see their chats. */
 export type Wish = { kind: 'join'; link: string } | { kind: 'start' } | { kind: 'restore' } | { kind: 'open' }
@@ -18,7 +17,7 @@ const MAX_TITLE = 100
 export function Invited({ invitation: { link, inviter }, onChoose }: { invitation: Invitation; onChoose: (wish: Wish) => void }) {
   return (
     <Screen title="You’re invited to a chat" sentence="DeMes is a private group chat that needs no sign-up.">
-      {harmlessLine(inviter) !== '' && <p>{t('The link says it’s from {name}.', { name: harmlessName(inviter) })}</p>}
+      <Inviter name={inviter} />
       <Button look="primary" onClick={() => onChoose({ kind: 'join', link })}>{t('Join in this browser')}</Button>
       <OpenInDemes link={link} />
     </Screen>

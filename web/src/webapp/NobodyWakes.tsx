@@ -10,5 +10,5 @@ export const unwokenChats = ({ rooms }: State) =>
 /** Names those chats, if there are any. */
 export function NobodyWakes() {
   const chats = useStore((state) => unwokenChats(state).map((chat) => inSentence(chatTitle(state.rooms, chat))).join(', '))
-  return chats !== '' && <p role="status">{t('Nobody in {chats} notifies you yet while DeMes is closed. That needs a member who has installed DeMes, and agrees when it asks.', { chats })}</p>
+  return chats !== '' && <p role="status">{t('Nobody in {chats} notifies you yet while DeMes is closed. Ask a member who has installed DeMes to turn on “Wake members who use a browser” in their network settings.', { chats })}</p>
 }

@@ -1,4 +1,4 @@
-import { type ReactNode, useEffect, useState } from 'react'
+import { type ReactNode, useEffect, useState, useSyncExternalStore } from 'react'
 import { useRequest } from '../account/useRequest'
 import { useSession, useStore } from '../shell/context'
 import type { State } from '../state/state'
@@ -11,14 +11,21 @@ import { turnWakeOn } from './wake'
 
 const hasCompany = ({ rooms }: State) => Object.values(rooms).some(({ chat }) => chat.members.length > 1)
 
+/** The list and a chat on a narrow screen each show the hint. */
+const answers = new EventTarget()
+
+function watchAnswers(onChange: () => void): () => void {
+  answers.addEventListener('answer', onChange)
+  return () => answers.removeEventListener('answer', onChange)
+}
+
 /** Whether the user has yet to dismiss a hint, and the function that does so. */
 function useUnanswered(question: string): [boolean, () => void] {
-  const [answered, setAnswered] = useState<string | null>(null)
   const answer = () => {
     storedAnswers.set(question)
-    setAnswered(question)
+    answers.dispatchEvent(new Event('answer'))
   }
-  return [answered !== question && !storedAnswers.get(question), answer]
+  return [useSyncExternalStore(watchAnswers, () => !storedAnswers.get(question)), answer]
 }
 
 function Offer({ onAnswer }: { onAnswer: () => void }) {

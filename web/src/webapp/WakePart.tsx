@@ -23,7 +23,7 @@ export function WakePart() {
     return <p><strong>{needsHomeScreen() ? t('On an iPhone or iPad, add DeMes to the Home Screen, and turn this on there.') : t('This browser has no push notifications.')}</strong></p>
   }
   return (
-    <div>
+    <div className="stack">
       <label className="check">
         <input type="checkbox" checked={on} aria-busy={busy} aria-describedby={hint} onChange={(event) => busy || void change(event.target.checked)} />
         <span>{t('Notify me')}</span>

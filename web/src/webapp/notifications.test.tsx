@@ -1,7 +1,7 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import { show, withdraw } from '../shell/notify'
-import { NotifyHint } from '../shell/NotifyHint'
+import { NotifyHint, WakingHint } from '../shell/NotifyHint'
 import { chat, member, node } from '../testing/samples'
 import { withApi } from '../testing/withApi'
 
@@ -62,4 +62,12 @@ it.each([['Turn on', true], ['No, thanks', false]])('asks an installed member on
   fireEvent.click(await screen.findByRole('button', { name }))
   await screen.findByText('another hint')
   expect(changeNetwork).toHaveBeenCalledWith({ wake_browsers: on })
+})
+
+it('takes an answer in a narrow chat for the hint in the list too', async () => {
+  onPhone()
+  withApi({ wake: async () => ({ on: false }) }, <>{hint}<WakingHint /></>, [family()])
+  await waitFor(() => expect(screen.getAllByRole('button', { name: 'Not now' })).toHaveLength(2))
+  fireEvent.click(screen.getAllByRole('button', { name: 'Not now' })[1] as HTMLElement)
+  expect(screen.queryByRole('button', { name: 'Not now' })).toBeNull()
 })

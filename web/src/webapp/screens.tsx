@@ -1,6 +1,7 @@
 /** The screens of the browser app while no node runs. Each has a title, one main button and at most one sentence. */
 import { type ReactNode, useEffect, useRef } from 'react'
 import { needsHomeScreen } from '../installed/homeScreen'
+import { harmlessLine, harmlessName } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { CopyButton } from '../ui/Copy'
 import { Logo } from '../ui/Logo'
@@ -75,9 +76,13 @@ export function MaybePrivate({ onDeny }: { onDeny: () => void }) {
 }
 
 /** Guides the user of an iPhone to install first, because Safari and the Home Screen share no storage. */
-export function InstallFirst({ invited, onStay }: { invited: boolean; onStay: () => void }) {
+export const Inviter = ({ name }: { name: string }) => harmlessLine(name) !== '' && <p>{t('The link says it’s from {name}.', { name: harmlessName(name) })}</p>
+
+export function InstallFirst({ invitation, onStay }: { invitation: Invitation | null; onStay: () => void }) {
+  const invited = invitation !== null
   return (
     <Screen title="Add DeMes to your Home Screen">
+      {invited && <Inviter name={invitation.inviter} />}
       <ol className="pairing-steps">
         <li>{t('Tap Share. It may be in the ⋯ menu.')}</li>
         <li>{t('Tap “Add to Home Screen”, then “Add”.')}</li>

@@ -71,7 +71,7 @@ class Webapp {
     const [isUpdating, isReturning, invitation] = await Promise.all([applyUpdate(), hasProfile(), invitationInAddress()])
     if (isUpdating) return
     const usable = await this.#refuseIfUnusable(invitation)
-    if (!isReturning && needsHomeScreen()) await this.#guideToHomeScreen(usable !== null)
+    if (!isReturning && needsHomeScreen()) await this.#guideToHomeScreen(usable)
     const obstacle = isReturning ? null : await storageObstacle(this.#site.bytes)
     if (obstacle !== null) return this.#show(<Refusal why={obstacle} invitation={usable} />)
     if (!isReturning && (await seemsPrivate())) await this.#ask((deny) => <MaybePrivate onDeny={() => deny()} />)
@@ -105,9 +105,9 @@ class Webapp {
     return null
   }
 
-  #guideToHomeScreen(invited: boolean): Promise<void> {
-    if (invited) installWithAddress()
-    return this.#ask((stay) => <InstallFirst invited={invited} onStay={() => stay()} />)
+  #guideToHomeScreen(invitation: Invitation | null): Promise<void> {
+    if (invitation !== null) installWithAddress()
+    return this.#ask((stay) => <InstallFirst invitation={invitation} onStay={() => stay()} />)
   }
 
   async #askWish(invitation: Invitation | null, isReturning: boolean): Promise<Wish> {
@@ -119,7 +119,7 @@ class Webapp {
   /** Starts the node, asks a new user for their name meanwhile, and shows the messenger. */
   async #enter(given: Wish, isReturning: boolean): Promise<void> {
     void requestPersistence()
-    const tookOver = await this.#becomeActiveTab()
+    const tookOver = await this.#becomeActiveTab(given.kind === 'join')
     this.#port = this.#startNode()
     this.#show(<Loading tookOver={tookOver} />)
     const isNew = !isReturning || (await isNewcomer(portTransport(await this.#port)))
@@ -139,13 +139,13 @@ class Webapp {
     if (!this.#isOver) showMessenger(this.#root, session, wish.kind === 'restore' && <RestoreFirst />)
   }
 
-  /** Resolves when this tab may run the node, with whether it has taken over from another. */
-  async #becomeActiveTab(): Promise<boolean> {
+  /** Resolves when this tab may run the node, with whether it has taken over from another. Who has opened a link is not asked. */
+  async #becomeActiveTab(hasLink: boolean): Promise<boolean> {
     const onLost = () => this.#handOver()
     const wasAsked = sessionStorage.getItem(TAKE_OVER) !== null
     sessionStorage.removeItem(TAKE_OVER)
     if (!wasAsked && (await acquireTab(onLost))) return false
-    if (!wasAsked) await this.#ask((agree) => <OtherTab onTakeOver={() => agree()} />)
+    if (!wasAsked && !hasLink) await this.#ask((agree) => <OtherTab onTakeOver={() => agree()} />)
     return takeOverTab(onLost)
   }
 

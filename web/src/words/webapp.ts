@@ -110,13 +110,13 @@ export const webapp = {
     'Der Hersteller deines Browsers sieht dann, wann und woher dich ein Mitglied benachrichtigt, aber keine Namen oder Texte.',
     'آن‌گاه سازندهٔ مرورگرتان می‌بیند که عضوی کِی و از کجا به شما اطلاع می‌دهد، اما نام‌ها و متن‌ها را نه.',
   ],
-  'Nobody in {chats} notifies you yet while DeMes is closed. That needs a member who has installed DeMes, and agrees when it asks.': [
-    'In {chats} benachrichtigt dich noch niemand, solange DeMes geschlossen ist. Dazu braucht es ein Mitglied, das DeMes installiert hat und auf Nachfrage zustimmt.',
-    'در {chats} هنوز کسی وقتی DeMes بسته است به شما اطلاع نمی‌دهد. برای این کار عضوی لازم است که DeMes را نصب کرده باشد و هنگام پرسش موافقت کند.',
+  'Nobody in {chats} notifies you yet while DeMes is closed. Ask a member who has installed DeMes to turn on “Wake members who use a browser” in their network settings.': [
+    'In {chats} benachrichtigt dich noch niemand, solange DeMes geschlossen ist. Bitte ein Mitglied mit installiertem DeMes, in den Netzwerkeinstellungen „Mitglieder wecken, die einen Browser nutzen“ einzuschalten.',
+    'در {chats} هنوز کسی وقتی DeMes بسته است به شما اطلاع نمی‌دهد. از عضوی که DeMes را نصب کرده است بخواهید در تنظیمات شبکه «بیدار کردن اعضایی که از مرورگر استفاده می‌کنند» را روشن کند.',
   ],
-  'Somebody uses DeMes in a browser. Notify them of new messages?': [
-    'Jemand nutzt DeMes im Browser. Über neue Nachrichten benachrichtigen?',
-    'کسی از DeMes در مرورگر استفاده می‌کند. پیام‌های تازه به او اطلاع داده شود؟',
+  '{name} uses DeMes in a browser. Notify them of new messages?': [
+    '{name} nutzt DeMes im Browser. Über neue Nachrichten benachrichtigen?',
+    '{name} از DeMes در مرورگر استفاده می‌کند. پیام‌های تازه به او اطلاع داده شود؟',
   ],
   'Wake members who use a browser': ['Mitglieder wecken, die einen Browser nutzen', 'بیدار کردن اعضایی که از مرورگر استفاده می‌کنند'],
   'DeMes asks their browser’s maker, such as Apple or Google, to notify them. That company sees your IP address and when you write, but no names or texts.': [
