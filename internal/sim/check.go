@@ -207,7 +207,8 @@ func (c *checker) auditAll(n *Node) {
 		startsLate := i == 0 && s.Index != 1
 		followsGap := i > 0 && s.Index != n.disk.Entries[i-1].Index+1
 		if startsLate || followsGap {
-			if i > 0 && s.Index != n.entered.Index+1 { // it came in again there
+			cameInThere := s.Index == n.entered.Index+1 || slices.Contains(n.enteredBefore, s.Index-1)
+			if i > 0 && !cameInThere {
 				c.broke(S4, "the log of %s has a gap at %d", n.Name, s.Index)
 			}
 			position, whole = 0, false

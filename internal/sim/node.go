@@ -48,12 +48,13 @@ type Node struct {
 	power   demes.Power
 	Sent    []demes.EventID
 
-	entered   demes.Head // where it was let in
-	next      *chat.Chat // with which it enters again, once its chat has stored everything; nil: none
-	agreed    bool       // its user has agreed to that once, by a button or a link
-	reentries int        // how often it has
-	outside   bool       // its disk has only what an earlier membership has left
-	retired   bool       // a new device has taken its place
+	entered       demes.Head // where it was let in
+	enteredBefore []uint64   // the indexes at which it was let in earlier
+	next          *chat.Chat // with which it enters again, once its chat has stored everything; nil: none
+	agreed        bool       // its user has agreed to that once, by a button or a link
+	reentries     int        // how often it has
+	outside       bool       // its disk has only what an earlier membership has left
+	retired       bool       // a new device has taken its place
 
 	spent    time.Duration           // real time in the chat, for benchmarks; nothing depends on it
 	surveys  uint64                  // that its chat had asked for

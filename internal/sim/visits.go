@@ -80,6 +80,7 @@ func (n *Node) sendJoinRequest(to *Node, ask *wire.JoinAsk, answered func(*wire.
 func (n *Node) enterAgain(next *chat.Chat) {
 	w := n.world
 	w.trace(n, "enters", fmt.Sprint("again at ", next.Facts().State().Head))
+	n.enteredBefore = append(n.enteredBefore, n.entered.Index)
 	n.next, n.before, n.timer, n.entered = nil, nil, 0, next.Facts().State().Head
 	n.life++
 	n.reentries++
