@@ -30,7 +30,7 @@ const (
 )
 
 // A device that stops before its delay has passed would never renew. So each start with an overdue key halves the
-// delay, which stays random.
+// delay, which stays random. That holds only while there are new messages, because a renewal breaks a chat's silence.
 const (
 	minRefreshDelay = 5_000 // ms, in which a device that has just started reads its mail
 	maxLateStarts   = 8     // leaves less than 3 s above minRefreshDelay
@@ -47,18 +47,25 @@ func (k *Keys) PlanRefresh() {
 		wait = FirstRefreshDelay
 	}
 	delay := wait + k.refreshJitter()
-	k.SetRefreshAt(k.facts.Now().Mono + minRefreshDelay + (delay-minRefreshDelay)>>k.leaf.lateStarts)
+	if k.leaf.hurries {
+		delay = minRefreshDelay + (delay-minRefreshDelay)>>k.leaf.lateStarts
+	}
+	k.SetRefreshAt(k.facts.Now().Mono + delay)
 }
 
-// ResumeRefresh is PlanRefresh after a restart. It counts the start if the renewal is overdue.
+// ResumeRefresh is PlanRefresh after a restart. It counts the start if the renewal is overdue, and a message has
+// settled since the last start that counted.
 func (k *Keys) ResumeRefresh() {
 	if k.group == nil {
 		return
 	}
 	isOverdue := k.ageOf(k.group.Leaf(k.group.Self())) >= RefreshInterval
-	if isOverdue && k.leaf.lateStarts < maxLateStarts {
-		k.leaf.lateStarts++
+	position := k.facts.State().Position
+	k.leaf.hurries = isOverdue && position != k.leaf.position
+	if k.leaf.hurries {
+		k.leaf.lateStarts, k.leaf.position = min(k.leaf.lateStarts+1, maxLateStarts), position
 		k.out.Put("leaf.late", journal.Number(k.leaf.lateStarts))
+		k.out.Put("leaf.position", journal.Number(position))
 	}
 	k.PlanRefresh()
 }
@@ -68,7 +75,9 @@ func (k *Keys) ResumeRefresh() {
 type leafAge struct {
 	sum        uint64 // of the public key
 	sinceMs    int64  // wall clock
-	lateStarts uint64 // how often the device has started since the renewal is overdue
+	lateStarts uint64 // how many starts have counted since the renewal is overdue
+	position   uint64 // of the last message at the last of them
+	hurries    bool   // this start has counted
 }
 
 // loadLeafAge loads the time at which this device got its current MLS leaf key.
@@ -77,6 +86,7 @@ func loadLeafAge(saved *journal.Saved) leafAge {
 		sum:        journal.ReadNumber(saved.Values["leaf.sum"]),
 		sinceMs:    int64(journal.ReadNumber(saved.Values["leaf.since"])),
 		lateStarts: journal.ReadNumber(saved.Values["leaf.late"]),
+		position:   journal.ReadNumber(saved.Values["leaf.position"]),
 	}
 }
 
@@ -89,7 +99,7 @@ func (k *Keys) ageOf(leaf *mls.LeafNode) int64 {
 		if k.leaf.lateStarts > 0 {
 			k.out.Put("leaf.late", nil)
 		}
-		k.leaf = leafAge{sum: sum, sinceMs: now}
+		k.leaf = leafAge{sum: sum, sinceMs: now, position: k.leaf.position}
 		k.out.Put("leaf.sum", journal.Number(sum))
 		k.out.Put("leaf.since", journal.Number(uint64(now)))
 	}

@@ -14,7 +14,10 @@ func TestMailRenewsKeysInShortVisits(t *testing.T) {
 			mailScene(t, setup, func(w *mailWorld, _, _, ben, _ *device) {
 				before := w.epochs(ben)
 				w.pass(7 * day)
-				w.takeTurns(20, w.devices()...)
+				for range 20 {
+					w.visit(ben, "say")
+					w.takeTurns(1, w.devicesExcept(ben)...)
+				}
 				// No device renews twice in a week.
 				got, devices := int(w.epochs(ben)-before), len(w.devices())
 				if got < devices || got > 3*devices {
