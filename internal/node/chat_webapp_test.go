@@ -50,7 +50,7 @@ func TestEveryMembersLinksNameTheChatsBrowserApp(t *testing.T) {
 	})
 }
 
-func TestAChatGetsItsBrowserAppFromAnAdminsInviteOrEitherOfTwo(t *testing.T) {
+func TestAChatGetsItsBrowserAppOnlyFromAnAdmin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo := w.Add("Ann"), w.Add("Bo")
@@ -63,7 +63,8 @@ func TestAChatGetsItsBrowserAppFromAnAdminsInviteOrEitherOfTwo(t *testing.T) {
 		}
 		invitesTo(t, ann, id, annsApp)
 		allSee(w, id, "the admin's address", hasWebApp(annsApp), ann, bo)
-		succeeds(t, bo.SetChatWebApp(t.Context(), id, "Bo.Example"))
-		allSee(w, id, "the other person's address", hasWebApp(bosApp), ann, bo)
+		if err := bo.SetChatWebApp(t.Context(), id, "Bo.Example"); err == nil {
+			t.Error("the first guest can choose whom later guests trust")
+		}
 	})
 }

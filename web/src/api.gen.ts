@@ -2321,7 +2321,7 @@ export interface components {
             settings?: components["schemas"]["RulesInput"];
             /** @description One line, at most 100 characters. */
             title?: string;
-            /** @description The https address of the browser app with which every member's invite links begin. An empty one removes it. In a chat of two, both people can change it. */
+            /** @description The https address of the browser app with which every member's invite links begin. An empty one removes it. */
             web_app?: string;
         };
         ChangePerson: {

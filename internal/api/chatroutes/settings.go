@@ -22,7 +22,7 @@ type changeInput struct {
 	Body struct {
 		Title       *string     `json:"title,omitempty" doc:"One line, at most 100 characters."`
 		Description *string     `json:"description,omitempty" doc:"Plain text of at most 2,000 characters. An empty one removes the description."`
-		WebApp      *string     `json:"web_app,omitempty" maxLength:"4096" doc:"The https address of the browser app with which every member's invite links begin. An empty one removes it. In a chat of two, both people can change it."`
+		WebApp      *string     `json:"web_app,omitempty" maxLength:"4096" doc:"The https address of the browser app with which every member's invite links begin. An empty one removes it."`
 		Settings    *RulesInput `json:"settings,omitempty" doc:"Fields that are left out do not change."`
 	}
 }

@@ -21,13 +21,13 @@ func isValidWebApp(address string) bool {
 }
 
 // SetWebApp changes the chat's address of the browser app to a normalized one. An empty one removes it. The founder
-// and admins can do this, and both people in a chat of two that has started.
+// and admins can do this.
 func (md *Metadata) SetWebApp(address string) error {
 	self, isLive := md.facts.Self(), md.facts.State().Live
 	if !isValidWebApp(address) {
 		return demes.Problem(demes.CodeBadInput, "This is not an address of the browser app", "It looks like https://chat.example.org/.")
 	}
-	if !md.roster.MayChooseRelays(self, 0) || !isLive && !md.roster.HasAdminRights(self, 0) {
+	if !md.roster.HasAdminRights(self, 0) {
 		return feature.AdminsOnly()
 	}
 	change := &wire.BoardChange{Kind: &wire.BoardChange_WebApp{WebApp: address}}

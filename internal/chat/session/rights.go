@@ -40,8 +40,5 @@ func (ro *Roster) mayChangeBoard(by demes.DeviceID, a *wire.Amend, index uint64)
 	case a.GetBoard().GetMailbox() != nil:
 		return ro.MayChooseRelays(by, index)
 	}
-	if _, isWebApp := a.GetBoard().GetKind().(*wire.BoardChange_WebApp); isWebApp {
-		return ro.MayChooseRelays(by, index)
-	}
 	return ro.HasAdminRights(by, index)
 }

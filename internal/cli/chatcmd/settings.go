@@ -51,7 +51,7 @@ or none. Links that exist keep what they share; see demes chat invites.
 
 With --web-app, every member's invite links begin with this address, where a guest
 can join in a browser. Whoever controls the address can take the keys of those
-guests. In a chat of two, both people can change it.
+guests.
 
 The encryption code is the same on every member's device. To be sure that nobody
 intercepts the chat, compare it with the others when you meet or talk on the

@@ -1,7 +1,7 @@
 import { WebAppForm } from '../account/WebAppForm'
 import type { Chat } from '../api/types'
 import { useSession } from '../shell/context'
-import { canSetWebApp } from '../state/rights'
+import { canManage } from '../state/rights'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 
@@ -13,7 +13,7 @@ export function BrowserApp({ chat, me }: { chat: Chat; me: string }) {
   return (
     <Fold icon="link" title={t('Browser app')} hint={address.replace(/^https:\/\/|\/$/gu, '') || undefined}>
       {address === '' && <p className="hint">{t('This chat has no address, so each member’s links use the one in their own settings, if any.')}</p>}
-      {canSetWebApp(chat, me)
+      {canManage(chat, me)
         ? <WebAppForm address={address} hint={trust} onSave={(typed) => session.api.changeChat(chat.id, { web_app: typed })} />
         : <p className="hint">{address !== '' && trust} {t('Only admins can change this.')}</p>}
     </Fold>

@@ -25,7 +25,6 @@ it('shows a member the address and whom guests trust', () => {
 
 it.each([
   ['an admin', founder.device, [founder, bob, carol]],
-  ['either of two', bob.device, [founder, bob]],
 ])('lets %s change the address', async (_, me, members) => {
   const api = show(me, members)
   fireEvent.change(screen.getByLabelText(FIELD), { target: { value: ' other.example ' } })

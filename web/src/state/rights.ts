@@ -21,12 +21,6 @@ export function canManage(chat: Chat, me: string): boolean {
   return chat.phase === 'live' && (role === 'founder' || role === 'admin')
 }
 
-/** Whether the user can change the chat's address of the browser app. In a chat of two, both can. */
-export function canSetWebApp(chat: Chat, me: string): boolean {
-  const people = new Set(chat.members.filter(({ keeper }) => !keeper).map(({ account }) => account))
-  return canManage(chat, me) || (chat.phase === 'live' && people.size <= 2 && memberOf(chat, me)?.keeper === false)
-}
-
 /** Whether the user can create invite links, for people and for keepers. */
 export function canInvite(chat: Chat, me: string): boolean {
   return chat.phase === 'live' && memberOf(chat, me)?.keeper === false && (!chat.settings.admins_invite || canManage(chat, me))
