@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -50,6 +51,9 @@ func TestCompressedFilesHaveTheSameContentAndAreListed(t *testing.T) {
 	}
 }
 
+// sharedData matches the metadata of a function. The linker shares equal ones, under the name of any function.
+var sharedData = regexp.MustCompile(`\.(opendefer|arginfo\d|argliveinfo|stkobj)\s*$`)
+
 // One import, or one field of type *http.Client, links a megabyte that a browser never runs.
 func TestTheModuleLacksWhatABrowserDoesItself(t *testing.T) {
 	longtest.Only(t)
@@ -65,7 +69,7 @@ func TestTheModuleLacksWhatABrowserDoesItself(t *testing.T) {
 		"golang.org/x/text/encoding/japanese.", "github.com/pion/webrtc/",
 	} {
 		for edge := range strings.Lines(string(edges)) {
-			if strings.Contains(edge, "-> "+forbidden) {
+			if strings.Contains(edge, "-> "+forbidden) && !sharedData.MatchString(edge) {
 				t.Errorf("the module has %s", strings.TrimSpace(edge))
 				break
 			}
