@@ -124,7 +124,7 @@ export async function webappKills({ nodes, watch, step }) {
     stored.push(...shown)
     browser = await launch(nodes, watch)
     await openDiary(browser.page, site)
-    for (const text of shown) await row(browser.page, text).waitFor()
+    for (const text of shown) await row(browser.page, text).and(browser.page.locator('[data-message]')).waitFor() // the page may be resending it
   }
   const { page } = browser
   const [saved] = await Promise.all([page.waitForEvent('download'), chatMenu(page, 'Manage chat', 'Save as a file')])
