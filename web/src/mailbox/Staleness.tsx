@@ -26,6 +26,10 @@ function stalenessOfAll(state: State): Chat['mail'] {
   return stale.has('unreachable') && chats.every(({ mail }) => mail !== undefined) ? 'unreachable' : undefined
 }
 
+/** Set by events alone: `navigator.onLine` can be false all the time on a network that works. */
+let hasLostNetwork = false
+for (const type of ['online', 'offline']) addEventListener(type, () => (hasLostNetwork = type === 'offline'))
+
 function watchNetwork(onChange: () => void): () => void {
   const watching = new AbortController()
   for (const type of ['online', 'offline']) addEventListener(type, onChange, { signal: watching.signal })
@@ -34,7 +38,7 @@ function watchNetwork(onChange: () => void): () => void {
 
 function useWords(reported: Chat['mail']): string | null {
   // The node in a browser needs a timeout to notice that its sockets are dead.
-  const isOffline = useSyncExternalStore(watchNetwork, () => isWebapp() && !navigator.onLine)
+  const isOffline = useSyncExternalStore(watchNetwork, () => isWebapp() && hasLostNetwork)
   const staleness = isOffline ? 'unreachable' : reported
   const isKnown = useStore((state) => state.connection !== 'lost')
   if (!useLasting(isKnown && staleness !== undefined, STALE_AFTER_MS)) return null
