@@ -38,7 +38,8 @@ type RulesInput struct {
 
 func changeChat(ctx context.Context, n *node.Node, in *changeInput) (*route.Empty, error) {
 	id := in.ChatID()
-	if in.Body.Title == nil && in.Body.Description == nil && in.Body.Settings == nil && in.Body.WebApp == nil {
+	changesText := in.Body.Title != nil || in.Body.Description != nil
+	if !changesText && in.Body.Settings == nil && in.Body.WebApp == nil {
 		return nil, problem.BadField("body", "must have a title, a description or settings")
 	}
 	if text := in.Body.Description; text != nil {

@@ -197,7 +197,8 @@ func (c *Contents) applyStoredHistorySetting() error {
 	for _, about := range amends.Open(entries...) {
 		_, isSetting := about.Says.GetBoard().GetKind().(*wire.BoardChange_History)
 		_, isWebApp := about.Says.GetBoard().GetKind().(*wire.BoardChange_WebApp)
-		if (isSetting || isWebApp) && about.Index >= max(c.facts.Log().First(), 1) && about.Void == "" {
+		isSettled := about.Index >= max(c.facts.Log().First(), 1) && about.Void == ""
+		if isSettled && (isSetting || isWebApp) {
 			c.applyAmend(about.Event, about.Index)
 		}
 	}

@@ -69,7 +69,8 @@ func (m *Mailbox) isListening() bool {
 	}
 	since := m.wall() - k.LookedAt
 	expectsNews := m.wall() < k.ListensUntil || len(k.Leads) > 0 || members[m.facts.Self()].IsBrowser()
-	isDue := expectsNews || !m.hasLooked || since >= lookInterval || since < 0
+	hasLookedLately := m.hasLooked && 0 <= since && since < lookInterval
+	isDue := expectsNews || !hasLookedLately
 	return isDue && len(members) > 1 && !m.peers.AnyMemberConnected()
 }
 

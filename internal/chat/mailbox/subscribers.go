@@ -22,7 +22,8 @@ func (m *Mailbox) WakeState() demes.WakeState {
 		return ""
 	}
 	for d, r := range m.stored.Recipients {
-		if r.Wakes && !m.roster.IsOut(d) && !m.roster.IsMine(d) && m.IsReadBy(d) {
+		isOtherMember := !m.roster.IsOut(d) && !m.roster.IsMine(d)
+		if r.Wakes && isOtherMember && m.IsReadBy(d) {
 			return demes.WokenByMembers
 		}
 	}

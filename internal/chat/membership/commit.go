@@ -265,7 +265,11 @@ func (m *Membership) refreshDue() bool {
 
 // RefreshKeys requests an update of this device's MLS keys if one is due, and schedules the next.
 func (m *Membership) RefreshKeys() {
-	if m.keys.ClaimRefresh() && !m.shouldDeferRefresh() && !m.isCommitPendingByMail() && !m.yieldsToRejoin() {
+	if !m.keys.ClaimRefresh() {
+		return
+	}
+	mustWait := m.shouldDeferRefresh() || m.isCommitPendingByMail() || m.yieldsToRejoin()
+	if !mustWait {
 		m.refreshWanted = m.facts.State().Live && len(m.facts.State().Members) > 1
 	}
 }

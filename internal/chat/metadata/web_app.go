@@ -46,7 +46,8 @@ func (md *Metadata) SetWebApp(address string) error {
 func (md *Metadata) SetDefaultWebApp(shown View, address string) error {
 	_, isChosen := shown.WebApp()
 	mayBeMissing := md.lacksBoard && md.peers.HasMemberBefore(historyRelease)
-	if address == "" || isChosen || mayBeMissing || !md.roster.HasAdminRights(md.facts.Self(), 0) {
+	needsDefault := address != "" && !isChosen && !mayBeMissing
+	if !needsDefault || !md.roster.HasAdminRights(md.facts.Self(), 0) {
 		return nil
 	}
 	return md.SetWebApp(address)
