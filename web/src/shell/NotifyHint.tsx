@@ -16,16 +16,20 @@ const PushHint = later(async () => (await import('../installed/PushHint')).PushH
 const WakeHint = later(async () => (await import('../webapp/WakeHint')).WakeHint)
 const WakeOffer = later(async () => (await import('../webapp/WakeOffer')).WakeOffer)
 
-/** Whether the user has yet to say if this device wakes browsers, and one needs that. */
-const mayWake = ({ network, rooms }: State) => network?.wake_asked === false && network.mailboxes === true && !isWebapp() &&
-  Object.values(rooms).some(({ chat }) => chat.phase === 'live' && chat.members.some(({ browser }) => browser === true))
+/** Returns a member in a browser, while the user has yet to say whether this device wakes such members. */
+function browserToAskAbout({ network, rooms }: State) {
+  const isUnasked = network?.wake_asked === false && network.mailboxes === true && !isWebapp()
+  const chats = isUnasked ? Object.values(rooms).map(({ chat }) => chat) : []
+  return chats.filter(({ phase }) => phase === 'live').flatMap(({ members }) => members).find(({ browser }) => browser === true)
+}
 
 const somebodyWrote = (state: State) =>
   Object.values(state.rooms).some(({ chat, last }) => last !== null && !isOwn(chat, chat.me, last))
 
 /** The hints about waking browsers. Where there is none, it shows its children. */
 export function WakingHint({ children }: { children?: ReactNode }) {
-  if (useStore(mayWake)) return <WakeOffer />
+  const member = useStore(browserToAskAbout)
+  if (member !== undefined) return <WakeOffer member={member} />
   return isWebapp() && canPush() ? <WakeHint>{children}</WakeHint> : children
 }
 

@@ -1,18 +1,18 @@
-import { usePersonName, useSession, useStore } from '../shell/context'
+import type { Member } from '../api/types'
+import { usePersonName, useSession } from '../shell/context'
 import { changeNetwork } from '../state/mailbox'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
 
 /** Asks an installed member whether this device may wake the members who use a browser. The node stores either answer. */
-export function WakeOffer() {
+export function WakeOffer({ member }: { member: Member }) {
   const session = useSession()
   const nameOf = usePersonName()
-  const member = useStore(({ rooms }) => Object.values(rooms).flatMap(({ chat }) => chat.members).find(({ browser }) => browser === true))
   const answer = (on: boolean) => void session.attempt(changeNetwork(session, { wake_browsers: on }))
   return (
     <section className="list-hint" aria-label={t('Wake members who use a browser')}>
       <p>
-        <strong>{t('{name} uses DeMes in a browser. Notify them of new messages?', { name: member === undefined ? '' : nameOf(member) })}</strong>{' '}
+        <strong>{t('{name} uses DeMes in a browser. Notify them of new messages?', { name: nameOf(member) })}</strong>{' '}
         {t('DeMes asks their browser’s maker, such as Apple or Google, to notify them. That company sees your IP address and when you write, but no names or texts.')}
       </p>
       <div className="account-buttons">
