@@ -306,7 +306,8 @@ func (w *World) requestJoin(n *Node, contact int, request *wire.JoinAsk) {
 				w.check.fail("joiner %s cannot enter: %v", n.Name, err)
 				return
 			}
-			if n.outside && c.Facts().Phase() != demes.PhaseLive { // the contact has not removed it yet
+			isIn := c.Facts().Phase() == demes.PhaseLobby || c.Facts().Phase() == demes.PhaseLive
+			if n.outside && !isIn { // the contact has not removed it yet
 				w.At(joinRetryInterval, func() { w.requestJoin(n, contact, request) })
 				return
 			}
