@@ -57,8 +57,10 @@ func (l *Links) SetPower(now demes.Now, power demes.Power) {
 	l.owner.SetNow(now)
 	before := l.peers.PowerOf(l.facts.Self())
 	power = wire.GetPower(wire.PutPower(power))
+	// The first state needs a number too: connections outlive a Chat, and peers keep its predecessor's last report.
+	isNumbered := l.peers.OwnPower().GetNumber() != 0
 	switch {
-	case power == before:
+	case power == before && isNumbered:
 		return
 	case power.Phone:
 		l.drowsiness = drowsiness{wait: drowsyMinDelay} // a phone is the last resort whether asleep or not

@@ -60,8 +60,6 @@ var openSeeds = map[string][]uint64{
 	// A user has to act twice. In 101054, 930084 and 970215, two members both continue, and then one has to trust or
 	// invite the other. In 100230, one user is asked about two devices. All but 970215 pass today, by chance.
 	"together, but slowly": {100230, 101054, 101897, 930084, 970215, 1320406},
-	// A sleeper votes although a member who is awake could. The cause is not known.
-	"votes asleep": {1320103},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.

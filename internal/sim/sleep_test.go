@@ -453,3 +453,24 @@ func TestASleeperSuspectsAHostThatWasRemoved(t *testing.T) {
 	awaits(t, w, 30_000, "the removal", func() bool { return !sleeper.chat.Facts().State().IsMember(host.ID) })
 	awaits(t, w, 30_000, "another host", func() bool { return w.Host() != nil && w.Host() != host })
 }
+
+// TestAReopenedChatReportsItsPower: a chat is opened or entered again while its connections stay up. The others
+// still hold the last report of its predecessor.
+func TestAReopenedChatReportsItsPower(t *testing.T) {
+	w := calm(t, New(1, 3, lan))
+	observer, n := w.Nodes[0], w.Nodes[2]
+	hasStanding := func(want session.Standing) func() bool {
+		return func() bool { return observer.chat.Peers().StandingOf(n.ID) == want }
+	}
+	n.SetMode(demes.PowerAsleep)
+	w.Run(5_000)
+	n.SetMode(demes.PowerAwake)
+	awaits(t, w, 2_000, "it counts as drowsy", hasStanding(session.Drowsy))
+	w.Run(3_000)
+	reopened, err := chat.Open(n.config(), n.clock(), n.disk.Load())
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.begin(reopened)
+	awaits(t, w, 30_000, "it counts as fit", hasStanding(session.Fit))
+}
