@@ -102,3 +102,40 @@ func TestTwoWhoGoOnAloneMeet(t *testing.T) {
 		})
 	}
 }
+
+// leftWithANewcomer loses all devices but two: a newcomer, and a member who has missed its addition.
+func leftWithANewcomer(t *testing.T) (w *World, behind, newcomer *Node) {
+	t.Helper()
+	w = linked(t, 1, 3, lan.Planted)
+	behind, newcomer = w.Nodes[2], w.addLate(1)[0]
+	behind.Crash()
+	w.Run(5_000)
+	w.comesInAt(newcomer, w.Nodes[0])
+	for _, n := range w.Nodes[:2] {
+		n.Crash()
+		w.lost[n] = true
+	}
+	newcomer.Crash()
+	w.Run(1_000)
+	startAll(t, []*Node{behind, newcomer})
+	return w, behind, newcomer
+}
+
+// TestTheNewcomerIsOfferedToContinueFirst: if both continued, one of the two new lines would be given up at once.
+func TestTheNewcomerIsOfferedToContinueFirst(t *testing.T) {
+	w, behind, newcomer := leftWithANewcomer(t)
+	isOffered := func(n *Node) bool { return len(n.chat.View().CanContinue) > 0 }
+	awaits(t, w, 25_000, "the newcomer is offered to continue", func() bool { return isOffered(newcomer) })
+	if w.Until(5_000, func() bool { return isOffered(behind) }) {
+		t.Fatal("both are offered to continue")
+	}
+	together(t, w)
+	if w.slow != nil {
+		t.Error(w.slow)
+	}
+}
+
+func TestAnIdleNewcomerOnlyDelaysTheOfferToContinue(t *testing.T) {
+	w, behind, _ := leftWithANewcomer(t)
+	awaits(t, w, 45_000, "the member is offered to continue", func() bool { return len(behind.chat.View().CanContinue) > 0 })
+}

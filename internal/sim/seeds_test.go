@@ -53,13 +53,15 @@ var fewSeeds = []uint64{
 	1310198, // mail: a voter with an outdated configuration begins a term by mail after each election over links
 	1310205, // a power cut takes a settled message from one member, and all others who have it are lost
 	1310249, // sparse: a pinned message cannot be read yet, and follows its author's removal
+
+	970215, 1320406, // only a newcomer is left, and a member who has missed its addition
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
 var openSeeds = map[string][]uint64{
-	// A user has to act twice. In 101054, 930084 and 970215, two members both continue, and then one has to trust or
-	// invite the other. In 100230, one user is asked about two devices. All but 970215 pass today, by chance.
-	"together, but slowly": {100230, 101054, 101897, 930084, 970215, 1320406},
+	// A user has to act twice. In 101054 and 930084, two members both continue, and then one has to trust or
+	// invite the other. In 100230, one user is asked about two devices. All pass today, by chance.
+	"together, but slowly": {100230, 101054, 101897, 930084},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.
