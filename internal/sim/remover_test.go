@@ -130,3 +130,31 @@ func TestWhoJoinedAfterARemovalCarriesIt(t *testing.T) {
 		t.Errorf("who was removed is a member, or reads what was said afterwards\n%s", w.Describe())
 	}
 }
+
+// TestARemovedPersonsNewDeviceEntersAgainByAnInvite: the founder has invited him back in a line that is given up.
+// The others still hold his removal, and forget it only if an invite lets him in.
+func TestARemovedPersonsNewDeviceEntersAgainByAnInvite(t *testing.T) {
+	onlyLong(t)
+	w := linked(t, 1, 6, lan.Planted)
+	founder, removed := w.Nodes[0], w.Nodes[5]
+	removes(t, founder, removed)
+	w.Run(30_000)
+	removed.Crash()
+	w.lost[removed] = true
+	fresh := w.addDeviceOf(removed)
+	goesOnAlone(t, w, fresh.index)
+	renews(w, w.Nodes[1]) // so that her commit is void in their line
+	invitedAgain(t, fresh, founder, false)
+	awaits(t, w, 30_000, "he is back", func() bool { return in(fresh) })
+	w.Run(5_000)
+	w.Partition()
+	together(t, w)
+	for _, n := range w.Up() {
+		if n.chat.Roster().IsOut(fresh.ID) {
+			t.Errorf("he is out for %s", n.Name)
+		}
+	}
+	if w.slow != nil {
+		t.Error(w.slow)
+	}
+}

@@ -55,6 +55,7 @@ var fewSeeds = []uint64{
 	1310249, // sparse: a pinned message cannot be read yet, and follows its author's removal
 
 	970215, 1320406, // only a newcomer is left, and a member who has missed its addition
+	1400143, // a removed person is invited back with a new device, in a line that is given up
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.

@@ -131,9 +131,12 @@ func (js *JoinServer) handleVerified(device demes.DeviceID, address string, body
 	if err != nil {
 		return refuse(demes.CodeRefused)
 	}
+	reentersUninvited := ask.GetCard() != nil && len(body.GetInviteKey()) == 0
 	switch reason := js.membership.stateForJoins().CheckJoin(js.facts.Self(), body, device); {
 	case js.membership.excludes(body):
 		return refuse(demes.CodeRefused)
+	case reentersUninvited && js.roster.IsRemovedInLog(accountOf(body)):
+		return refuse(demes.CodeRefused) // the card in this response makes it ask again, with a key for an invite
 	case reason == ledger.VoidFull && js.mayGrowSoon():
 		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 	case reason == ledger.VoidFull:

@@ -68,9 +68,10 @@ func (c *card) rank() Rank {
 func (r *Recovery) cardFor(to demes.DeviceID, trusted bool) *wire.Card {
 	own, me := r.ownRank(), r.facts.State().Members[r.facts.Self()]
 	_, was := r.facts.State().Gone[to]
+	needsInvite := was || r.roster.IsRemovedInLog(r.roster.PersonOf(to))
 	out := &wire.Card{
 		Chat: r.facts.RawChatID(), Proof: wire.CardProof(r.facts.Found(), r.facts.Self()), Head: &wire.Head{Line: own.Line}, Followers: uint32(own.Followers), People: uint32(own.People),
-		Knows: r.facts.State().IsMember(to), Out: was, Heeds: trusted,
+		Knows: r.facts.State().IsMember(to), Out: needsInvite, Heeds: trusted,
 	}
 	room := maxNotesBytes
 	for _, removal := range slices.Backward(r.roster.Excluded().GetRemovals()) {

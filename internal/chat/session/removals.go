@@ -39,6 +39,26 @@ func (ro *Roster) WasRemoved(account demes.AccountID) bool {
 	return slices.ContainsFunc(ro.excluded.GetRemovals(), func(r *wire.Removal) bool { return IsOfPerson(r, account) })
 }
 
+// IsRemovedInLog reports whether the last membership of account in the current log ended by a removal. Unlike
+// WasRemoved, it ignores an invitation on an abandoned fork, which other members may never have seen.
+func (ro *Roster) IsRemovedInLog(account demes.AccountID) bool {
+	state := ro.facts.state
+	if account == (demes.AccountID{}) || state.DevicesOf(account) > 0 {
+		return false
+	}
+	var removedAt, leftAt uint64
+	for d, gone := range state.Gone {
+		switch {
+		case gone.Keeper || ro.PersonOf(d) != account:
+		case ro.Departed(d) || ro.WasRevoked(d):
+			leftAt = max(leftAt, gone.Index)
+		default:
+			removedAt = max(removedAt, gone.Index)
+		}
+	}
+	return removedAt > leftAt
+}
+
 // IsOfPerson reports whether r removes the given account as a whole, rather than a single device.
 func IsOfPerson(r *wire.Removal, account demes.AccountID) bool {
 	return r.GetPerson() && demes.AccountID(wire.HashOf(r.GetAccount())) == account
