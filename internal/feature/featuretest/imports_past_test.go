@@ -228,12 +228,13 @@ func TestAMemberSearchesALargeImportThatItDoesNotHave(t *testing.T) {
 		time.Sleep(time.Minute)
 		lacking := 0
 		for _, p := range members {
+			// Before the search: a file is fetched for as long as it is open, so a search may complete it.
+			if files, _ := p.Files(ctx, w.chat); !files[0].Here {
+				lacking++
+			}
 			found, err := p.SearchImports(ctx, w.chat, "zebra", 9)
 			if err != nil || len(found.Hits) != 1 || len(found.Skipped) > 0 {
 				t.Errorf("%s finds %+v, %v", p.Name, found, err)
-			}
-			if files, _ := p.Files(ctx, w.chat); !files[0].Here {
-				lacking++
 			}
 		}
 		if lacking == 0 {
