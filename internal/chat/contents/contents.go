@@ -221,8 +221,14 @@ func (c *Contents) matchesEvent(e *demes.Event, opened *mls.Received) bool {
 }
 
 // Save stores plain as the plaintext of event e, and starts its expiry timer if it has one. If e edits or reacts
-// to a deleted message, a tombstone is stored instead.
+// to a deleted message, a tombstone is stored instead. A tombstone from this turn stays.
 func (c *Contents) Save(e *demes.Event, plain []byte) {
+	// The caller may have read e from the store, which lacks this turn's tombstones. That of a dropped event is not e's.
+	if mark := c.batchedTombstone(e.ID); mark != nil && !slices.Contains(c.out.Batch().Drop, e.ID) {
+		e.Plain, e.ExpiresMs = mark, 0
+		c.cancelDeletion(e.ID)
+		return
+	}
 	e.Plain, e.ExpiresMs = plain, 0
 	if e.ID.Device != c.facts.Self() {
 		e.ExpiresMs = c.timers.unsettledExpiry(e) // for this device's own events, see StartOwnTimers

@@ -106,13 +106,21 @@ func (c *Contents) storedAmends(target demes.EventID) (out []journal.Content) {
 	return out
 }
 
+// batchedTombstone returns the tombstone that the current write batch has for an event, or nil.
+func (c *Contents) batchedTombstone(id demes.EventID) []byte {
+	for _, content := range slices.Backward(c.out.Batch().Contents) {
+		if IsGone(content.Plain) && content.Event == id {
+			return content.Plain
+		}
+	}
+	return nil
+}
+
 // tombstoneOf returns the tombstone of message target if the message was deleted or has expired, and nil
 // otherwise. It checks both the store and the current write batch.
 func (c *Contents) tombstoneOf(target demes.EventID) []byte {
-	for _, content := range slices.Backward(c.out.Batch().Contents) {
-		if content.Event == target && IsGone(content.Plain) {
-			return content.Plain
-		}
+	if mark := c.batchedTombstone(target); mark != nil {
+		return mark
 	}
 	entry, known, err := c.facts.Store().Event(c.facts.ChatID(), target)
 	switch {
