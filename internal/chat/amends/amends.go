@@ -58,7 +58,8 @@ type Chat struct {
 type Index struct {
 	chat     Chat
 	busy     map[demes.EventID]*summary
-	unstored *journal.Batch // the batch that is being stored; nil: the store is up to date
+	unstored *journal.Batch            // the batch that is being stored; nil: the store is up to date
+	applied  map[demes.EventID][]Amend // by message: see RecordApplied
 }
 
 // NewIndex returns an index for looking up the edits and reactions of a chat's messages. Its cache starts empty.
@@ -86,6 +87,17 @@ func (x *Index) Of(target demes.EventID) []Amend {
 	return list
 }
 
+// RecordApplied remembers a settled amend until the current batch is stored. Until then, Of may lack it.
+func (x *Index) RecordApplied(a Amend) {
+	if x.applied == nil {
+		x.applied = map[demes.EventID][]Amend{}
+	}
+	x.applied[a.Target()] = append(x.applied[a.Target()], a)
+}
+
+// Applied returns the amends of a message that RecordApplied remembers.
+func (x *Index) Applied(target demes.EventID) []Amend { return x.applied[target] }
+
 // cacheSummary caches s, the edits and reactions that still affect message target. If the cache is full, it evicts
 // the entry that is cheapest to rebuild.
 func (x *Index) cacheSummary(target demes.EventID, s *summary) {
@@ -103,6 +115,9 @@ func (x *Index) cacheSummary(target demes.EventID, s *summary) {
 // TrackBatch(nil) once b is stored.
 func (x *Index) TrackBatch(b *journal.Batch) {
 	x.unstored = b
+	if b == nil {
+		x.applied = nil
+	}
 	x.applyBatch(x.busy, b)
 }
 

@@ -35,6 +35,7 @@ func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 		c.metadata.Apply(e, a, index)
 		if !wire.IsPin(a) || !c.eraseIfTargetDeleted(e, target) {
 			c.features.Settled(change)
+			c.index.RecordApplied(change)
 		}
 		return
 	}

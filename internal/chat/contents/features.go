@@ -59,7 +59,10 @@ func (r reader) IsDurable() bool             { return r.c.facts.IsDurable() }
 func (r reader) Unsettled() []feature.Change { return r.c.views.Provisional().Unsettled }
 
 // ChangesOf returns the edits, reactions, poll votes and similar changes to a message, omitting superseded ones.
-func (r reader) ChangesOf(message demes.EventID) []feature.Change { return r.c.index.Of(message) }
+// The pins and unpins of this turn follow, which the store lacks.
+func (r reader) ChangesOf(message demes.EventID) []feature.Change {
+	return slices.Concat(r.c.index.Of(message), r.c.index.Applied(message))
+}
 
 // ActionsOf reads the committed, authorized actions on a message, such as poll votes, from the store.
 func (r reader) ActionsOf(message demes.EventID) []feature.Change {

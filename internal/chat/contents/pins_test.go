@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -32,5 +33,24 @@ func TestAnUnreadableMessageBehindItsAuthorsRemovalIsNotShownAsPinned(t *testing
 	}
 	if got, want := pins.List(), []demes.EventID{early.ID}; !slices.Equal(got, want) {
 		t.Errorf("pinned are %v, want only the early message %v", got, want)
+	}
+}
+
+func TestAPinThatIsReadAfterItsUnpinInOneTurnStaysUndone(t *testing.T) {
+	s := sessiontest.Chat(t, 2)
+	ann, r := s.A[0], newReader(s, s.A[1], true)
+	message := say(s, ann, &wire.MessageContent{Text: "hello"})
+	r.CatchUp()
+
+	var unread []journal.Entry
+	r.Settled = func(entry *journal.Entry) { unread = append(unread, *entry) }
+	say(s, ann, &wire.MessageContent{Amend: wire.PinAmend(message, true)})
+	say(s, ann, &wire.MessageContent{Amend: wire.PinAmend(message, false)})
+	r.CatchUp()
+	for _, entry := range slices.Backward(unread) {
+		r.contents.OpenSettled(&entry)
+	}
+	if got := r.contents.Features().Pins.List(); len(got) != 0 {
+		t.Errorf("pinned are %v, want none", got)
 	}
 }
