@@ -57,6 +57,7 @@ var fewSeeds = []uint64{
 	970215, 1320406, // only a newcomer is left, and a member who has missed its addition
 	1400143, // a removed person is invited back with a new device, in a line that is given up
 	1410020, // mail: a pin is decrypted after its unpin, in one turn
+	1410171, // a lying host withholds a commit from one member, who then settles messages of its epoch
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.

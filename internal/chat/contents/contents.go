@@ -174,14 +174,16 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	if !known {
 		return c.keys.MayObtain(header.Epoch), !c.keys.MayObtain(header.Epoch)
 	}
-	// Other keys may be of another line's epoch with the same number.
-	hasAuthorsKeys := e.Seen.Line == c.facts.State().Head.Line && header.Epoch == c.facts.State().Epoch && c.keys.Current()
+	// Other keys may be of another log's epoch with the same number.
+	hasAuthorsKeys := func() bool {
+		return header.Epoch == c.facts.State().Epoch && c.keys.Current() && !c.mayBeOfAnotherLog(e)
+	}
 	switch {
 	case err != nil && !provesInvalid(err):
 		return false, true
 	case err != nil && c.keys.MayObtain(header.Epoch):
 		return true, false
-	case err != nil && !hasAuthorsKeys:
+	case err != nil && !hasAuthorsKeys():
 		return false, true
 	}
 	if err != nil || !c.matchesEvent(e, opened) {
@@ -191,6 +193,17 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 	// The message key is deleted in the same transaction that stores the plaintext.
 	c.Save(e, c.discardIfBlocked(e, opened.Data))
 	return false, false
+}
+
+// mayBeOfAnotherLog reports whether the author of e had a head that the local log lacks. The author was then in
+// another line or further ahead, or a host has told the two devices different orders.
+func (c *Contents) mayBeOfAnotherLog(e *demes.Event) bool {
+	head := c.facts.State().Head
+	if e.Seen.Line != head.Line || e.Seen.Index > head.Index {
+		return true
+	}
+	hash, isKnown := c.facts.HashAt(e.Seen.Index)
+	return isKnown && hash != e.Seen.Hash
 }
 
 // messageErrors are the errors of MLS that depend only on a message and on the keys of its epoch.
@@ -447,8 +460,8 @@ func (c *Contents) openLate(entry *journal.Entry) (waits, noKeys bool) {
 		return waits, noKeys
 	}
 	// The event is from a future MLS epoch, and such keys are never waited for.
-	if len(c.facts.Lines().Known) > 0 || entry.Event.Seen.Line != c.facts.State().Head.Line {
-		return false, true // it came from another line, whose members may supply it
+	if len(c.facts.Lines().Known) > 0 || c.mayBeOfAnotherLog(entry.Event) {
+		return false, true // members who have its author's log may supply it
 	}
 	c.Save(entry.Event, Unreadable)
 	return false, false
