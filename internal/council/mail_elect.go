@@ -230,11 +230,15 @@ func (m *Mail) electableBy(selected func(id uint64) bool) uint64 {
 func (m *Mail) isElectionSplit() bool {
 	own, best := m.State(), m.incumbent()
 	s := m.stateOf(best)
-	if s.GetRole() != wire.VoterState_CANDIDATE || s.GetTerm() != own.Term || m.hasWon(best, own.Term) {
+	if s.GetRole() != wire.VoterState_CANDIDATE || s.GetTerm() != own.Term {
 		return false
 	}
 	if best != m.replica.self {
+		// Even if it has won: it may never read the votes that this device has read, and would wait for ever.
 		return compareLogs(own, s) > 0
+	}
+	if m.hasWon(best, own.Term) {
+		return false
 	}
 	for _, other := range m.states {
 		if other.GetTerm() == own.Term && other.GetVote() != best && compareLogs(other, own) <= 0 {

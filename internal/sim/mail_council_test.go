@@ -369,3 +369,33 @@ func TestTextsDoNotHoldUpTheReplacementOfAVoter(t *testing.T) {
 		}
 	})
 }
+
+// visitUntilRole lets the devices visit in turns, and returns the first that posts a role.
+func (p *parted) visitUntilRole(role wire.VoterState_Role, nodes ...*Node) *Node {
+	p.t.Helper()
+	for _, n := range slices.Repeat(nodes, 4) {
+		before := len(p.relay.letters)
+		p.visit(n)
+		if posted := p.relay.letters[before:]; len(posted) > 0 && posted[len(posted)-1].body.GetCouncil().GetState().GetRole() == role {
+			return n
+		}
+	}
+	p.t.Fatalf("nobody has become %v\n%s", role, p.Describe())
+	return nil
+}
+
+// The former leader has the longer log, and is the only one to read the vote that has elected the candidate.
+func TestAnElectionEndsWhoseWinnerNeverLearnsOfIt(t *testing.T) {
+	p := partedChat(t, 1, 3, lan.Planted)
+	p.visit(p.founder, func() { _ = p.founder.Say("first") })
+	former := p.visitUntilRole(wire.VoterState_LEADER, p.voters[1], p.voters[0])
+	p.relay.forget()
+	rest := slices.DeleteFunc(slices.Clone(p.voters), func(n *Node) bool { return n == former })
+	p.visit(rest[0], func() { _ = rest[0].Say("second") })
+	candidate := p.visitUntilRole(wire.VoterState_CANDIDATE, rest...)
+	p.visit(rest[1-slices.Index(rest, candidate)])
+	p.visit(former)
+	p.relay.forget()
+	p.turns(func(n *Node) bool { return n.chat.Facts().State().Position == 2 }, candidate, former)
+	p.converge(candidate, former)
+}
