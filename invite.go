@@ -42,6 +42,7 @@ type JoinView struct {
 	InvitedBy  string     `json:"invited_by,omitempty" doc:"The name that the link gives for its maker."`
 	ExpiresAt  *time.Time `json:"expires_at,omitempty" doc:"When the link expires. The join waits until then, also across restarts."`
 	Unanswered bool       `json:"unanswered,omitempty" doc:"No member has answered in the time that this usually takes. The join goes on."`
+	OwnMailbox bool       `json:"own_mailbox,omitempty" doc:"The link names the chat's own server, which needs no consent to public relays."`
 	Mailbox    bool       `json:"mailbox,omitempty" doc:"The link names relays. They are contacted only if the network settings allow mailboxes."`
 	Mailed     bool       `json:"mailed,omitempty" doc:"A relay has taken the request. A member finds it there, even if this device goes offline."`
 

@@ -17,8 +17,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab/group"
-	"github.com/demes-chat/demes/internal/lab/relay"
 )
 
 // localMailboxes lets a node use relays on loopback. It is needed at each start.
@@ -124,7 +124,10 @@ func TestTheThirdReleaseStaysInAChatWithAMailbox(t *testing.T) {
 		cy.Send(text)
 		untilMailed(g, cy)
 		cy.Kill()
-		notes := box.Events()
+		notes, err := box.Events()
+		if err != nil {
+			t.Fatal(err)
+		}
 		return notes[len(notes)-1].Author
 	}
 

@@ -20,6 +20,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
+	"github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/chat/voting"
@@ -60,6 +61,8 @@ type Chat struct {
 	heartbeat   *heartbeat.Rate
 	mailRaft    *mailraft.Raft
 	mailbox     *mailbox.Mailbox
+	servers     *server.Offers
+	announcer   *server.Announcer
 	fanout      *fanout.Fanout
 
 	links        *Links
@@ -106,6 +109,8 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 		Outbox: c.outbox, Keys: c.keys, Contents: c.contents, History: c.history, Membership: c.membership, Voting: c.voting,
 		Recovery: c.recovery, Audit: c.audit, Replication: c.replication, Council: c.mailRaft, StepEvents: c.stepEvents, UpdatePhase: c.updatePhase,
 	})
+	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)
+	c.announcer = server.NewAnnouncer(c.facts, c.roster, c.peers)
 	c.fanout = fanout.New(c.facts, c.peers, c.hosts, func(host demes.DeviceID, f *wire.Frame) error { return c.Step(c.facts.Now(), host, f) })
 	c.links = &Links{
 		facts: c.facts, roster: c.roster, peers: c.peers, hosts: c.hosts, reads: c.reads, out: c.out, owner: c.owner,
@@ -191,6 +196,12 @@ func (c *Chat) Recovery() *recovery.Recovery { return c.recovery }
 
 // Mailbox returns the component that delivers events to offline members by storing them, encrypted, at relays.
 func (c *Chat) Mailbox() *mailbox.Mailbox { return c.mailbox }
+
+// Servers returns the component that holds the offers of the chat's own servers.
+func (c *Chat) Servers() *server.Offers { return c.servers }
+
+// ServerAccess returns who may use the chat's mailbox at this device, if it is a server.
+func (c *Chat) ServerAccess() server.Access { return c.announcer.Access() }
 
 // Links returns the chat's interface to the transport: whom to dial, connection changes and heartbeats.
 func (c *Chat) Links() *Links { return c.links }

@@ -174,6 +174,9 @@ var frameKinds = map[reflect.Type]frameKind{
 		c.mailbox.StepMailbox(from, f.GetMailbox())
 		return nil
 	}},
+	reflect.TypeFor[*wire.Frame_Server](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		return c.servers.Step(from, f.GetServer())
+	}},
 
 	// The node handles these frames, and never passes them to a chat.
 	reflect.TypeFor[*wire.Frame_Realtime]():    {},

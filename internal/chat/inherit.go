@@ -65,6 +65,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	keep := min(c.facts.Lines().SharedUpTo(before.GetLine(), c.facts.State().Head.Line), c.facts.State().Head.Index)
 	b.Unsettle = &keep
 	c.changes.Inherit(saved.Values, keep)
+	c.servers.Restore(saved.Values)
 	c.elections.Restore(saved.Values)
 	c.elections.Unsettle(keep)
 	c.metadata.Inherit(saved.Values, keep)

@@ -238,6 +238,7 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	c.snapshots.Restore(values)
 	c.retention.restore(values)
 	c.elections.Restore(values)
+	c.servers.Restore(values)
 	c.outbox.ReadMarks().RestoreRead(values)
 	c.outbox.RestoreSent(values)
 	c.contents.Features().Restore(values)

@@ -45,7 +45,9 @@ func (c *Chat) View() demes.ChatView {
 		}
 	}
 	shown.Show(&v)
-	v.Mailbox = len(c.mailbox.ProvisionalRelays(shown.Unsettled)) > 0
+	relays := c.mailbox.ProvisionalRelays(shown.Unsettled)
+	v.Mailbox, v.OwnMailbox = len(relays) > 0, demes.HasServerRelay(relays)
+	v.ServerOffer = c.servers.Question()
 	v.Mail, v.Unposted = c.mailbox.State(), c.mailbox.HasUnposted()
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
 	c.metadata.ShowRights(&v)
@@ -213,7 +215,7 @@ func memberViews(c *Chat) []demes.MemberView {
 		_, account, _ := c.facts.Checker().OpenCert(k.Cert) // verified when the keeper joined
 		out = append(out, demes.MemberView{
 			Device: d.String(), Account: account.String(), Name: k.Name, Online: c.hosts.Online(d), Role: demes.RoleMember, Keeper: true,
-			Held: c.reads.HeldBy(d), Asleep: c.hosts.IsAsleep(d),
+			Held: c.reads.HeldBy(d), Asleep: c.hosts.IsAsleep(d), Server: c.servers.View(d),
 		})
 		c.links.showVersion(&out[len(out)-1], d)
 	}

@@ -76,7 +76,7 @@ var nouns = []struct {
 	{limited(messagecmd.App), nil, nil},
 	{limited(callcmd.Call), []verb{is("list", callcmd.List)}, nil},
 	{noun("chat", "Change, mute, archive, export or leave a chat"), []verb{
-		is("accept", chatcmd.Accept), is("start", chatcmd.Start), is("settings", chatcmd.Settings), is("mailbox", chatcmd.Mailbox, "relays"), is("rename", chatcmd.Rename),
+		is("accept", chatcmd.Accept), is("start", chatcmd.Start), is("settings", chatcmd.Settings), is("mailbox", chatcmd.Mailbox, "relays"), is("server", chatcmd.Server), is("rename", chatcmd.Rename),
 		is("describe", chatcmd.Describe), is("picture", filecmd.ChatPicture), is("save-picture", filecmd.SavePicture),
 		is("notify", chatcmd.Notify, "mute", "unmute"), is("pin", chatcmd.Pin), is("archive", chatcmd.Archive), is("unread", chatcmd.Unread), is("folder", chatcmd.Folder, "folders"),
 		is("invites", invitecmd.Invites), is("joins", invitecmd.Joins), is("changes", chatcmd.Changes),

@@ -31,6 +31,7 @@ const (
 
 func serveCommand(p *program) *cobra.Command {
 	var flags runFlags
+	var web webFlags
 	var member bool
 	command := &cobra.Command{
 		Use:   "serve [LINK]",
@@ -39,9 +40,15 @@ func serveCommand(p *program) *cobra.Command {
 container image run this command.
 
 A new profile becomes a keeper: it stores and relays the messages of its chats,
-so that they reach people who are never online at the same time, and it cannot
-read them. With --member it becomes an ordinary member, which can read and host.
-A profile that exists stays what it is.
+so that they reach people who are never online at the same time, and it has no
+key for them. With --member it becomes an ordinary member, which can read and
+host. A profile that exists stays what it is.
+
+With --web NAME, the keeper is also its chats' mailbox, and connects members who
+use a browser. NAME must lead to this computer, with TCP port 443 open. DeMes
+gets the certificate from Let's Encrypt, whose terms you accept with that. With
+--site it also serves the browser app. Whoever controls it could then take the
+keys of those who use that, and read their chats.
 
 LINK is from demes invite --keeper. The node tries it until a member is online,
 and goes on running if it does not work. It does no harm at the next start. For
@@ -57,9 +64,10 @@ apart from your own chats.`,
 					return err
 				}
 			}
-			return p.serve(cmd.Context(), flags, keeper, strings.Join(args, " "))
+			return p.serve(cmd.Context(), flags, web, keeper, strings.Join(args, " "))
 		},
 	}
+	web.add(command.Flags())
 	command.Flags().BoolVar(&member, "member", false, "make a new profile a member, which can read and host, and not a keeper")
 	addRunFlags(command, &flags)
 	f := command.Flags()
@@ -83,7 +91,7 @@ func (p *program) placeKeeper() error {
 }
 
 // serve runs a node that nobody watches.
-func (p *program) serve(ctx context.Context, flags runFlags, keeper bool, target string) error {
+func (p *program) serve(ctx context.Context, flags runFlags, web webFlags, keeper bool, target string) error {
 	if err := flags.check(); err != nil {
 		return err
 	}
@@ -95,6 +103,9 @@ func (p *program) serve(ctx context.Context, flags runFlags, keeper bool, target
 		return err
 	}
 	cfg.IfNew = node.Role{Name: "server", Keeper: keeper}
+	if err := web.apply(&cfg); err != nil {
+		return err
+	}
 	cfg.Notify, cfg.UsualP2PPort = nil, serveP2PPort
 	if cfg.Port == api.AnyPort {
 		cfg.Port = freeOrAny(servePort)

@@ -19,6 +19,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/api/signin"
+	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/inspect/otlp"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
 	"github.com/demes-chat/demes/internal/node"
@@ -68,6 +69,8 @@ type Config struct {
 	DHT           []string // nodes through which to enter the DHT; none: it is not used
 	Loopback      bool     // keep to this machine
 	NoPortMapping bool
+
+	Server server.Options
 
 	LocalMailboxes  bool     // also use relays without TLS and in private networks; with Loopback, those on this machine
 	SuggestedRelays []string // in place of the built-in list

@@ -82,6 +82,10 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 	if err != nil {
 		return nil, errors.Join(err, kept.Close())
 	}
+	web, err := openWebServer(cfg)
+	if err != nil {
+		return nil, errors.Join(err, files.Close(), kept.Close())
+	}
 	first, backed := storedPort(kept) == 0, cfg.reserve.Back(kept)
 	var transport *p2p.Transport
 	n, err := node.New(node.Config{
@@ -96,11 +100,11 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 		},
 		Name: cfg.Name, DeviceName: cmp.Or(cfg.DeviceName, computerName()), Phone: cfg.Phone != nil, WebApp: project.WebApp, Pusher: push.NewWaker(cfg.Push), Version: cfg.Version, DataDir: cfg.Dir, OpenLobby: cfg.OpenLobby, Keeper: cfg.Keeper, IfNew: cfg.IfNew, Faults: cfg.Faults, Log: cfg.Log,
 		Restored: kept.Restored(), Now: node.Clock(cfg.ClockSkew), OnBattery: battery.InUse, StayAwake: cfg.stayAwake, Export: cfg.export, KeyLog: cfg.KeyLog.Path(),
-		Mail: mailOptions(cfg, kept),
-		Web:  linkpreview.Options{Possible: !cfg.Loopback}, CallPort: cfg.CallPort, CallHosts: callHosts(cfg),
+		Mail: mailOptions(cfg, kept), Server: web.forNode(),
+		Web: linkpreview.Options{Possible: !cfg.Loopback}, CallPort: cfg.CallPort, CallHosts: callHosts(cfg),
 	})
 	if err != nil {
-		return nil, errors.Join(err, files.Close(), kept.Close())
+		return nil, errors.Join(err, web.close(), files.Close(), kept.Close())
 	}
 	if first {
 		// The new device's keys must not be in the write-ahead log alone: people who clean up
@@ -110,7 +114,7 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 		}
 	}
 	cfg.reserve.SetStore(kept)
-	return &openedNode{
+	return web.attach(&openedNode{
 		node:      n,
 		transport: transport,
 		keys:      kept.Key(),
@@ -121,7 +125,7 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 			}
 			return n.Close(ctx)
 		},
-	}, nil
+	})
 }
 
 // callHosts returns the names by which a page on another machine may reach this one.

@@ -62,7 +62,7 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 // countUnmailedRevocations returns the number of chats whose mailbox is in use, and still lacks a revocation.
 func (n *Node) countUnmailedRevocations(ctx context.Context) int {
 	all := n.revocations.All()
-	if len(all) == 0 || !n.mail.Allowed() {
+	if len(all) == 0 || !n.mail.MayUseAny() {
 		return 0
 	}
 	count := n.joins.CountUnmailedRevocations()

@@ -52,7 +52,7 @@ func Enrol(ctx context.Context, e Enrolment) error {
 	}
 	mail := mailbox.Open(mailbox.Config{Options: e.Mail, Store: e.Store, Key: key, Wake: func() {}, Log: e.Log})
 	defer mail.Close()
-	if err := e.prepareMail(mail, key); err != nil {
+	if err := e.prepareMail(mail, request, key); err != nil {
 		return err
 	}
 	transport, err := e.OpenTransport(key, nopHandler{})
@@ -63,7 +63,7 @@ func Enrol(ctx context.Context, e Enrolment) error {
 	if err := errors.Join(err, transport.Close()); err != nil {
 		return err
 	}
-	if err := request.Enrol(e.Store, added); err != nil || !mail.Allowed() {
+	if err := request.Enrol(e.Store, added); err != nil || !request.UsesMail(mail) {
 		return err
 	}
 	return e.Store.SetValue(valueEnrolKey, nil)
@@ -83,13 +83,13 @@ func (e *Enrolment) deviceKey() (ed25519.PrivateKey, error) {
 }
 
 // prepareMail persists the user's consent to mailboxes, if it is given, and the key with which this device then asks.
-func (e *Enrolment) prepareMail(mail *mailbox.Mailboxes, key ed25519.PrivateKey) error {
+func (e *Enrolment) prepareMail(mail *mailbox.Mailboxes, request *devices.Request, key ed25519.PrivateKey) error {
 	if e.ByMail {
 		if err := mail.ApplySettings(demes.NetworkChange{Mailboxes: &e.ByMail}, nil); err != nil {
 			return err
 		}
 	}
-	if !mail.Allowed() {
+	if !request.UsesMail(mail) {
 		return nil
 	}
 	return e.Store.SetValue(valueEnrolKey, key.Seed())

@@ -210,7 +210,7 @@ func (cs *chats) inspectFile(stored *storedFile, file demes.NewFile) error {
 		stored.Type = file.Type
 	}
 	stored.previews = thumbnail.Make(stored.File, content)
-	if cs.mail.Allowed() {
+	if cs.mail.MayUseAny() {
 		return cs.storeReduced(stored.File, content)
 	}
 	return nil

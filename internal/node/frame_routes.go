@@ -70,6 +70,7 @@ var routes = map[string]route{
 	"Frame.goodbye":     {notMailed: onlyOfLinks},
 	"Frame.power":       {notMailed: onlyOfLinks},
 	"Frame.power_heard": {notMailed: onlyOfLinks},
+	"Frame.server":      {notMailed: "a keeper writes no letters; an admin puts its offer into the log"},
 	"Frame.knock":       {notMailed: "a knocker waits on a link to the member who can admit it"},
 	"Frame.typing":      {notMailed: onlyNow},
 	"Frame.realtime": {notMailed: onlyNow, linked: func(r *runner, _ demes.Now, from demes.DeviceID, f *wire.Frame) error {

@@ -35,9 +35,9 @@ func (cs *chats) ensureMailboxFor(ctx context.Context, id demes.ChatID, account 
 		return nil
 	}
 	status, err := readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) (mailboxStatus, error) {
-		return mailboxStatus{isOn: len(mailbox.Chosen(c)) > 0, wasOn: c.Mailbox().Version() > 0, mayChange: c.Mailbox().MaySetRelays()}, nil
+		return mailboxStatus{isOn: cs.mail.MayUse(mailbox.Chosen(c)), wasOn: c.Mailbox().Version() > 0, mayChange: c.Mailbox().MaySetRelays()}, nil
 	})
-	if err != nil || status.isOn && cs.mail.Allowed() {
+	if err != nil || status.isOn {
 		return err
 	}
 	mayTurnOn := status.mayChange && !status.wasOn

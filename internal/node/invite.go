@@ -151,8 +151,8 @@ func (cs *chats) InviteAgain(ctx context.Context, id demes.ChatID, old string) (
 // expiry in Unix ms.
 func (s *services) buildLink(c *chat.Chat, secret []byte, notAfter int64) *wire.Link {
 	contacts := s.guestContacts(c, maxLinkContacts)
-	if s.mail.Allowed() {
-		contacts[0].Relays = mailbox.Chosen(c)
+	if relays := mailbox.Chosen(c); s.mail.MayUse(relays) {
+		contacts[0].Relays = relays
 	}
 	return &wire.Link{
 		Chat: c.Facts().RawChatID(), Account: s.me.Account[:], Secret: secret, NotAfterMs: notAfter, Contacts: contacts,

@@ -41,6 +41,10 @@ func (n *Node) initRole(role Role) (name string, err error) {
 // true, it first turns the profile into a keeper, which fails if the profile is a member of any chat.
 func (n *Node) openKeeper(wanted bool) (bool, error) {
 	marked, err := n.store.Value(valueKeeper)
+	isMember := err == nil && len(marked) == 0 && !wanted
+	if isMember && n.server != nil {
+		return false, errServerNeedsKeeper
+	}
 	if err != nil || len(marked) > 0 || !wanted {
 		return len(marked) > 0, err
 	}

@@ -185,7 +185,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73, 0}
+	return file_demes_proto_rawDescGZIP(), []int{74, 0}
 }
 
 type CallPresence_Picture int32
@@ -234,7 +234,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73, 1}
+	return file_demes_proto_rawDescGZIP(), []int{74, 1}
 }
 
 type Cells_Column int32
@@ -292,7 +292,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108, 0}
+	return file_demes_proto_rawDescGZIP(), []int{109, 0}
 }
 
 type Slip_Farewell int32
@@ -341,7 +341,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127, 0}
+	return file_demes_proto_rawDescGZIP(), []int{128, 0}
 }
 
 type VoterState_Role int32
@@ -393,7 +393,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132, 0}
+	return file_demes_proto_rawDescGZIP(), []int{133, 0}
 }
 
 type JoinAnswer_State int32
@@ -451,7 +451,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148, 0}
+	return file_demes_proto_rawDescGZIP(), []int{149, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -501,7 +501,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152, 0}
+	return file_demes_proto_rawDescGZIP(), []int{153, 0}
 }
 
 type Sleep_Minder int32
@@ -550,7 +550,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153, 0}
+	return file_demes_proto_rawDescGZIP(), []int{154, 0}
 }
 
 // Why there are no notes, or not all.
@@ -615,7 +615,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164, 0}
+	return file_demes_proto_rawDescGZIP(), []int{165, 0}
 }
 
 type Event struct {
@@ -6296,6 +6296,7 @@ type Frame struct {
 	//	*Frame_Ways
 	//	*Frame_AccountSync
 	//	*Frame_Place
+	//	*Frame_Server
 	//	*Frame_Forward
 	//	*Frame_Forwarded
 	//	*Frame_Hint
@@ -6680,6 +6681,15 @@ func (x *Frame) GetPlace() *AddedChat {
 	return nil
 }
 
+func (x *Frame) GetServer() *ServerOffer {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_Server); ok {
+			return x.Server
+		}
+	}
+	return nil
+}
+
 func (x *Frame) GetForward() *Forward {
 	if x != nil {
 		if x, ok := x.Kind.(*Frame_Forward); ok {
@@ -6862,6 +6872,10 @@ type Frame_Place struct {
 	Place *AddedChat `protobuf:"bytes,84,opt,name=place,proto3,oneof"` // only in a Dispatch: a chat of a revoked device of the receiver's account
 }
 
+type Frame_Server struct {
+	Server *ServerOffer `protobuf:"bytes,85,opt,name=server,proto3,oneof"` // from a keeper
+}
+
 type Frame_Forward struct {
 	Forward *Forward `protobuf:"bytes,90,opt,name=forward,proto3,oneof"`
 }
@@ -6946,11 +6960,74 @@ func (*Frame_AccountSync) isFrame_Kind() {}
 
 func (*Frame_Place) isFrame_Kind() {}
 
+func (*Frame_Server) isFrame_Kind() {}
+
 func (*Frame_Forward) isFrame_Kind() {}
 
 func (*Frame_Forwarded) isFrame_Kind() {}
 
 func (*Frame_Hint) isFrame_Kind() {}
+
+// ServerOffer is what a keeper with a name on the web offers to a member (spec/server.md#the-offer).
+type ServerOffer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Origin        string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`                         // such as https://chat.example.org
+	Pass          string                 `protobuf:"bytes,2,opt,name=pass,proto3" json:"pass,omitempty"`                             // the last segment of its mailbox's path
+	ServesApp     bool                   `protobuf:"varint,3,opt,name=serves_app,json=servesApp,proto3" json:"serves_app,omitempty"` // the origin also serves the browser app
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ServerOffer) Reset() {
+	*x = ServerOffer{}
+	mi := &file_demes_proto_msgTypes[73]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ServerOffer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ServerOffer) ProtoMessage() {}
+
+func (x *ServerOffer) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[73]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ServerOffer.ProtoReflect.Descriptor instead.
+func (*ServerOffer) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{73}
+}
+
+func (x *ServerOffer) GetOrigin() string {
+	if x != nil {
+		return x.Origin
+	}
+	return ""
+}
+
+func (x *ServerOffer) GetPass() string {
+	if x != nil {
+		return x.Pass
+	}
+	return ""
+}
+
+func (x *ServerOffer) GetServesApp() bool {
+	if x != nil {
+		return x.ServesApp
+	}
+	return false
+}
 
 // CallPresence is what a device does in the call of a chat (spec/contents.md#calls).
 type CallPresence struct {
@@ -6977,7 +7054,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6989,7 +7066,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7002,7 +7079,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -7131,7 +7208,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7143,7 +7220,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7156,7 +7233,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -7254,7 +7331,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7266,7 +7343,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7279,7 +7356,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -7309,7 +7386,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7321,7 +7398,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7334,7 +7411,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -7376,7 +7453,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7388,7 +7465,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7401,7 +7478,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -7429,7 +7506,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7441,7 +7518,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7454,7 +7531,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -7489,7 +7566,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7501,7 +7578,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7514,7 +7591,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -7542,7 +7619,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7554,7 +7631,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7567,7 +7644,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -7597,7 +7674,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7609,7 +7686,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7622,7 +7699,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -7656,7 +7733,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7668,7 +7745,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7681,7 +7758,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -7708,7 +7785,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7720,7 +7797,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7733,7 +7810,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -7746,7 +7823,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7758,7 +7835,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7771,7 +7848,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -7791,7 +7868,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7803,7 +7880,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7816,7 +7893,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -7844,7 +7921,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7856,7 +7933,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7869,7 +7946,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -7897,7 +7974,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7909,7 +7986,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7922,7 +7999,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -7952,7 +8029,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7964,7 +8041,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7977,7 +8054,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -8021,7 +8098,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8033,7 +8110,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8046,7 +8123,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -8096,7 +8173,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8108,7 +8185,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8121,7 +8198,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -8157,7 +8234,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8169,7 +8246,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8182,7 +8259,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -8208,7 +8285,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8220,7 +8297,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8233,7 +8310,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -8254,7 +8331,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8266,7 +8343,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8279,7 +8356,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -8306,7 +8383,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8318,7 +8395,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8331,7 +8408,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -8409,7 +8486,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8421,7 +8498,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8434,7 +8511,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -8542,7 +8619,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8554,7 +8631,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8567,7 +8644,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Have) GetHead() *Head {
@@ -8668,7 +8745,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8680,7 +8757,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8693,7 +8770,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -8741,7 +8818,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8753,7 +8830,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8766,7 +8843,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -8788,7 +8865,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8800,7 +8877,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8813,7 +8890,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -8847,7 +8924,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8859,7 +8936,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8872,7 +8949,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -8893,7 +8970,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8905,7 +8982,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8918,7 +8995,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -8953,7 +9030,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8965,7 +9042,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8978,7 +9055,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -9007,7 +9084,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9019,7 +9096,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9032,7 +9109,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -9067,7 +9144,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9079,7 +9156,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9092,7 +9169,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -9117,7 +9194,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9129,7 +9206,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9142,7 +9219,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -9210,7 +9287,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9222,7 +9299,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9235,7 +9312,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -9301,7 +9378,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9313,7 +9390,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9326,7 +9403,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -9369,7 +9446,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9381,7 +9458,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9394,7 +9471,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -9431,7 +9508,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9443,7 +9520,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9456,7 +9533,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -9498,7 +9575,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9510,7 +9587,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9523,7 +9600,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -9554,7 +9631,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9566,7 +9643,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9579,7 +9656,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -9628,7 +9705,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9640,7 +9717,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9653,7 +9730,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -9681,7 +9758,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9693,7 +9770,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9706,7 +9783,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -9743,7 +9820,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9755,7 +9832,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9768,7 +9845,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -9852,7 +9929,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9864,7 +9941,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9877,7 +9954,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -9903,7 +9980,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9915,7 +9992,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9928,7 +10005,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -9943,7 +10020,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9955,7 +10032,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9968,7 +10045,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -10005,7 +10082,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10017,7 +10094,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10030,7 +10107,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -10076,7 +10153,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10088,7 +10165,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10101,7 +10178,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -10115,7 +10192,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10127,7 +10204,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10140,7 +10217,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -10168,7 +10245,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10180,7 +10257,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10193,7 +10270,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -10220,7 +10297,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10232,7 +10309,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10245,7 +10322,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -10272,7 +10349,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10284,7 +10361,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10297,7 +10374,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -10368,7 +10445,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10380,7 +10457,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10393,7 +10470,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -10455,7 +10532,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10467,7 +10544,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10480,7 +10557,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -10704,7 +10781,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10716,7 +10793,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10729,7 +10806,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -10766,7 +10843,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10778,7 +10855,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10791,7 +10868,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -10922,7 +10999,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10934,7 +11011,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10947,7 +11024,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -10989,7 +11066,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11001,7 +11078,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11014,7 +11091,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -11045,7 +11122,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11057,7 +11134,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11070,7 +11147,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -11122,7 +11199,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11134,7 +11211,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11147,7 +11224,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -11199,7 +11276,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11211,7 +11288,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11224,7 +11301,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -11315,7 +11392,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11327,7 +11404,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11340,7 +11417,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -11368,7 +11445,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11380,7 +11457,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11393,7 +11470,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -11427,7 +11504,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11439,7 +11516,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11452,7 +11529,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -11524,7 +11601,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11536,7 +11613,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11549,7 +11626,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -11595,7 +11672,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11607,7 +11684,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11620,7 +11697,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -11676,7 +11753,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11688,7 +11765,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11701,7 +11778,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -11732,7 +11809,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11744,7 +11821,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11757,7 +11834,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -11808,7 +11885,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11820,7 +11897,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11833,7 +11910,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -11887,7 +11964,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11899,7 +11976,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11912,7 +11989,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -11971,7 +12048,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11983,7 +12060,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11996,7 +12073,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -12062,7 +12139,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12074,7 +12151,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12087,7 +12164,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -12191,7 +12268,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12203,7 +12280,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12216,7 +12293,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Card) GetChat() []byte {
@@ -12329,7 +12406,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12341,7 +12418,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12354,7 +12431,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -12392,7 +12469,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12404,7 +12481,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12417,7 +12494,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -12475,7 +12552,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12487,7 +12564,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12500,7 +12577,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -12546,7 +12623,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12558,7 +12635,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12571,7 +12648,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -12679,7 +12756,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12691,7 +12768,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12704,7 +12781,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -12758,7 +12835,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12770,7 +12847,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12783,7 +12860,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -12858,7 +12935,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12870,7 +12947,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12883,7 +12960,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -12960,7 +13037,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12972,7 +13049,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12985,7 +13062,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -13067,7 +13144,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13079,7 +13156,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13092,7 +13169,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -13204,7 +13281,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13216,7 +13293,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13229,7 +13306,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -13306,7 +13383,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13318,7 +13395,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13331,7 +13408,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -13358,7 +13435,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13370,7 +13447,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13383,7 +13460,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -13411,7 +13488,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13423,7 +13500,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13436,7 +13513,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -13466,7 +13543,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13478,7 +13555,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13491,7 +13568,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -13533,7 +13610,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13545,7 +13622,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13558,7 +13635,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -13587,7 +13664,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13599,7 +13676,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13612,7 +13689,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -13648,7 +13725,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13660,7 +13737,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13673,7 +13750,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -13712,7 +13789,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13724,7 +13801,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13737,7 +13814,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -13801,7 +13878,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13813,7 +13890,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13826,7 +13903,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -13856,7 +13933,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13868,7 +13945,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13881,7 +13958,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -13930,7 +14007,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13942,7 +14019,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13955,7 +14032,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -13990,7 +14067,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14002,7 +14079,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14015,7 +14092,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -14043,7 +14120,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14055,7 +14132,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14068,7 +14145,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -14088,7 +14165,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14100,7 +14177,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14113,7 +14190,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -14141,7 +14218,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14153,7 +14230,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14166,7 +14243,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -14196,7 +14273,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14208,7 +14285,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14221,7 +14298,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -14274,7 +14351,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14286,7 +14363,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14299,7 +14376,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Link) GetChat() []byte {
@@ -14357,7 +14434,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14369,7 +14446,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14382,7 +14459,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -14877,7 +14954,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\x8c\x0f\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\xbd\x0f\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -14919,12 +14996,18 @@ const file_demes_proto_rawDesc = "" +
 	"\x05offer\x18Q \x01(\v2\x0e.demes.v1.LinkH\x00R\x05offer\x12$\n" +
 	"\x04ways\x18R \x01(\v2\x0e.demes.v1.WaysH\x00R\x04ways\x12:\n" +
 	"\faccount_sync\x18S \x01(\v2\x15.demes.v1.AccountSyncH\x00R\vaccountSync\x12+\n" +
-	"\x05place\x18T \x01(\v2\x13.demes.v1.AddedChatH\x00R\x05place\x12-\n" +
+	"\x05place\x18T \x01(\v2\x13.demes.v1.AddedChatH\x00R\x05place\x12/\n" +
+	"\x06server\x18U \x01(\v2\x15.demes.v1.ServerOfferH\x00R\x06server\x12-\n" +
 	"\aforward\x18Z \x01(\v2\x11.demes.v1.ForwardH\x00R\aforward\x123\n" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"\xa7\x04\n" +
+	"\x04kind\"X\n" +
+	"\vServerOffer\x12\x16\n" +
+	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
+	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
+	"\n" +
+	"serves_app\x18\x03 \x01(\bR\tservesApp\"\xa7\x04\n" +
 	"\fCallPresence\x12/\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x1b.demes.v1.CallPresence.RoleR\x04role\x12\x18\n" +
 	"\asession\x18\x02 \x01(\x04R\asession\x12,\n" +
@@ -15605,7 +15688,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 11)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 173)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 174)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
@@ -15691,106 +15774,107 @@ var file_demes_proto_goTypes = []any{
 	(*PrologueEvent)(nil),     // 81: demes.v1.PrologueEvent
 	(*Retitled)(nil),          // 82: demes.v1.Retitled
 	(*Frame)(nil),             // 83: demes.v1.Frame
-	(*CallPresence)(nil),      // 84: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 85: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 86: demes.v1.CallFeedback
-	(*Desk)(nil),              // 87: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 88: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 89: demes.v1.Deletions
-	(*Deletion)(nil),          // 90: demes.v1.Deletion
-	(*Knock)(nil),             // 91: demes.v1.Knock
-	(*SignedHead)(nil),        // 92: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 93: demes.v1.HeadBody
-	(*ContinueAsk)(nil),       // 94: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 95: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 96: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 97: demes.v1.Rejoin
-	(*Judge)(nil),             // 98: demes.v1.Judge
-	(*RevealAsk)(nil),         // 99: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 100: demes.v1.Revealed
-	(*Content)(nil),           // 101: demes.v1.Content
-	(*Raft)(nil),              // 102: demes.v1.Raft
-	(*Events)(nil),            // 103: demes.v1.Events
-	(*Appended)(nil),          // 104: demes.v1.Appended
-	(*Settled)(nil),           // 105: demes.v1.Settled
-	(*SettledEntry)(nil),      // 106: demes.v1.SettledEntry
-	(*Have)(nil),              // 107: demes.v1.Have
-	(*Power)(nil),             // 108: demes.v1.Power
-	(*PowerHeard)(nil),        // 109: demes.v1.PowerHeard
-	(*Version)(nil),           // 110: demes.v1.Version
-	(*Versions)(nil),          // 111: demes.v1.Versions
-	(*VersionKnown)(nil),      // 112: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 113: demes.v1.Fetch
-	(*Suspicion)(nil),         // 114: demes.v1.Suspicion
-	(*Latency)(nil),           // 115: demes.v1.Latency
-	(*Report)(nil),            // 116: demes.v1.Report
-	(*Status)(nil),            // 117: demes.v1.Status
-	(*StatusDelta)(nil),       // 118: demes.v1.StatusDelta
-	(*Cells)(nil),             // 119: demes.v1.Cells
-	(*Forward)(nil),           // 120: demes.v1.Forward
-	(*Forwarded)(nil),         // 121: demes.v1.Forwarded
-	(*Held)(nil),              // 122: demes.v1.Held
-	(*KnownMarks)(nil),        // 123: demes.v1.KnownMarks
-	(*Delivered)(nil),         // 124: demes.v1.Delivered
-	(*Marks)(nil),             // 125: demes.v1.Marks
-	(*Positions)(nil),         // 126: demes.v1.Positions
-	(*Goodbye)(nil),           // 127: demes.v1.Goodbye
-	(*Handover)(nil),          // 128: demes.v1.Handover
-	(*HandoverBody)(nil),      // 129: demes.v1.HandoverBody
-	(*Typing)(nil),            // 130: demes.v1.Typing
-	(*Hint)(nil),              // 131: demes.v1.Hint
-	(*Realtime)(nil),          // 132: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 133: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 134: demes.v1.Mailbox
-	(*Letter)(nil),            // 135: demes.v1.Letter
-	(*LetterBody)(nil),        // 136: demes.v1.LetterBody
-	(*Acceptance)(nil),        // 137: demes.v1.Acceptance
-	(*Slip)(nil),              // 138: demes.v1.Slip
-	(*Expulsion)(nil),         // 139: demes.v1.Expulsion
-	(*Subscription)(nil),      // 140: demes.v1.Subscription
-	(*Side)(nil),              // 141: demes.v1.Side
-	(*CouncilLetter)(nil),     // 142: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 143: demes.v1.VoterState
-	(*Dispatch)(nil),          // 144: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 145: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 146: demes.v1.FileLetter
-	(*FilePart)(nil),          // 147: demes.v1.FilePart
-	(*EnclosureAsk)(nil),      // 148: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),     // 149: demes.v1.HistoryCursor
-	(*Enclosure)(nil),         // 150: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 151: demes.v1.Enclosed
-	(*Beat)(nil),              // 152: demes.v1.Beat
-	(*Hosting)(nil),           // 153: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 154: demes.v1.JoinAsk
-	(*Card)(nil),              // 155: demes.v1.Card
-	(*Admission)(nil),         // 156: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 157: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 158: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 159: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 160: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 161: demes.v1.AddedChat
-	(*Contact)(nil),           // 162: demes.v1.Contact
-	(*Ways)(nil),              // 163: demes.v1.Ways
-	(*Sleep)(nil),             // 164: demes.v1.Sleep
-	(*FileAsk)(nil),           // 165: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 166: demes.v1.ListChanges
-	(*ListRow)(nil),           // 167: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 168: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 169: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 170: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 171: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 172: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 173: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 174: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 175: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 176: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 177: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 178: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 179: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 180: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 181: demes.v1.FileKnown
-	(*Link)(nil),              // 182: demes.v1.Link
-	(*DeviceLink)(nil),        // 183: demes.v1.DeviceLink
+	(*ServerOffer)(nil),       // 84: demes.v1.ServerOffer
+	(*CallPresence)(nil),      // 85: demes.v1.CallPresence
+	(*CallBeat)(nil),          // 86: demes.v1.CallBeat
+	(*CallFeedback)(nil),      // 87: demes.v1.CallFeedback
+	(*Desk)(nil),              // 88: demes.v1.Desk
+	(*DeletionsAsk)(nil),      // 89: demes.v1.DeletionsAsk
+	(*Deletions)(nil),         // 90: demes.v1.Deletions
+	(*Deletion)(nil),          // 91: demes.v1.Deletion
+	(*Knock)(nil),             // 92: demes.v1.Knock
+	(*SignedHead)(nil),        // 93: demes.v1.SignedHead
+	(*HeadBody)(nil),          // 94: demes.v1.HeadBody
+	(*ContinueAsk)(nil),       // 95: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 96: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 97: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 98: demes.v1.Rejoin
+	(*Judge)(nil),             // 99: demes.v1.Judge
+	(*RevealAsk)(nil),         // 100: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 101: demes.v1.Revealed
+	(*Content)(nil),           // 102: demes.v1.Content
+	(*Raft)(nil),              // 103: demes.v1.Raft
+	(*Events)(nil),            // 104: demes.v1.Events
+	(*Appended)(nil),          // 105: demes.v1.Appended
+	(*Settled)(nil),           // 106: demes.v1.Settled
+	(*SettledEntry)(nil),      // 107: demes.v1.SettledEntry
+	(*Have)(nil),              // 108: demes.v1.Have
+	(*Power)(nil),             // 109: demes.v1.Power
+	(*PowerHeard)(nil),        // 110: demes.v1.PowerHeard
+	(*Version)(nil),           // 111: demes.v1.Version
+	(*Versions)(nil),          // 112: demes.v1.Versions
+	(*VersionKnown)(nil),      // 113: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 114: demes.v1.Fetch
+	(*Suspicion)(nil),         // 115: demes.v1.Suspicion
+	(*Latency)(nil),           // 116: demes.v1.Latency
+	(*Report)(nil),            // 117: demes.v1.Report
+	(*Status)(nil),            // 118: demes.v1.Status
+	(*StatusDelta)(nil),       // 119: demes.v1.StatusDelta
+	(*Cells)(nil),             // 120: demes.v1.Cells
+	(*Forward)(nil),           // 121: demes.v1.Forward
+	(*Forwarded)(nil),         // 122: demes.v1.Forwarded
+	(*Held)(nil),              // 123: demes.v1.Held
+	(*KnownMarks)(nil),        // 124: demes.v1.KnownMarks
+	(*Delivered)(nil),         // 125: demes.v1.Delivered
+	(*Marks)(nil),             // 126: demes.v1.Marks
+	(*Positions)(nil),         // 127: demes.v1.Positions
+	(*Goodbye)(nil),           // 128: demes.v1.Goodbye
+	(*Handover)(nil),          // 129: demes.v1.Handover
+	(*HandoverBody)(nil),      // 130: demes.v1.HandoverBody
+	(*Typing)(nil),            // 131: demes.v1.Typing
+	(*Hint)(nil),              // 132: demes.v1.Hint
+	(*Realtime)(nil),          // 133: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 134: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 135: demes.v1.Mailbox
+	(*Letter)(nil),            // 136: demes.v1.Letter
+	(*LetterBody)(nil),        // 137: demes.v1.LetterBody
+	(*Acceptance)(nil),        // 138: demes.v1.Acceptance
+	(*Slip)(nil),              // 139: demes.v1.Slip
+	(*Expulsion)(nil),         // 140: demes.v1.Expulsion
+	(*Subscription)(nil),      // 141: demes.v1.Subscription
+	(*Side)(nil),              // 142: demes.v1.Side
+	(*CouncilLetter)(nil),     // 143: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 144: demes.v1.VoterState
+	(*Dispatch)(nil),          // 145: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 146: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 147: demes.v1.FileLetter
+	(*FilePart)(nil),          // 148: demes.v1.FilePart
+	(*EnclosureAsk)(nil),      // 149: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),     // 150: demes.v1.HistoryCursor
+	(*Enclosure)(nil),         // 151: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 152: demes.v1.Enclosed
+	(*Beat)(nil),              // 153: demes.v1.Beat
+	(*Hosting)(nil),           // 154: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 155: demes.v1.JoinAsk
+	(*Card)(nil),              // 156: demes.v1.Card
+	(*Admission)(nil),         // 157: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 158: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 159: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 160: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 161: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 162: demes.v1.AddedChat
+	(*Contact)(nil),           // 163: demes.v1.Contact
+	(*Ways)(nil),              // 164: demes.v1.Ways
+	(*Sleep)(nil),             // 165: demes.v1.Sleep
+	(*FileAsk)(nil),           // 166: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 167: demes.v1.ListChanges
+	(*ListRow)(nil),           // 168: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 169: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 170: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 171: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 172: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 173: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 174: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 175: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 176: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 177: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 178: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 179: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 180: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 181: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 182: demes.v1.FileKnown
+	(*Link)(nil),              // 183: demes.v1.Link
+	(*DeviceLink)(nil),        // 184: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	13,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -15838,7 +15922,7 @@ var file_demes_proto_depIdxs = []int32{
 	54,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
 	61,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	62,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	134, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	135, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	15,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	11,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
 	19,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
@@ -15861,10 +15945,10 @@ var file_demes_proto_depIdxs = []int32{
 	68,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	11,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
 	82,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	156, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	157, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	35,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	82,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	134, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	135, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	78,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
 	81,  // 73: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
 	80,  // 74: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
@@ -15873,175 +15957,176 @@ var file_demes_proto_depIdxs = []int32{
 	81,  // 77: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
 	11,  // 78: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
 	11,  // 79: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	102, // 80: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	103, // 81: demes.v1.Frame.events:type_name -> demes.v1.Events
-	105, // 82: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	107, // 83: demes.v1.Frame.have:type_name -> demes.v1.Have
-	113, // 84: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	114, // 85: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	103, // 80: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	104, // 81: demes.v1.Frame.events:type_name -> demes.v1.Events
+	106, // 82: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	108, // 83: demes.v1.Frame.have:type_name -> demes.v1.Have
+	114, // 84: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	115, // 85: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
 	68,  // 86: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	94,  // 87: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	115, // 88: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	117, // 89: demes.v1.Frame.status:type_name -> demes.v1.Status
-	127, // 90: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	128, // 91: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	133, // 92: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	130, // 93: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	125, // 94: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	104, // 95: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	95,  // 96: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	96,  // 97: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	97,  // 98: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	98,  // 99: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	99,  // 100: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	100, // 101: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	92,  // 102: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	91,  // 103: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	88,  // 104: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	89,  // 105: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	132, // 106: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	108, // 107: demes.v1.Frame.power:type_name -> demes.v1.Power
-	109, // 108: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	87,  // 109: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	84,  // 110: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	134, // 111: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	182, // 112: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	163, // 113: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	145, // 114: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	161, // 115: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	120, // 116: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	121, // 117: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	131, // 118: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	17,  // 119: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 120: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	63,  // 121: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	3,   // 122: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	14,  // 123: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	90,  // 124: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	11,  // 125: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	154, // 126: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	14,  // 127: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	63,  // 128: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	101, // 129: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	36,  // 130: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	128, // 131: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	11,  // 132: demes.v1.Events.events:type_name -> demes.v1.Event
-	13,  // 133: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	106, // 134: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	14,  // 135: demes.v1.Settled.head:type_name -> demes.v1.Head
-	92,  // 136: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	11,  // 137: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	19,  // 138: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	13,  // 139: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	14,  // 140: demes.v1.Have.head:type_name -> demes.v1.Head
-	13,  // 141: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	14,  // 142: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	110, // 143: demes.v1.Have.version:type_name -> demes.v1.Version
-	36,  // 144: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	108, // 145: demes.v1.Have.power:type_name -> demes.v1.Power
-	112, // 146: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	110, // 147: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	116, // 148: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	122, // 149: demes.v1.Status.held:type_name -> demes.v1.Held
-	116, // 150: demes.v1.Status.reports:type_name -> demes.v1.Report
-	92,  // 151: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	118, // 152: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	119, // 153: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	4,   // 154: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	126, // 155: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	122, // 156: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	124, // 157: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	126, // 158: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	14,  // 159: demes.v1.Marks.head:type_name -> demes.v1.Head
-	13,  // 160: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	126, // 161: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	0,   // 162: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	63,  // 163: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	63,  // 164: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	107, // 165: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	11,  // 166: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	105, // 167: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	148, // 168: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	150, // 169: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	154, // 170: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	142, // 171: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	141, // 172: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	83,  // 173: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	126, // 174: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	16,  // 175: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	137, // 176: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	138, // 177: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	14,  // 178: demes.v1.Slip.head:type_name -> demes.v1.Head
-	150, // 179: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	134, // 180: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	139, // 181: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	5,   // 182: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	150, // 183: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	36,  // 184: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	68,  // 185: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	143, // 186: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	105, // 187: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	6,   // 188: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	83,  // 189: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	161, // 190: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	147, // 191: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	63,  // 192: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	149, // 193: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	88,  // 194: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	149, // 195: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	149, // 196: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	106, // 197: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	101, // 198: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	79,  // 199: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	89,  // 200: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	81,  // 201: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	153, // 202: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	14,  // 203: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	44,  // 204: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	158, // 205: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	182, // 206: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	161, // 207: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	161, // 208: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	155, // 209: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	16,  // 210: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	14,  // 211: demes.v1.Card.head:type_name -> demes.v1.Head
-	156, // 212: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	36,  // 213: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	7,   // 214: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	77,  // 215: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	162, // 216: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	160, // 217: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	155, // 218: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	15,  // 219: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	15,  // 220: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	161, // 221: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	162, // 222: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 223: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 224: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	170, // 225: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	178, // 226: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	171, // 227: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	174, // 228: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	166, // 229: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	166, // 230: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	167, // 231: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 232: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 233: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 234: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 235: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 236: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	177, // 237: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 238: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	176, // 239: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	179, // 240: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	181, // 241: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	162, // 242: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	162, // 243: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	244, // [244:244] is the sub-list for method output_type
-	244, // [244:244] is the sub-list for method input_type
-	244, // [244:244] is the sub-list for extension type_name
-	244, // [244:244] is the sub-list for extension extendee
-	0,   // [0:244] is the sub-list for field type_name
+	95,  // 87: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	116, // 88: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	118, // 89: demes.v1.Frame.status:type_name -> demes.v1.Status
+	128, // 90: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	129, // 91: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	134, // 92: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	131, // 93: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	126, // 94: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	105, // 95: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	96,  // 96: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	97,  // 97: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	98,  // 98: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	99,  // 99: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	100, // 100: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	101, // 101: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	93,  // 102: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	92,  // 103: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	89,  // 104: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	90,  // 105: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	133, // 106: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	109, // 107: demes.v1.Frame.power:type_name -> demes.v1.Power
+	110, // 108: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	88,  // 109: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	85,  // 110: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	135, // 111: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	183, // 112: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	164, // 113: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	146, // 114: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	162, // 115: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	84,  // 116: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	121, // 117: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	122, // 118: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	132, // 119: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	17,  // 120: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 121: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	63,  // 122: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	3,   // 123: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	14,  // 124: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	91,  // 125: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	11,  // 126: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	155, // 127: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	14,  // 128: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	63,  // 129: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	102, // 130: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	36,  // 131: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	129, // 132: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	11,  // 133: demes.v1.Events.events:type_name -> demes.v1.Event
+	13,  // 134: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	107, // 135: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	14,  // 136: demes.v1.Settled.head:type_name -> demes.v1.Head
+	93,  // 137: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	11,  // 138: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	19,  // 139: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	13,  // 140: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	14,  // 141: demes.v1.Have.head:type_name -> demes.v1.Head
+	13,  // 142: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	14,  // 143: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	111, // 144: demes.v1.Have.version:type_name -> demes.v1.Version
+	36,  // 145: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	109, // 146: demes.v1.Have.power:type_name -> demes.v1.Power
+	113, // 147: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	111, // 148: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	117, // 149: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	123, // 150: demes.v1.Status.held:type_name -> demes.v1.Held
+	117, // 151: demes.v1.Status.reports:type_name -> demes.v1.Report
+	93,  // 152: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	119, // 153: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	120, // 154: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	4,   // 155: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	127, // 156: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	123, // 157: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	125, // 158: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	127, // 159: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	14,  // 160: demes.v1.Marks.head:type_name -> demes.v1.Head
+	13,  // 161: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	127, // 162: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	0,   // 163: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	63,  // 164: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	63,  // 165: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	108, // 166: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	11,  // 167: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	106, // 168: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	149, // 169: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	151, // 170: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	155, // 171: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	143, // 172: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	142, // 173: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	83,  // 174: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	127, // 175: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	16,  // 176: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	138, // 177: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	139, // 178: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	14,  // 179: demes.v1.Slip.head:type_name -> demes.v1.Head
+	151, // 180: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	135, // 181: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	140, // 182: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	5,   // 183: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	151, // 184: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	36,  // 185: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	68,  // 186: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	144, // 187: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	106, // 188: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	6,   // 189: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	83,  // 190: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	162, // 191: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	148, // 192: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	63,  // 193: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	150, // 194: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	89,  // 195: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	150, // 196: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	150, // 197: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	107, // 198: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	102, // 199: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	79,  // 200: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	90,  // 201: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	81,  // 202: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	154, // 203: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	14,  // 204: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	44,  // 205: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	159, // 206: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	183, // 207: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	162, // 208: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	162, // 209: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	156, // 210: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	16,  // 211: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	14,  // 212: demes.v1.Card.head:type_name -> demes.v1.Head
+	157, // 213: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	36,  // 214: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	7,   // 215: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	77,  // 216: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	163, // 217: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	161, // 218: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	156, // 219: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	15,  // 220: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	15,  // 221: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	162, // 222: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	163, // 223: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 224: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 225: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	171, // 226: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	179, // 227: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	172, // 228: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	175, // 229: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	167, // 230: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	167, // 231: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	168, // 232: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 233: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 234: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 235: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 236: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 237: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	178, // 238: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 239: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	177, // 240: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	180, // 241: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	182, // 242: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	163, // 243: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	163, // 244: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	245, // [245:245] is the sub-list for method output_type
+	245, // [245:245] is the sub-list for method input_type
+	245, // [245:245] is the sub-list for extension type_name
+	245, // [245:245] is the sub-list for extension extendee
+	0,   // [0:245] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -16134,16 +16219,17 @@ func file_demes_proto_init() {
 		(*Frame_Ways)(nil),
 		(*Frame_AccountSync)(nil),
 		(*Frame_Place)(nil),
+		(*Frame_Server)(nil),
 		(*Frame_Forward)(nil),
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[95].OneofWrappers = []any{
+	file_demes_proto_msgTypes[96].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[127].OneofWrappers = []any{
+	file_demes_proto_msgTypes[128].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -16157,7 +16243,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      11,
-			NumMessages:   173,
+			NumMessages:   174,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -35,6 +35,7 @@ func Register(r *route.Registry) {
 	registerExport(r)
 	registerSettings(r)
 	registerMailbox(r)
+	registerServer(r)
 	registerPins(r)
 	registerPictures(r)
 	registerTrace(r)

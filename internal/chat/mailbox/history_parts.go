@@ -56,7 +56,7 @@ func (m *Mailbox) queuePart() {
 	if r == nil {
 		return
 	}
-	if !k.Parts.spend(m.wall()) {
+	if !m.UsesOnlyServers() && !k.Parts.spend(m.wall()) {
 		s.partAt = m.now() + day - m.wall()%day
 		return
 	}

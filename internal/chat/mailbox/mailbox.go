@@ -6,6 +6,7 @@
 //
 //	boxes.go       where letters go: the relays, and the rotating secrets
 //	spares.go      spare relays, and who reads the relays in use
+//	server.go      a mailbox at the chat's own server
 //	read.go        applying received letters
 //	write.go       composing the next letter; due.go schedules it
 //	recipients.go  the progress of the other devices; readers.go tracks it
@@ -252,6 +253,9 @@ func (m *Mailbox) announce() {
 
 // JoinBoxes returns the boxes in which this device looks for join requests.
 func (m *Mailbox) JoinBoxes() *joinbox.Boxes { return m.joinBoxes }
+
+// IsEnabled returns what SetEnabled has set.
+func (m *Mailbox) IsEnabled() bool { return m.enabled }
 
 // IsOn reports whether the chat has relays and the user allows this device to contact them.
 func (m *Mailbox) IsOn() bool { return m.enabled && len(m.Relays()) > 0 }

@@ -28,8 +28,16 @@ type Config struct {
 	// MailPartBytes is the size of the log in one letter, and of a part of a history; zero selects the default. Tests
 	// lower it.
 	MailPartBytes int
+	// Server is what this keeper offers to the members. The zero value offers nothing.
+	Server Server
 	// Planted lists bugs that tests inject to verify that they are detected. The zero value injects none.
 	Planted planted.Bugs
+}
+
+// Server describes the web server of a keeper.
+type Server struct {
+	Origin    string
+	ServesApp bool
 }
 
 // Timing holds a chat's timeouts and intervals, in ms. A zero field selects the default (spec/wire.md#timing).

@@ -129,7 +129,7 @@ func showMailbox(ctx context.Context, t *task.Task) error {
 	if t.JSON {
 		return nil
 	}
-	if !t.NetworkSettings(ctx).Mailboxes {
+	if !task.MayUseMailbox(t.NetworkSettings(ctx), t.Chat) {
 		t.Warn("This device does not use mailboxes", "To agree: demes node network --mailboxes on")
 		return nil
 	}

@@ -234,7 +234,7 @@ func warnAboutReach(ctx context.Context, t *task.Task) {
 // guestAdvice says what lets a guest in whose network cannot connect to this one.
 func guestAdvice(ctx context.Context, t *task.Task) string {
 	mailbox, _ := client.Get[demes.MailboxView](ctx, t.Node, t.InChat("mailbox")) // it only words a warning
-	return wording.GuestAdvice(t.Chat, t.NetworkSettings(ctx).Mailboxes, mailbox.MayChange)
+	return wording.GuestAdvice(t.Chat, task.MayUseMailbox(t.NetworkSettings(ctx), t.Chat), mailbox.MayChange)
 }
 
 // onLoopback reports whether all addresses of the node lead only to this computer.

@@ -14,6 +14,15 @@ import (
 // unasked only at its first invite: later, off is somebody's choice.
 func prepareMailbox(ctx context.Context, t *task.Task) (byMail bool, err error) {
 	settings := t.NetworkSettings(ctx)
+	if t.Chat.OwnMailbox {
+		return !settings.MailboxesFixed, nil
+	}
+	if t.Chat.ServerOffer != nil && !t.Chat.Mailbox {
+		if !t.JSON {
+			t.Warn("This link does not name the chat's server, because nobody has agreed to it yet", "To change that: demes chat server on, and then make a new link")
+		}
+		return false, nil
+	}
 	if t.Chat.Phase != demes.PhaseLive || !settings.Mailboxes && !task.IsUnasked(settings) {
 		return false, nil
 	}
@@ -59,6 +68,9 @@ func askGuest(ctx context.Context, t *task.Task, id string) (byMail bool, err er
 		return false, err
 	}
 	settings := t.NetworkSettings(ctx)
+	if join.OwnMailbox {
+		return !settings.MailboxesFixed, nil
+	}
 	if !task.IsUnasked(settings) {
 		return settings.Mailboxes, nil
 	}

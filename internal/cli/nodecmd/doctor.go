@@ -76,7 +76,9 @@ func Doctor(p *task.Program) *cobra.Command {
 		Short: "Check your network, clock, disk and keys",
 		Long: `Check your network, clock, disk and keys, and the relays of your chats' mailboxes,
 and get advice. The exit code is 1 when something needs your attention, also for
-45 minutes after a member or a guest was online and could not connect.`,
+45 minutes after a member or a guest was online and could not connect.
+
+On a server (demes serve --web), it also checks name, port and certificate.`,
 		Args: cmdline.Needs(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			checks := append(checkNode(p, cmd), systemChecks[runtime.GOOS]...)
@@ -137,7 +139,7 @@ func checkNode(p *task.Program, cmd *cobra.Command) []check {
 	if err == nil {
 		var network demes.NetworkView
 		if network, err = settledNetwork(cmd.Context(), node); err == nil {
-			return slices.Concat(checkNetwork(network), testRelays(cmd.Context(), node))
+			return slices.Concat(checkNetwork(network), testRelays(cmd.Context(), node), testServer(cmd.Context(), node))
 		}
 	}
 	c := check{Name: "node", Detail: err.Error()}

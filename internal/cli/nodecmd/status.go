@@ -43,7 +43,7 @@ func Status(p *task.Program) *cobra.Command {
 		settings := t.NetworkSettings(ctx)
 		problems = append(problems, checkMailboxConsent(settings, list)...)
 		for _, chat := range list.Chats {
-			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat))
+			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat), checkServerOffer(chat))
 			problems = append(problems, checkUnsent(ctx, t.Node, chat, settings)...)
 		}
 		switch {
@@ -87,9 +87,10 @@ func checkMailedJoins(failed []demes.JoinView) (bad []check) {
 func checkMailboxConsent(settings demes.NetworkSettings, list task.ChatList) []check {
 	mayNeedMailbox := func(chat demes.ChatView) bool {
 		isRestored := chat.Problem != nil && chat.Problem.Code == demes.CodeRestored // its view names no mailbox yet
-		return isRestored || chat.Mailbox && chat.Phase == demes.PhaseLive
+		usesPublicRelays := chat.Mailbox && !chat.OwnMailbox
+		return isRestored || usesPublicRelays && chat.Phase == demes.PhaseLive
 	}
-	canReturnByMail := func(join demes.JoinView) bool { return join.Mailbox }
+	canReturnByMail := func(join demes.JoinView) bool { return join.Mailbox && !join.OwnMailbox }
 	isNeeded := slices.ContainsFunc(list.Chats, mayNeedMailbox) || slices.ContainsFunc(list.Returning, canReturnByMail)
 	if settings.Mailboxes || !task.IsUnasked(settings) || !isNeeded {
 		return nil
@@ -111,7 +112,7 @@ func checkUnsent(ctx context.Context, node *client.Client, chat demes.ChatView, 
 		return unchecked("unsent messages", err)
 	}
 	sign, advice := wording.MailSign(chat, unsent...), "To see whether the mailbox works: demes chat mailbox -c "+wording.Short(chat.ID)
-	if !settings.Mailboxes {
+	if !task.MayUseMailbox(settings, chat) {
 		sign, advice = "Not sent yet. It goes out when another member is online", "This chat has a mailbox, which this device does not use. To agree: demes node network --mailboxes on"
 	}
 	return []check{{Name: "unsent", Detail: console.InQuotes(chat.Title) + ": " + sign, Advice: advice}}

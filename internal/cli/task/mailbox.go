@@ -73,7 +73,12 @@ func (t *Task) AskAboutMailboxes(ctx context.Context, hint string) (yes bool, er
 
 // UsesMailbox reports whether this device leaves the messages of the task's chat at relays.
 func (t *Task) UsesMailbox(ctx context.Context) bool {
-	return t.Chat.Mailbox && t.NetworkSettings(ctx).Mailboxes
+	return t.Chat.Mailbox && MayUseMailbox(t.NetworkSettings(ctx), t.Chat)
+}
+
+// MayUseMailbox reports whether the user has agreed to public relays, or the chat's mailbox is at its own server.
+func MayUseMailbox(s demes.NetworkSettings, chat demes.ChatView) bool {
+	return s.Mailboxes || chat.OwnMailbox && !s.MailboxesFixed
 }
 
 // AreRelaysDown reports whether all relays of the task's chat fail. Spares do not count, because guests use none.

@@ -12,7 +12,7 @@ import (
 // UnreachableAdvice says what helps in a chat with people whose networks cannot connect to this one.
 func (t *Task) UnreachableAdvice(ctx context.Context, chat demes.ChatView) string {
 	mailbox, _ := client.Get[demes.MailboxView](ctx, t.Node, client.Path("chats", chat.ID, "mailbox")) // it only words the advice
-	return wording.UnreachableAdvice(chat, t.NetworkSettings(ctx).Mailboxes, mailbox.MayChange)
+	return wording.UnreachableAdvice(chat, MayUseMailbox(t.NetworkSettings(ctx), chat), mailbox.MayChange)
 }
 
 // WarnOfUnreachable names the people of the task's chat whose networks cannot connect to this one, if there are any.

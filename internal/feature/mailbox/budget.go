@@ -3,6 +3,7 @@ package mailbox
 import (
 	"cmp"
 	"encoding/json"
+	"math"
 	"sync"
 	"time"
 
@@ -76,4 +77,12 @@ func (b *budget) spend(size int64) bool {
 	}
 	b.usage = charged
 	return true
+}
+
+// budgetLeft returns how many bytes of files the chat may still post today. Its own server has a quota instead.
+func (co *Courier) budgetLeft() int64 {
+	if co.snapshot().hasNoBudget {
+		return math.MaxInt64
+	}
+	return co.ms.budget.left()
 }

@@ -38,7 +38,7 @@ func (o Operations) applyAndView(ctx context.Context, id demes.ChatID, do func(*
 		view := func(url string) demes.RelayView {
 			one := demes.RelayView{URL: url, State: demes.RelayConnecting}
 			switch at := slices.IndexFunc(known, func(r demes.RelayView) bool { return r.URL == url }); {
-			case !o.ms.Allowed():
+			case !o.ms.mayContact(url):
 				one.State = demes.RelayOff
 			case awaitsMembers(c, slices.Contains(inUse, url), testResults != nil):
 				one.Detail = "It is used once the members have heard of the change, which can take a day, a meeting or a new invite link."
@@ -109,9 +109,9 @@ func (ms *Mailboxes) RelaysToInherit(id demes.ChatID) (relays, spares []string) 
 		})
 	}
 	if !slices.ContainsFunc(s.relays, mayWork) && slices.ContainsFunc(s.spares, mayWork) {
-		return s.spares, s.relays
+		return withoutPasses(s.spares), withoutPasses(s.relays)
 	}
-	return s.relays, s.spares
+	return withoutPasses(s.relays), withoutPasses(s.spares)
 }
 
 func viewOf(s nostr.RelayState) demes.RelayView {
@@ -122,17 +122,19 @@ func viewOf(s nostr.RelayState) demes.RelayView {
 // relays or picks default ones. If spares is nil, it keeps the spare relays. It tests the relays first, which takes
 // a few seconds. Its errors can be shown to the user.
 func (o Operations) SetMailbox(ctx context.Context, id demes.ChatID, relays []string, spares ...string) (demes.MailboxView, error) {
-	v, err := o.applyAndView(ctx, id, func(c *chat.Chat, _ demes.Now) error { return c.Mailbox().CheckSetRelays() }, nil)
+	v, err := o.applyAndView(ctx, id, func(c *chat.Chat, _ demes.Now) error {
+		return cmp.Or(c.Mailbox().CheckSetRelays(), o.checkOffered(c, slices.Concat(relays, spares)))
+	}, nil)
 	switch {
 	case err != nil:
 		return v, err
 	case !o.ms.cfg.Possible:
 		return v, unavailableError()
+	case len(relays) == 0 && spares == nil && o.ms.MayUse(urlsOf(v.Relays)):
+		return v, nil
 	case !o.ms.Allowed():
 		return v, demes.Problem(demes.CodeNotAllowed, "This device does not use mailboxes",
 			"Relays see your IP address, and when and how much is sent. To agree, run: demes node network --mailboxes on")
-	case len(relays) == 0 && len(v.Relays) > 0 && spares == nil:
-		return v, nil
 	}
 	v, err = o.choose(ctx, v, relays, spares)
 	if err = cmp.Or(ctx.Err(), err); err != nil {
@@ -239,7 +241,7 @@ func (o Operations) check(ctx context.Context, urls []string) []demes.RelayView 
 	var all sync.WaitGroup
 	for i, url := range urls {
 		out[i] = (demes.RelayView{URL: url, State: demes.RelayOff})
-		if o.ms.Allowed() {
+		if o.ms.mayContact(url) {
 			all.Go(func() {
 				out[i] = viewOf(o.ms.client.Check(ctx, url))
 				out[i].Proxy = o.ms.cfg.Client.Proxy.NameFor("http" + strings.TrimPrefix(url, "ws"))

@@ -64,6 +64,10 @@ type state struct {
 	due     bool
 	slips   [mailbox.Lanes]*mailbox.Slip // the next of each lane
 	members membershipVersion
+
+	isEnabled    bool
+	allowsPublic bool // the user's consent
+	hasNoBudget  bool // nothing goes to a public relay
 }
 
 // hasMailbox reports whether the chat has relays that this device uses.
@@ -104,8 +108,16 @@ func (ms *Mailboxes) Courier(id demes.ChatID, call Call, drive *replicate.Drive)
 // Prepare notifies the chat whether the user currently allows the use of Nostr relays. The chat's goroutine calls
 // it before each iteration of its event loop.
 func (co *Courier) Prepare(c *chat.Chat, now demes.Now) {
-	c.At(now).Mailbox().SetEnabled(co.ms.Allowed(), co.ms.cfg.CopyID)
+	c.At(now).Mailbox().SetEnabled(co.isEnabled(c), co.ms.cfg.CopyID)
 }
+
+// isEnabled reports whether this device may use the chat's mailbox.
+func (co *Courier) isEnabled(c *chat.Chat) bool {
+	return co.ms.Allowed() || co.ms.cfg.Possible && c.Mailbox().UsesServer()
+}
+
+// NeedsPrepare reports whether the chat has moved to or from its own server since the last call of Prepare.
+func (co *Courier) NeedsPrepare(c *chat.Chat) bool { return c.Mailbox().IsEnabled() != co.isEnabled(c) }
 
 // Update refreshes the Courier's cached copy of the chat's state, such as which relays to use and whether a post
 // is due. If there is new work, it starts or wakes the Courier's goroutine. The chat calls Update after each
@@ -119,12 +131,14 @@ func (co *Courier) Update(c *chat.Chat) {
 	before, s := co.state, &co.state
 	if s.plan.Version != m.Version() {
 		s.plan, s.relays, s.spares = m.Plan(), m.Relays(), m.Spares()
+		s.hasNoBudget = m.UsesOnlyServers()
 	}
+	s.isEnabled, s.allowsPublic = m.IsEnabled(), co.ms.Allowed()
 	s.due, s.members = m.IsDue(), membershipVersion{c.Facts().State().Head, c.Facts().Checked()}
 	for lane := range mailbox.Lanes {
 		s.slips[lane] = m.Slips(lane).Next()
 	}
-	planChanged := s.plan.Version != before.plan.Version
+	planChanged := s.plan.Version != before.plan.Version || s.allowsPublic != before.allowsPublic
 	becameDue := s.due && !before.due || s.slips != before.slips
 	affectsGuests := s.members != before.members && len(s.plan.Invites.Secrets) > 0
 	changed := planChanged || becameDue || affectsGuests
@@ -271,6 +285,7 @@ func (co *Courier) applyPlan(ctx context.Context, plan mailbox.Plan) {
 // reopen replaces an open mailbox (message queue at Nostr relays) with one that has the given configuration. If
 // the configuration is unchanged, it returns the old mailbox, which may be nil.
 func (co *Courier) reopen(ctx context.Context, old *openBox, config mailbox.Box) *openBox {
+	config.Relays, config.Spares = co.ms.permitted(config.Relays), co.ms.permitted(config.Spares)
 	sameRelays := old != nil && slices.Equal(old.Relays, config.Relays) && slices.Equal(old.Spares, config.Spares)
 	if sameRelays && slices.Equal(old.Secrets, config.Secrets) && slices.Equal(old.Personal, config.Personal) {
 		return old
@@ -291,7 +306,7 @@ func (co *Courier) replace(ctx context.Context, was *openBox, want mailbox.Box) 
 	for _, s := range slices.Concat(want.Secrets, want.Personal) {
 		secrets = append(secrets, nostr.Secret(s))
 	}
-	b := &openBox{Box: want, mail: co.ms.client.Open(want.Relays, secrets, want.Cursor, want.Spares...), beforeLast: want.Cursor}
+	b := &openBox{Box: want, mail: co.ms.open(want.Relays, secrets, want.Cursor, want.Spares...), beforeLast: want.Cursor}
 	ctx, b.stop = context.WithCancel(ctx)
 	co.work.Go(func() {
 		for {

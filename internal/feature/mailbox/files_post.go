@@ -71,7 +71,7 @@ func (co *Courier) reviewFiles(ctx context.Context) {
 		return
 	}
 	a := m.plan(files, p.origins)
-	m.drive.SetPostStatus(co.id, m.postStatus(files, p.origins, a, co.ms.budget.left()))
+	m.drive.SetPostStatus(co.id, m.postStatus(files, p.origins, a, co.budgetLeft()))
 	m.save()
 	if len(files) == 0 {
 		return
@@ -152,7 +152,7 @@ func (co *Courier) isReadyForFiles() bool {
 // postNextFileLetter starts posting the agenda's receipts and requests if their delay has passed, or else its first
 // file that may go now.
 func (co *Courier) postNextFileLetter(ctx context.Context, a agenda) {
-	p, left := &co.poster, co.ms.budget.left()
+	p, left := &co.poster, co.budgetLeft()
 	if hasElapsed(&p.receiptsAt, len(a.receipts)+len(a.requests)+len(a.queries) > 0, receiptDelay) {
 		co.postReceipts(ctx, a)
 		return
@@ -220,7 +220,7 @@ func (co *Courier) postPart(ctx context.Context, f dueFile, index int) bool {
 		m.log.Debug("a file was not posted", "chat", co.id.Short(), "err", err)
 		return false
 	}
-	if !co.ms.budget.spend(f.partSize(index)) {
+	if !co.snapshot().hasNoBudget && !co.ms.budget.spend(f.partSize(index)) {
 		return false
 	}
 	co.postFileLetter(ctx, f.ID, letterWith(part), func(number int64) {

@@ -23,7 +23,7 @@ const requestCheckInterval = 24 * time.Hour
 func (ms *Mailboxes) Join(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk, seed []byte, onProgress func(posted bool, voters []*wire.Contact)) (*wire.JoinAnswer, demes.DeviceID, error) {
 	j := &joining{ms: ms, route: route, request: request, key: wire.EnvelopeKey(seed), onProgress: onProgress}
 	for ctx.Err() == nil {
-		ms.whileAllowed(ctx, requestCheckInterval, j.awaitResponse)
+		ms.whileAllowed(ctx, route.Relays, requestCheckInterval, j.awaitResponse)
 		if j.isOver {
 			return j.answer, j.from, nil
 		}
@@ -33,8 +33,8 @@ func (ms *Mailboxes) Join(ctx context.Context, route wire.MailRoute, request *wi
 
 // whileAllowed runs do if the user allows contacting relays, and otherwise waits. It returns when do has returned,
 // and cancels do when that consent changes, the timeout passes or ctx ends.
-func (ms *Mailboxes) whileAllowed(ctx context.Context, timeout time.Duration, do func(context.Context)) {
-	allowed, changed := ms.watchConsent()
+func (ms *Mailboxes) whileAllowed(ctx context.Context, relays []string, timeout time.Duration, do func(context.Context)) {
+	allowed, changed := ms.watchConsent(relays)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	var work sync.WaitGroup
 	defer work.Wait()
@@ -54,7 +54,7 @@ func (ms *Mailboxes) openRoute(route wire.MailRoute) (*nostr.Box, nostr.Secret) 
 	for _, s := range route.Secrets(time.Now().UnixMilli()) {
 		secrets = append(secrets, nostr.Secret(s))
 	}
-	return ms.client.Open(route.Relays, secrets, nil), secrets[0]
+	return ms.open(route.Relays, secrets, nil), secrets[0]
 }
 
 // joining is the state of one join attempt through a mailbox.

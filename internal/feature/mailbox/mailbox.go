@@ -2,7 +2,8 @@
 // Nostr relays. Package chat/mailbox decides what a letter contains and when it is due. Package nostr talks to the
 // relays.
 //
-//	mailbox.go  the user's consent; no relay is contacted without it
+//	mailbox.go  the user's consent; no public relay is contacted without it
+//	server.go   a chat's own server, which needs none
 //	choose.go   the user's operations on the mailbox of a chat
 //	courier.go  one chat's goroutine, which reads and posts letters
 //	files.go    files in letters; files_record.go and files_origin.go have the facts, files_due.go decides,
@@ -103,7 +104,7 @@ func (ms *Mailboxes) Disable() {
 	ms.allowed.Store(false)
 }
 
-// Allowed reports whether this device may contact Nostr relays: the node's options permit it and the user has
+// Allowed reports whether this device may contact public relays: the node's options permit it and the user has
 // consented.
 func (ms *Mailboxes) Allowed() bool { return ms.allowed.Load() }
 
@@ -157,12 +158,12 @@ func unavailableError() error {
 	return demes.Problem(demes.CodeNotAllowed, "This node cannot use mailboxes", "Nothing was changed. Start it without --keeper and --loopback, or add --local-mailboxes for tests.")
 }
 
-// watchConsent returns whether this device may contact Nostr relays, and a channel that is closed when that
-// changes.
-func (ms *Mailboxes) watchConsent() (allowed bool, changed <-chan struct{}) {
+// watchConsent returns whether this device may contact any of the relays, and a channel that is closed when the
+// user's consent changes.
+func (ms *Mailboxes) watchConsent(relays []string) (allowed bool, changed <-chan struct{}) {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
-	return ms.Allowed(), ms.changed
+	return ms.MayUse(relays), ms.changed
 }
 
 // SetAsleep turns power saving on or off. While it is on, the device keeps fewer connections to Nostr relays open.
@@ -200,8 +201,8 @@ func (ms *Mailboxes) Relays(id demes.ChatID) []string {
 	ms.mu.Lock()
 	co := ms.couriers[id]
 	ms.mu.Unlock()
-	if co == nil || !ms.Allowed() {
+	if co == nil || !ms.MayUse(co.snapshot().relays) {
 		return nil
 	}
-	return co.snapshot().relays
+	return ms.permitted(co.snapshot().relays)
 }

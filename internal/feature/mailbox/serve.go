@@ -20,7 +20,7 @@ func (ms *Mailboxes) Serve(
 ) {
 	s := &server{ms: ms, route: route, changed: changed, respond: respond, onPosted: onPosted}
 	for ctx.Err() == nil {
-		ms.whileAllowed(ctx, requestCheckInterval, s.run)
+		ms.whileAllowed(ctx, route.Relays, requestCheckInterval, s.run)
 	}
 }
 

@@ -16,6 +16,8 @@ type slipPost struct {
 	slip   *mailbox.Slip
 	cancel context.CancelFunc
 	done   chan struct{}
+
+	mayBePublic bool // the user allowed public relays when it began
 }
 
 func (p slipPost) isRunning() bool {
@@ -34,9 +36,9 @@ func (co *Courier) postSlips(ctx context.Context) {
 		isRunning := last.isRunning() // before the snapshot, which then has the result
 		next := co.snapshot().slips[lane]
 		switch {
-		case isRunning && last.slip != next:
+		case isRunning && (last.slip != next || last.mayBePublic && !co.ms.Allowed()):
 			last.cancel()
-		case !isRunning && next != nil && co.ms.Allowed():
+		case !isRunning && next != nil && co.snapshot().isEnabled:
 			co.slipPosts[lane] = co.postSlip(ctx, lane, next)
 		}
 	}
@@ -45,8 +47,8 @@ func (co *Courier) postSlips(ctx context.Context) {
 // postSlip posts a slip in the background, and reports the result to the chat.
 func (co *Courier) postSlip(ctx context.Context, lane mailbox.Lane, s *mailbox.Slip) slipPost {
 	posting, cancel := context.WithCancel(ctx)
-	p := slipPost{s, cancel, make(chan struct{})}
-	box := co.ms.client.Open(s.Relays, []nostr.Secret{nostr.Secret(s.Secret)}, co.cursorOf(s.Secret), s.Spares...)
+	p := slipPost{s, cancel, make(chan struct{}), co.ms.Allowed()}
+	box := co.ms.open(s.Relays, []nostr.Secret{nostr.Secret(s.Secret)}, co.cursorOf(s.Secret), s.Spares...)
 	post := box.Post
 	if lane == mailbox.Bulk {
 		post = box.PostBulk
@@ -75,6 +77,9 @@ func (co *Courier) cursorOf(secret demes.Hash) map[string]int64 {
 // sayFarewell tells the chat's members that this device stops using mailboxes. It waits until that is posted or has
 // failed, or ctx ends.
 func (co *Courier) sayFarewell(ctx context.Context) {
+	if demes.HasServerRelay(co.snapshot().relays) { // it goes on using that
+		return
+	}
 	isWaiting := co.do(ctx, func(c *chat.Chat) { c.Mailbox().SayFarewell() }) == nil
 	for isWaiting && co.snapshot().slips[mailbox.Short] != nil {
 		isWaiting = timing.Sleep(ctx, flushPollInterval)

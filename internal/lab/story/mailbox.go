@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab"
-	"github.com/demes-chat/demes/internal/lab/relay"
 )
 
 func neverTogether(p *player) {
@@ -124,8 +124,9 @@ func (p *player) fetch(name string, messages ...demes.MessageView) (ms int64) {
 
 // countSealed returns how many events the relay stores, and fails the story if one exposes a message or the chat's
 // id.
-func (p *player) countSealed(box *relay.Relay, messages ...demes.MessageView) int {
-	notes := box.Events()
+func (p *player) countSealed(box *relay.Local, messages ...demes.MessageView) int {
+	notes, err := box.Events()
+	p.must(err)
 	for _, note := range notes {
 		content, _ := base64.StdEncoding.DecodeString(note.Content)
 		seen := fmt.Append(content, note)

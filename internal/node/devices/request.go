@@ -73,7 +73,7 @@ func (r *Request) Await(ctx context.Context, network Network, mail join.Mail, sh
 			return nil, ctx.Err()
 		case errors.Is(err, &demes.Error{Code: demes.CodeUnreachable}):
 			silent++
-			hasWaited := !shown && (r.usesMail(mail) || time.Since(began) >= join.ReachTimeout) // a poll by mail takes that long
+			hasWaited := !shown && (r.UsesMail(mail) || time.Since(began) >= join.ReachTimeout) // a poll by mail takes that long
 			if hasWaited || silent > int(join.ReachTimeout/join.MinRetryDelay) {
 				return nil, err
 			}

@@ -26,15 +26,15 @@ func (r *Request) namesRelays() bool {
 	return len(relays) > 0 && wire.ValidRelays(relays)
 }
 
-// usesMail reports whether the request can be posted to relays now. mail may be nil.
-func (r *Request) usesMail(mail join.Mail) bool {
-	return r.namesRelays() && mail != nil && mail.Allowed()
+// UsesMail reports whether the request can be posted to relays now. mail may be nil.
+func (r *Request) UsesMail(mail join.Mail) bool {
+	return r.namesRelays() && mail != nil && mail.MayUse(r.link.GetContacts()[0].GetRelays())
 }
 
 // poll sends the request once, and returns the account data or a user-facing error. Both are nil while the user has
 // yet to confirm the pairing; mailed then tells whether only a relay has the request.
 func (r *Request) poll(ctx context.Context, network Network, mail join.Mail, hold time.Duration) (added *wire.DeviceAdded, mailed bool, err error) {
-	if !r.usesMail(mail) {
+	if !r.UsesMail(mail) {
 		answer := r.send(ctx, network)
 		if answer == nil && r.namesRelays() {
 			return nil, false, demes.Problem(demes.CodeUnreachable, "Your other device cannot be reached",

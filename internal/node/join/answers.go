@@ -193,7 +193,7 @@ func (j *join) isMemberUnreachable(best answer) bool {
 func (j *join) unreachableProblem(hasMailbox bool) *demes.ProblemView {
 	detail := "Try another Wi-Fi."
 	switch {
-	case hasMailbox && !j.joins.cfg.Mail.Allowed():
+	case hasMailbox && !j.joins.cfg.Mail.MayUse(j.relays):
 		detail = "Try another Wi-Fi, or allow mailboxes in the network settings."
 	case !hasMailbox && !j.returns:
 		detail = "Try another Wi-Fi, or ask whoever invited you to turn on the chat's mailbox and send a new link."

@@ -21,7 +21,7 @@ const (
 
 // Mail sends join requests through mailboxes (store-and-forward queues at relays); see mailbox.Mailboxes.
 type Mail interface {
-	Allowed() bool
+	MayUse(relays []string) bool
 	Join(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk, seed []byte, onProgress func(posted bool, voters []*wire.Contact)) (*wire.JoinAnswer, demes.DeviceID, error)
 }
 
@@ -29,6 +29,12 @@ type Mail interface {
 // member comes online.
 func (j *join) hasMailbox() bool {
 	return j.link != nil && j.joins.canMailTo(j.link.GetContacts()[0].GetRelays())
+}
+
+// setRelays records where the request can be posted. Call it before the join starts.
+func (j *join) setRelays(relays []string) {
+	j.relays = relays
+	j.view.Mailbox, j.view.OwnMailbox = true, demes.HasServerRelay(relays)
 }
 
 // canMailTo reports whether requests can be posted to these relays, once the user agrees. A keeper never posts.

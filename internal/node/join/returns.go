@@ -74,7 +74,9 @@ func (s *Joins) newReturn(one profile.Return) (*join, error) {
 	}
 	j.contacts = contactsOf(one)
 	j.view.Chat, j.view.Title, j.view.Waits = one.Chat, one.Title, j.contacts.names()
-	j.view.Mailbox = s.canReturnByMail(one)
+	if s.canReturnByMail(one) {
+		j.setRelays(one.Relays)
+	}
 	j.setVoters(j.contacts)
 	return j, nil
 }
@@ -236,7 +238,7 @@ func (j *join) updateReturnView(ctx context.Context, best answer) {
 			problem = j.unreachableProblem(v.Mailbox)
 		}
 		couldMail := v.Mailbox && best.verdict == silent
-		if couldMail && !j.joins.cfg.Mail.Allowed() {
+		if couldMail && !j.joins.cfg.Mail.MayUse(j.relays) {
 			v.Mailed, problem = false, cmp.Or(problem, unagreedProblem())
 		} else if couldMail && v.Mailed {
 			problem = j.mailedProblem("")

@@ -87,6 +87,9 @@ func (e *Event) Tag(name string) string {
 	return ""
 }
 
+// KindNote is the kind of the events in a mailbox.
+const KindNote = 4763
+
 // KindAuth is the kind of the event with which a client authenticates (NIP-42).
 const KindAuth = 22242
 

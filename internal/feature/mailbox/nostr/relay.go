@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 )
 
@@ -55,7 +56,7 @@ func newRelay(c *Client, url string) *relay {
 		client: c, url: url, readers: map[*reader]bool{},
 		needChanged: newSignal(), readersChanged: newSignal(), woken: newSignal(),
 	}
-	r.sender = sender{relay: r, posted: newSignal()}
+	r.sender = sender{relay: r, posted: newSignal(), throttle: throttle{isOwnServer: demes.IsServerRelay(url)}}
 	return r
 }
 

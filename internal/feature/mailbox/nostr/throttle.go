@@ -14,6 +14,9 @@ const (
 	maxEventInterval  = 3 * time.Minute  // the slowest rate that a relay's rate-limit errors can lead to
 	slowdownTTL       = time.Hour        // after this long without such an error, the default rate applies again
 
+	// serverRate replaces eventInterval at a chat's own server, in events a second. Ten devices fit into its limit.
+	serverRate = 10
+
 	maxBackdate = 3 * time.Minute // room for a burst, and for chance
 )
 
@@ -29,6 +32,8 @@ const (
 // A throttle rate-limits the events that are posted to one relay. It learns the relay's own token bucket from its
 // rate-limit errors. The zero value is ready to use.
 type throttle struct {
+	isOwnServer bool
+
 	limiter    *rate.Limiter
 	interval   time.Duration // between events, as learned; 0 while the default applies
 	complained time.Time     // time of the relay's last rate-limit error
@@ -45,6 +50,9 @@ func (t *throttle) current() *rate.Limiter {
 	if t.limiter == nil || forgiven {
 		t.interval = 0
 		t.limiter = rate.NewLimiter(rate.Every(eventInterval), burst)
+		if t.isOwnServer {
+			t.limiter.SetLimit(serverRate)
+		}
 	}
 	return t.limiter
 }

@@ -1,0 +1,227 @@
+package server
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/text/pasted"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Value is the key under which the offers are stored, as JSON.
+const Value = "servers"
+
+// offer is a keeper's last offer.
+type offer struct {
+	Origin    string
+	Relay     string // the URL of the chat's mailbox there
+	ServesApp bool
+	HasServed bool // keys that it may have taken stay taken
+	Answered  bool // by the user, or by another admin who accepted it
+
+	isCurrent bool // it was received in this run
+	isDue     bool // its pass has yet to be compared with the chat's relays
+}
+
+// Offers holds what the chat's servers have offered to this member.
+type Offers struct {
+	facts    *session.Facts
+	roster   *session.Roster
+	peers    *session.Peers
+	out      *session.Turn
+	contents *contents.Contents
+	mailbox  *mailbox.Mailbox
+
+	all map[demes.DeviceID]offer
+}
+
+// NewOffers returns the offers of a chat.
+func NewOffers(facts *session.Facts, roster *session.Roster, peers *session.Peers, out *session.Turn, c *contents.Contents, m *mailbox.Mailbox) *Offers {
+	return &Offers{facts: facts, roster: roster, peers: peers, out: out, contents: c, mailbox: m, all: map[demes.DeviceID]offer{}}
+}
+
+// Restore loads the stored offers.
+func (o *Offers) Restore(values map[string][]byte) {
+	var stored map[demes.DeviceID]offer
+	_ = json.Unmarshal(values[Value], &stored) // servers repeat what is missing
+	maps.Copy(o.all, stored)
+}
+
+// put stores a keeper's offer, and drops those of former keepers.
+func (o *Offers) put(keeper demes.DeviceID, one offer) {
+	o.all[keeper] = one
+	maps.DeleteFunc(o.all, func(d demes.DeviceID, _ offer) bool { return o.facts.State().Keepers[d] == nil })
+	value, _ := json.Marshal(o.all) // never fails
+	o.out.Put(Value, value)
+	o.out.Notify(session.Notice{Kind: session.NoticeMembers})
+}
+
+// Step handles a keeper's offer.
+func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
+	relay := wire.ServerRelay(m.GetOrigin(), wire.ServerTag(o.facts.State().Group.ID()), m.GetPass())
+	address, _ := pasted.WebApp(m.GetOrigin()) // empty if it is invalid
+	isValid := address == m.GetOrigin()+"/" && wire.ValidServerPass(m.GetPass()) && wire.ValidRelays([]string{relay})
+	if !isValid || o.facts.State().Keepers[from] == nil {
+		return fmt.Errorf("offer of a server from %s: %w", from.Short(), wire.ErrInvalid)
+	}
+	last := o.all[from]
+	if last.isCurrent && last.Relay == relay && last.ServesApp == m.GetServesApp() {
+		return nil
+	}
+	asksForMore := last.Origin != m.GetOrigin() || m.GetServesApp() && !last.ServesApp
+	o.put(from, offer{
+		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
+		Answered: last.Answered && !asksForMore, isCurrent: true, isDue: true,
+	})
+	return nil
+}
+
+// Review gives the chat the new pass of a server that it uses, if the user may choose relays. It waits until this
+// device has the keeper's log, in which another admin may have done so.
+func (o *Offers) Review() {
+	if len(o.all) == 0 {
+		return
+	}
+	for _, d := range demes.SortedDevices(o.all) {
+		one := o.all[d]
+		hasItsLog := o.peers.IsConnected(d) && o.peers.SettledBy(d) <= o.facts.State().Head.Index
+		if one.isDue && hasItsLog && o.mailbox.MaySetRelays() {
+			relays, spares := o.chosenRelays()
+			_ = o.mailbox.SetRelays(one.renew(relays), one.renew(spares)...) // the old pass works on, until the next start tries again
+			one.isDue = false
+			o.all[d] = one
+		}
+		if !one.Answered && one.isAmong(o.mailbox.Relays()) && o.isAccepted(one) {
+			one.Answered = true
+			o.put(d, one)
+		}
+	}
+}
+
+func (o *Offers) chosenRelays() (relays, spares []string) {
+	unsettled := o.contents.Views().Provisional().Unsettled
+	return o.mailbox.ProvisionalRelays(unsettled), o.mailbox.ProvisionalSpares(unsettled)
+}
+
+// isAt reports whether a URL is that of the offered mailbox, with any pass.
+func (one offer) isAt(url string) bool { return wire.WithoutPass(url) == wire.WithoutPass(one.Relay) }
+
+func (one offer) isAmong(urls []string) bool { return slices.ContainsFunc(urls, one.isAt) }
+
+// renew returns the URLs with the offer's pass.
+func (one offer) renew(urls []string) []string {
+	urls = slices.Clone(urls)
+	if at := slices.IndexFunc(urls, one.isAt); at >= 0 {
+		urls[at] = one.Relay
+	}
+	return urls
+}
+
+// isWebApp reports whether the chat's invite links lead to the server.
+func (o *Offers) isWebApp(one offer) bool {
+	address, _ := o.contents.Views().Provisional().WebApp()
+	return address == one.Origin+"/"
+}
+
+// isAccepted reports whether the chat uses all that is offered.
+func (o *Offers) isAccepted(one offer) bool {
+	relays, _ := o.chosenRelays()
+	return one.isAmong(relays) && (!one.ServesApp || o.isWebApp(one))
+}
+
+// View describes a keeper as a server. It returns nil if the keeper has offered nothing.
+func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
+	one, exists := o.all[keeper]
+	if !exists || o.facts.State().Keepers[keeper] == nil {
+		return nil
+	}
+	relays, _ := o.chosenRelays()
+	return &demes.ServerView{Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays)}
+}
+
+// Question returns the server about which the user has to decide, or nil.
+func (o *Offers) Question() *demes.ServerView {
+	for _, d := range demes.SortedDevices(o.facts.State().Keepers) {
+		one, exists := o.all[d]
+		if exists && !one.Answered && o.mailbox.MaySetRelays() && !o.isAccepted(one) {
+			return o.View(d)
+		}
+	}
+	return nil
+}
+
+// Relay returns the URL of the mailbox that a keeper has offered, or "".
+func (o *Offers) Relay(keeper demes.DeviceID) string {
+	if o.facts.State().Keepers[keeper] == nil {
+		return ""
+	}
+	return o.all[keeper].Relay
+}
+
+// IsKnown reports whether a server's mailbox was offered to the chat, or is in use.
+func (o *Offers) IsKnown(url string) bool {
+	relays, spares := o.chosenRelays()
+	known := slices.Concat(relays, spares)
+	for d := range o.all {
+		known = append(known, o.Relay(d))
+	}
+	return slices.Contains(known, url)
+}
+
+// CheckAnswer returns an error if the user cannot decide about a keeper's offer.
+func (o *Offers) CheckAnswer(keeper demes.DeviceID) error {
+	if o.Relay(keeper) == "" {
+		return demes.Problem(demes.CodeBadInput, "This chat has no such server", "Start its keeper with: demes serve --web NAME")
+	}
+	return o.mailbox.CheckSetRelays()
+}
+
+// Answer applies the user's decision. A yes makes the server the chat's only relay, and its browser app the chat's.
+// A no takes both out of the chat.
+func (o *Offers) Answer(keeper demes.DeviceID, use bool) error {
+	if err := o.CheckAnswer(keeper); err != nil {
+		return err
+	}
+	one := o.all[keeper]
+	if err := o.applyToRelays(one, use); err != nil {
+		return err
+	}
+	one.Answered = true
+	o.put(keeper, one)
+	switch {
+	case !o.roster.HasAdminRights(o.facts.Self(), 0): // in a chat of two, the other person may choose only the relays
+	case use && one.ServesApp && !o.isWebApp(one):
+		return o.contents.Metadata().SetWebApp(one.Origin + "/")
+	case !use && o.isWebApp(one):
+		return o.contents.Metadata().SetWebApp("")
+	}
+	return nil
+}
+
+// Dismiss ends the question about a keeper's offer on this device, and changes nothing in the chat.
+func (o *Offers) Dismiss(keeper demes.DeviceID) error {
+	if err := o.CheckAnswer(keeper); err != nil {
+		return err
+	}
+	one := o.all[keeper]
+	one.Answered = true
+	o.put(keeper, one)
+	return nil
+}
+
+func (o *Offers) applyToRelays(one offer, use bool) error {
+	relays, spares := o.chosenRelays()
+	switch {
+	case !use:
+		return o.mailbox.SetRelays(slices.DeleteFunc(slices.Clone(relays), one.isAt), slices.DeleteFunc(slices.Clone(spares), one.isAt)...)
+	case one.isAmong(relays):
+		return nil
+	}
+	return o.mailbox.SetRelays([]string{one.Relay})
+}

@@ -1,0 +1,81 @@
+// Package server is a chat's side of its own server: a keeper that also runs a relay (spec/server.md). The keeper
+// offers its mailbox to the members (this file), and an admin decides whether the chat uses it (offers.go).
+package server
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// firstRelease is the first release that knows servers.
+const firstRelease = 6
+
+// Access is what the relay needs to admit a chat's members. The zero value admits nobody.
+type Access struct {
+	Tag, Pass  string
+	Generation uint64
+}
+
+// Announcer sends a server's offer to the members. It does nothing on a device that is no server.
+type Announcer struct {
+	facts  *session.Facts
+	roster *session.Roster
+	peers  *session.Peers
+
+	access   Access
+	reviewed demes.Head // from which access was derived
+}
+
+// NewAnnouncer returns the announcer of a chat.
+func NewAnnouncer(facts *session.Facts, roster *session.Roster, peers *session.Peers) *Announcer {
+	return &Announcer{facts: facts, roster: roster, peers: peers}
+}
+
+// Access returns who may use the chat's mailbox at this server.
+func (a *Announcer) Access() Access {
+	if a.facts.Gone() {
+		return Access{}
+	}
+	return a.access
+}
+
+// Review replaces the pass when a member is out, and sends the new one to the others.
+func (a *Announcer) Review() {
+	state, cfg := a.facts.State(), a.facts.Config()
+	isServer := cfg.Server.Origin != "" && a.facts.IsKeeper()
+	if !isServer || a.reviewed == state.Head {
+		return
+	}
+	a.reviewed = state.Head
+	generation := generationOf(state)
+	if a.access.Tag != "" && a.access.Generation == generation {
+		return
+	}
+	a.access = Access{wire.ServerTag(state.Group.ID()), wire.ServerPass(cfg.Key, a.facts.ChatID(), generation), generation}
+	for _, d := range a.peers.ConnectedMembers() {
+		a.SendOffer(d)
+	}
+}
+
+// generationOf returns the log index at which the last device of a member went out, or 0.
+func generationOf(state *ledger.State) (index uint64) {
+	for _, gone := range state.Gone {
+		if !gone.Keeper {
+			index = max(index, gone.Index)
+		}
+	}
+	return index
+}
+
+// SendOffer sends the offer to a device, if that is a member's. Call it for each Have, which makes up for lost frames.
+func (a *Announcer) SendOffer(to demes.DeviceID) {
+	if a.access.Tag == "" || !a.facts.State().IsMember(to) || a.roster.IsOut(to) {
+		return
+	}
+	if v, known := a.peers.VersionOf(to); known && v.Release >= firstRelease {
+		own := a.facts.Config().Server
+		a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: &wire.ServerOffer{Origin: own.Origin, Pass: a.access.Pass, ServesApp: own.ServesApp}}})
+	}
+}

@@ -1,0 +1,49 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"github.com/demes-chat/demes/internal/feature/server"
+	"github.com/demes-chat/demes/internal/node"
+)
+
+// webServer is the server of demes serve --web. The zero value stands for none.
+type webServer struct{ server *server.Server }
+
+func openWebServer(cfg Config) (webServer, error) {
+	if cfg.Server.Origin == "" {
+		return webServer{}, nil
+	}
+	opened, err := server.Open(cfg.Dir, cfg.Server, cfg.Log)
+	return webServer{opened}, err
+}
+
+// forNode returns the server as the node takes it.
+func (w webServer) forNode() node.Server {
+	if w.server == nil {
+		return nil
+	}
+	return w.server
+}
+
+func (w webServer) close() error {
+	if w.server == nil {
+		return nil
+	}
+	return w.server.Close()
+}
+
+// attach serves until the node is closed. If it cannot listen, it closes the node.
+func (w webServer) attach(running *openedNode) (*openedNode, error) {
+	if w.server == nil {
+		return running, nil
+	}
+	closeNode := running.close
+	running.close = func(ctx context.Context) error { return errors.Join(closeNode(ctx), w.close()) }
+	if err := w.server.Listen(http.NotFoundHandler()); err != nil {
+		return nil, errors.Join(err, running.leave())
+	}
+	return running, nil
+}

@@ -1,0 +1,155 @@
+package server
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/publicnet"
+)
+
+const (
+	// checkPath answers a WebSocket with the server's instance in a header.
+	checkPath, instanceHeader = "/demes/check", "Demes-Instance"
+	// checkTimeout bounds each test.
+	checkTimeout = 5 * time.Second
+	// overdueShare: a certificate is renewed with a third of its lifetime left, so one with a tenth left is overdue.
+	overdueShare = 10
+)
+
+func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set(instanceHeader, s.instance)
+	socket, err := websocket.Accept(w, r, nil)
+	if err == nil {
+		_ = socket.CloseNow()
+	}
+}
+
+// Check follows a member's way to this server, up to the first step that fails, and looks at the mailboxes' space.
+func (s *Server) Check(ctx context.Context) (results []demes.ServerCheck) {
+	for _, test := range []func(context.Context) demes.ServerCheck{s.checkName, s.checkPort, s.checkCertificate, s.checkRoute} {
+		step, cancel := context.WithTimeout(ctx, checkTimeout)
+		result := test(step)
+		cancel()
+		results = append(results, result)
+		if !result.OK {
+			break
+		}
+	}
+	return append(results, s.checkSpace())
+}
+
+func (s *Server) dial(ctx context.Context, _, _ string) (net.Conn, error) {
+	dialer := publicnet.Dialer{Private: true, LoopbackOnly: s.opts.Loopback}
+	return dialer.DialContext(ctx, "tcp", net.JoinHostPort(s.origin.Hostname(), s.port()))
+}
+
+func (s *Server) checkName(ctx context.Context) demes.ServerCheck {
+	name := s.origin.Hostname()
+	if s.opts.Loopback {
+		return demes.ServerCheck{Name: "name", OK: true, Detail: "Not checked: this node keeps to this machine"}
+	}
+	found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", name)
+	if err != nil {
+		return demes.ServerCheck{Name: "name", Detail: "The name " + name + " has no address",
+			Advice: "Where you manage the domain, add an A record with this server's public address. It can take an hour to be known."}
+	}
+	for i := range found {
+		found[i] = found[i].Unmap()
+	}
+	result := demes.ServerCheck{Name: "name", OK: true, Detail: fmt.Sprintf("The name %s leads to %v", name, found)}
+	if !slices.ContainsFunc(found, publicnet.IsPublic) {
+		result.Advice = "That is no public address. If members get the same one, they need: demes run --local-mailboxes"
+	}
+	return result
+}
+
+func (s *Server) checkPort(ctx context.Context) demes.ServerCheck {
+	conn, err := s.dial(ctx, "", "")
+	if err == nil {
+		_ = conn.Close()
+		return demes.ServerCheck{Name: "port", OK: true, Detail: "Port " + s.port() + " answers at that name, as seen from this machine"}
+	}
+	advice := "Check that the name has this server's address. Open the TCP port in its firewall and the provider's, or forward it in your router."
+	if s.opts.Listen != "" {
+		advice = "Start the proxy that passes the name on to " + s.opts.Listen + ". " + advice
+	}
+	return demes.ServerCheck{Name: "port", Detail: "Port " + s.port() + " does not answer at that name", Advice: advice}
+}
+
+func (s *Server) checkCertificate(ctx context.Context) demes.ServerCheck {
+	result := demes.ServerCheck{Name: "tls", Advice: "The proxy needs a valid certificate for this name. See its log."}
+	if s.origin.Scheme == "http" {
+		return demes.ServerCheck{Name: "tls", OK: true, Detail: "A trial on this machine needs no certificate"}
+	}
+	if s.certificates != nil {
+		result.Advice = "The certificate authority must reach port 443 or 80 of this server from the Internet, at every address of the name. DeMes tries again by itself, and at once after a restart."
+		switch err := s.certificates.currentStatus(); {
+		case errors.Is(err, errOrdering):
+			return demes.ServerCheck{Name: "tls", Detail: "The certificate is being ordered", Advice: "Run demes node doctor again in a minute."}
+		case err != nil:
+			result.Detail = "The server has no certificate: " + err.Error()
+			return result
+		}
+	}
+	state, err := s.handshake(ctx)
+	if err != nil {
+		result.Detail = "The name has no certificate that this machine trusts: " + err.Error()
+		return result
+	}
+	leaf := state.PeerCertificates[0]
+	until := leaf.NotAfter.UTC().Format("2 January 2006")
+	if time.Until(leaf.NotAfter) < leaf.NotAfter.Sub(leaf.NotBefore)/overdueShare {
+		result.Detail = "The certificate expires on " + until + ", and was not renewed"
+		return result
+	}
+	return demes.ServerCheck{Name: "tls", OK: true, Detail: "The certificate is valid until " + until}
+}
+
+func (s *Server) handshake(ctx context.Context) (tls.ConnectionState, error) {
+	conn, err := s.dial(ctx, "", "")
+	if err != nil {
+		return tls.ConnectionState{}, err
+	}
+	defer conn.Close()
+	secure := tls.Client(conn, &tls.Config{ServerName: s.origin.Hostname()})
+	err = secure.HandshakeContext(ctx)
+	return secure.ConnectionState(), err
+}
+
+// checkRoute tests that a WebSocket to the origin reaches this process.
+func (s *Server) checkRoute(ctx context.Context) demes.ServerCheck {
+	client := &http.Client{Transport: &http.Transport{DialContext: s.dial, DisableKeepAlives: true}}
+	socket, response, err := websocket.Dial(ctx, s.opts.Origin+checkPath, &websocket.DialOptions{HTTPClient: client})
+	if err == nil {
+		_ = socket.CloseNow()
+	}
+	switch isThisServer := response != nil && response.Header.Get(instanceHeader) == s.instance; {
+	case !isThisServer && s.opts.Listen != "":
+		return demes.ServerCheck{Name: "web", Detail: "The proxy at " + s.opts.Origin + " does not lead to this node", Advice: "Let it pass all paths on to " + s.opts.Listen + "."}
+	case !isThisServer:
+		return demes.ServerCheck{Name: "web", Detail: "Another server answers at " + s.opts.Origin, Advice: "Give the name this server's address."}
+	case err != nil:
+		return demes.ServerCheck{Name: "web", Detail: "WebSockets do not get through to this node", Advice: "Let the proxy pass on the headers Upgrade and Connection: see docs/server.md."}
+	}
+	return demes.ServerCheck{Name: "web", OK: true, Detail: s.opts.Origin + " leads to this node"}
+}
+
+func (s *Server) checkSpace() demes.ServerCheck {
+	if !s.hasRoom() {
+		return demes.ServerCheck{Name: "mailbox", Detail: "The mailboxes take no messages, because the disk is nearly full", Advice: "Free some space."}
+	}
+	pools := s.currentPools()
+	if at := slices.IndexFunc(pools, s.relay.IsOverQuota); at >= 0 {
+		return demes.ServerCheck{Name: "mailbox", Detail: "The mailbox of chat " + pools[at].Chat[:8] + " is full", Advice: "It takes messages again when its oldest are two weeks old."}
+	}
+	return demes.ServerCheck{Name: "mailbox", OK: true, Detail: "No mailbox is full"}
+}

@@ -1,0 +1,47 @@
+package node
+
+import (
+	"context"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/chat/session"
+)
+
+// Server is the web server of a keeper; see package feature/server.
+type Server interface {
+	// Offer returns what the members are told of it.
+	Offer() session.Server
+	// SetAccess sets who may use a chat's mailbox.
+	SetAccess(demes.ChatID, server.Access)
+	// Check tests the server from the outside, which takes seconds.
+	Check(context.Context) []demes.ServerCheck
+}
+
+var errServerNeedsKeeper = demes.Problem(demes.CodeNotAllowed, "Only a keeper can be a server, and this profile is a member",
+	"Give the server a profile of its own: demes serve --profile server --web NAME")
+
+func (s *services) serverOffer() session.Server {
+	if s.server == nil {
+		return session.Server{}
+	}
+	return s.server.Offer()
+}
+
+// setAccess passes a chat's access to the node's server, if there is one.
+func (s *services) setAccess(id demes.ChatID, access server.Access) {
+	if s.server != nil {
+		s.server.SetAccess(id, access)
+	}
+}
+
+// revokeAccess closes a chat's mailbox at the node's server.
+func (s *services) revokeAccess(id demes.ChatID) { s.setAccess(id, server.Access{}) }
+
+// CheckServer tests this node's name, port and certificate. It returns nil if the node is no server.
+func (n *Node) CheckServer(ctx context.Context) []demes.ServerCheck {
+	if n.server == nil {
+		return nil
+	}
+	return n.server.Check(ctx)
+}

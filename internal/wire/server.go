@@ -1,0 +1,59 @@
+package wire
+
+import (
+	"crypto/ed25519"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"strings"
+
+	"github.com/demes-chat/demes"
+)
+
+// The path of a mailbox at a server is demes.ServerMailPath, the chat's tag, and perhaps "/" and a pass
+// (spec/server.md#paths).
+
+// ServerTag returns the secret name of a chat at servers, from the random id of its MLS group. It depends on no server,
+// so the URLs that members know also work at a replacement.
+func ServerTag(groupID []byte) string {
+	sum := demes.Sum([]byte("DeMes 1 server tag\x00"), groupID)
+	return pathSegment(sum[:])
+}
+
+// ServerPass returns the secret that a server gives to the members of one generation of a chat.
+func ServerPass(key ed25519.PrivateKey, chat demes.ChatID, generation uint64) string {
+	mac := hmac.New(sha256.New, key.Seed())
+	mac.Write([]byte("DeMes 1 server pass\x00"))
+	mac.Write(binary.BigEndian.AppendUint64(chat[:], generation))
+	return pathSegment(mac.Sum(nil))
+}
+
+func pathSegment(secret []byte) string { return base64.RawURLEncoding.EncodeToString(secret[:16]) }
+
+// ValidServerPass reports whether a pass is well-formed.
+func ValidServerPass(pass string) bool {
+	raw, err := base64.RawURLEncoding.DecodeString(pass)
+	return err == nil && len(raw) == 16 && pathSegment(raw) == pass
+}
+
+// ServerRelay returns the URL of a chat's mailbox at the server with an origin.
+func ServerRelay(origin, tag, pass string) string {
+	return "ws" + strings.TrimPrefix(origin, "http") + demes.ServerMailPath + tag + "/" + pass
+}
+
+// SplitServerPath returns the tag and the pass in the path or URL of a mailbox at a server.
+func SplitServerPath(path string) (tag, pass string) {
+	_, rest, _ := strings.Cut(path, demes.ServerMailPath)
+	tag, pass, _ = strings.Cut(rest, "/")
+	return tag, pass
+}
+
+// WithoutPass returns the URL of a mailbox at a server without its pass, and that of another relay unchanged.
+func WithoutPass(url string) string {
+	if !demes.IsServerRelay(url) {
+		return url
+	}
+	_, pass := SplitServerPath(url)
+	return strings.TrimSuffix(url, "/"+pass)
+}
