@@ -86,9 +86,20 @@ func inviteLimits(maxUses int, validFor time.Duration) (uses uint32, validForMs 
 // InviteKeeper creates an invite link for one keeper (storage-only peer). The link cannot be used to become a
 // member.
 func (cs *chats) InviteKeeper(ctx context.Context, id demes.ChatID) (link string, expires time.Time, err error) {
-	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+	var tag string
+	link, expires, err = cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+		tag = wire.ServerTag(c.Facts().State().Group.ID())
 		return c.At(now).Outbox().InviteKeeper(key)
 	})
+	if err != nil {
+		return "", time.Time{}, err
+	}
+	made, err := wire.GetLink(link)
+	if err != nil {
+		return "", time.Time{}, err
+	}
+	made.ServerTag = tag
+	return wire.PutLink(made), expires, nil
 }
 
 // makeLink creates an invite link for a chat, and returns it with its expiry. It generates a key pair for the
@@ -142,7 +153,9 @@ func (cs *chats) InviteAgain(ctx context.Context, id demes.ChatID, old string) (
 	cs.transport.Expect(ctx, key[:])
 	was, _ := wire.GetLink(old) // parsed successfully above
 	link, err = submitToChat(ctx, cs, id, nil, func(c *chat.Chat) (string, error) {
-		return wire.PutLink(cs.buildLink(c, was.GetSecret(), open[at].ExpiresAt.UnixMilli())), nil
+		again := cs.buildLink(c, was.GetSecret(), open[at].ExpiresAt.UnixMilli())
+		again.ServerTag = was.GetServerTag()
+		return wire.PutLink(again), nil
 	})
 	return link, open[at].ExpiresAt, err
 }

@@ -14,6 +14,8 @@ type Server interface {
 	Offer() session.Server
 	// SetAccess sets who may use a chat's mailbox.
 	SetAccess(demes.ChatID, server.Access)
+	// Expect opens the mailbox of a chat that the keeper is joining.
+	Expect(chat demes.ChatID, tag string) (release func())
 	// Check tests the server from the outside, which takes seconds.
 	Check(context.Context) []demes.ServerCheck
 }

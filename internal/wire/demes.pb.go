@@ -14344,7 +14344,8 @@ type Link struct {
 	Secret        []byte                 `protobuf:"bytes,3,opt,name=secret,proto3" json:"secret,omitempty"`   // 16 bytes, from which the invite key is derived
 	Contacts      []*Contact             `protobuf:"bytes,4,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	NotAfterMs    int64                  `protobuf:"varint,5,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
-	Suite         uint32                 `protobuf:"varint,6,opt,name=suite,proto3" json:"suite,omitempty"` // of the chat; the joiner's key package must use it
+	Suite         uint32                 `protobuf:"varint,6,opt,name=suite,proto3" json:"suite,omitempty"`                         // of the chat; the joiner's key package must use it
+	ServerTag     string                 `protobuf:"bytes,7,opt,name=server_tag,json=serverTag,proto3" json:"server_tag,omitempty"` // only for a keeper: the chat's name at servers (spec/server.md#paths)
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14419,6 +14420,13 @@ func (x *Link) GetSuite() uint32 {
 		return x.Suite
 	}
 	return 0
+}
+
+func (x *Link) GetServerTag() string {
+	if x != nil {
+		return x.ServerTag
+	}
+	return ""
 }
 
 // DeviceLink is the content of a device link.
@@ -15658,7 +15666,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04held\x18\x02 \x03(\rR\x04held\x12\x12\n" +
 	"\x04size\x18\x03 \x01(\x04R\x04size\x12\x16\n" +
 	"\x06wanted\x18\x04 \x03(\rR\x06wanted\x12\x12\n" +
-	"\x04gone\x18\x05 \x03(\rR\x04gone\"\xb3\x01\n" +
+	"\x04gone\x18\x05 \x03(\rR\x04gone\"\xd2\x01\n" +
 	"\x04Link\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\fR\aaccount\x12\x16\n" +
@@ -15666,7 +15674,9 @@ const file_demes_proto_rawDesc = "" +
 	"\bcontacts\x18\x04 \x03(\v2\x11.demes.v1.ContactR\bcontacts\x12 \n" +
 	"\fnot_after_ms\x18\x05 \x01(\x03R\n" +
 	"notAfterMs\x12\x14\n" +
-	"\x05suite\x18\x06 \x01(\rR\x05suite\"\x8f\x01\n" +
+	"\x05suite\x18\x06 \x01(\rR\x05suite\x12\x1d\n" +
+	"\n" +
+	"server_tag\x18\a \x01(\tR\tserverTag\"\x8f\x01\n" +
 	"\n" +
 	"DeviceLink\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\fR\aaccount\x12\x16\n" +

@@ -119,6 +119,10 @@ var joinBackoff = timing.Backoff[time.Duration]{Min: MinRetryDelay, Max: maxRetr
 // or is cancelled.
 func (j *join) runRounds(ctx context.Context) error {
 	previous, wait, inTime := silent, MinRetryDelay, time.Now()
+	if server := j.joins.cfg.Server; server != nil {
+		release := server.Expect(j.chat, j.link.GetServerTag())
+		defer release()
+	}
 	j.responses.timeout = j.seek(ctx)
 	if j.hasMailbox() {
 		var mail sync.WaitGroup

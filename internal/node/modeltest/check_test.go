@@ -177,6 +177,9 @@ func (w *world) checkMembers() error {
 	}
 	var got []string
 	for _, m := range w.founder().view().Members {
+		if m.Keeper {
+			continue
+		}
 		got = append(got, m.Device)
 	}
 	slices.Sort(want)

@@ -36,6 +36,7 @@ type device struct {
 	clock       func() demes.Now
 	relayConns  sync.Map    // of net.Conn
 	refusesMail atomic.Bool // its user has turned mailboxes off
+	server      node.Server // nil: it is a member
 	lost        bool
 	hasWords    bool // it can make backups, and link devices
 
@@ -93,7 +94,7 @@ func (d *device) open() error {
 	clock := node.Clock(0)
 	n, err := node.New(node.Config{
 		Store: profile, Files: files, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
-		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: mailPartBytes,
+		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: mailPartBytes, Server: d.server, Keeper: d.server != nil,
 		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits},
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {
@@ -110,7 +111,7 @@ func (d *device) open() error {
 	if err != nil {
 		return err
 	}
-	return n.ChangeNetworkSettings(ctx, demes.NetworkChange{Mailboxes: new(!d.refusesMail.Load())})
+	return n.ChangeNetworkSettings(ctx, demes.NetworkChange{Mailboxes: new(d.allowsPublicRelays())})
 }
 
 // firstName returns the name for the first start. Later ones keep the stored name.
@@ -166,10 +167,13 @@ func (d *device) dialRelay(ctx context.Context, network, address string) (net.Co
 	if d.offline.Load() || d.disk.isKilled() {
 		return nil, errors.New("the network is down")
 	}
-	if d.refusesMail.Load() {
+	dial := d.world.relays.Dial
+	if address == serverName+":443" {
+		dial = d.world.mail.server.dial
+	} else if !d.allowsPublicRelays() {
 		d.world.t.Errorf("%s contacts %s without its user's consent", d.name, address)
 	}
-	conn, err := d.world.relays.Dial(ctx, network, address)
+	conn, err := dial(ctx, network, address)
 	if err == nil {
 		d.relayConns.Store(conn, true)
 	}

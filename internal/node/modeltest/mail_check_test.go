@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // check returns the first promise that does not hold now.
@@ -15,7 +16,7 @@ func (w *mailWorld) check() error {
 	if err != nil {
 		return err
 	}
-	err = checkEach(members, w.checkComplete, w.checkCaughtUp, w.checkSameChat, w.checkSameRelays, w.checkShownOnce, w.checkGone, w.checkFiles)
+	err = checkEach(members, w.checkComplete, w.checkCaughtUp, w.checkSameChat, w.checkSameRelays, w.checkServer, w.checkShownOnce, w.checkGone, w.checkFiles)
 	err = cmp.Or(err, w.checkReceipts(members), w.checkSideMessages(), w.checkOtherChats())
 	if err != nil {
 		return err
@@ -27,7 +28,7 @@ func (w *mailWorld) check() error {
 // checkSameRelays checks that the device has the mailbox that Ben chose last.
 func (w *mailWorld) checkSameRelays(s, _ *snapshot) error {
 	v, err := s.Mailbox(ctx, w.chat)
-	if err != nil || len(v.Relays) != 1 || v.Relays[0].URL != w.chosenRelay {
+	if err != nil || len(v.Relays) != 1 || wire.WithoutPass(v.Relays[0].URL) != w.chosenRelay {
 		return fmt.Errorf("S9: %s has the relays %v, want %s: %v", s.name, v.Relays, w.chosenRelay, err)
 	}
 	return nil

@@ -58,7 +58,7 @@ func closeWhenAllowed(w *mailWorld) {
 func (w *mailWorld) checkClosing(d *device, pause time.Duration) (broken error) {
 	w.arrive(d)
 	word := w.sayPadded(d, 0).words[0]
-	for began := time.Now(); !strings.Contains(d.sign(w.chat), "You can close DeMes"); w.pass(time.Second / 4) {
+	for began := time.Now(); !w.mayClose(d); w.pass(time.Second / 4) {
 		if time.Since(began) > time.Minute {
 			w.fatalf("L2: the relays work, and %s is told %q", d.name, d.sign(w.chat))
 		}
@@ -74,6 +74,14 @@ func (w *mailWorld) checkClosing(d *device, pause time.Duration) (broken error) 
 		})
 	}
 	return broken
+}
+
+// mayClose reports whether a device lets its user go. A message that a keeper has gets a tick and no sign, so there it
+// is enough that the user is not asked to stay.
+func (w *mailWorld) mayClose(d *device) bool {
+	sign := d.sign(w.chat)
+	isAtKeeper := w.hasServer && sign == "" && !d.view().Unposted
+	return isAtKeeper || strings.Contains(sign, "You can close DeMes")
 }
 
 // writeBulk has somebody write several long texts.

@@ -34,6 +34,11 @@ func runMailSeed(t *testing.T, seed uint64) {
 	count := uint64(len(mailThemes))
 	theme, variant := mailThemes[seed%count], seed/count
 	w := newMailWorld(t, seed, mailSetup{meets: variant%2 == 1, browser: []string{"Cy1", "Ana2"}[variant/2%2]})
+	w.run(theme, mailThemes[count-1])
+}
+
+// run draws visits and events, mostly of a theme, and then checks everything.
+func (w *mailWorld) run(theme, rare []string) {
 	w.linksShareHistory = w.oneIn(2)
 	w.tracef("%+v, history %v", w.mailSetup, w.linksShareHistory)
 	for time.Since(w.began) < mailRunTime {
@@ -43,7 +48,7 @@ func runMailSeed(t *testing.T, seed uint64) {
 		case n < 90:
 			w.happen(pick(w.world, theme))
 		case n < 94:
-			w.happen(pick(w.world, mailThemes[count-1]))
+			w.happen(pick(w.world, rare))
 		case n < 98:
 			w.mendRelays()
 			w.must(w.checkThieves())

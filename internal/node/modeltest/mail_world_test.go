@@ -35,18 +35,28 @@ type mailWorld struct {
 	syncDeadline      time.Time // of the latest sync
 	thefts            []*theft
 	others            []*otherChat
+	server            *ownServer // nil: none
+	operator          *person    // whose devices the servers are
 }
 
 // mailSetup says how a mail world begins.
 type mailSetup struct {
-	meets   bool   // all join while they are online together, which gives the group three voters
-	browser string // the name of the device that is a browser's node
+	meets     bool   // all join while they are online together, which gives the group three voters
+	browser   string // the name of the device that is a browser's node
+	hasServer bool   // installed devices connect to it
 }
 
 func (d *device) isBrowser() bool { return d.world.mail != nil && d.world.mail.browser == d.name }
 
 func (d *device) canConnect() bool {
-	return d.world.mail == nil || d.world.mail.isMeeting && !d.isBrowser()
+	w := d.world.mail
+	return w == nil || (w.isMeeting || w.hasServer) && !d.isBrowser()
+}
+
+// allowsPublicRelays reports whether the user has agreed to them.
+func (d *device) allowsPublicRelays() bool {
+	hasServer := d.world.mail != nil && d.world.mail.hasServer
+	return !hasServer && !d.refusesMail.Load()
 }
 
 // newMailWorld returns when all devices are in the group, and off.
@@ -60,7 +70,11 @@ func newMailWorld(t *testing.T, seed uint64, setup mailSetup) *mailWorld {
 	w.suggested = []string{w.chosenRelay}
 	ben := w.addDeviceByWords(w.ben)
 	ben.needsLink = false
-	w.chat = w.foundWithMailbox(ben, "Ducks")
+	if w.hasServer {
+		w.foundWithServer(ben)
+	} else {
+		w.chat = w.foundWithMailbox(ben, "Ducks")
+	}
 	w.must(w.renewLink())
 	for _, p := range []*person{w.ana, w.cy, w.ana} {
 		if !w.meets {

@@ -35,7 +35,7 @@ func isReadable(v demes.MessageView) bool { return v.ID != "" && !v.Deleted && v
 // localFields are the fields of a view that may differ between members. Any other is compared, also a new one.
 var localFields = []string{
 	"mine", "starred", "read_ahead", // of the user
-	"held_by", "members", "only_here", "mailed", "files_delivered", "here", "copies", "waits", "waits_for", "lacked_by", // of delivery
+	"held_by", "members", "only_here", "mailed", "files_delivered", "here", "copies", "keepers", "waits", "waits_for", "lacked_by", // of delivery
 	"position", "replies", // they count messages that a guest may lack
 	"expires_at", // by the device's clock, if the message came before it settled
 }
