@@ -16,7 +16,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab/group"
 )
@@ -26,10 +25,12 @@ const localMailboxes = "--local-mailboxes"
 
 // TestTwoProcessesThatNeverMeetChatThroughOneRelayOfThree has them join and write in turns. Some turns end with a kill.
 func TestTwoProcessesThatNeverMeetChatThroughOneRelayOfThree(t *testing.T) {
-	long(t)
-	t.Parallel()
+	withEachRelay(t, chatWithoutMeeting)
+}
+
+func chatWithoutMeeting(t *testing.T, url string) {
 	const each = 500
-	relays := append(downRelays(t), relaytest.Real(t))
+	relays := append(downRelays(t), url)
 	g := newGroup(t)
 	ann := agrees(g.Add(localMailboxes))
 	founds(g, ann)
@@ -76,9 +77,10 @@ func TestTwoProcessesThatNeverMeetChatThroughOneRelayOfThree(t *testing.T) {
 }
 
 func TestTwoProcessesThatCannotConnectChatThroughARelay(t *testing.T) {
-	long(t)
-	t.Parallel()
-	url := relaytest.Real(t)
+	withEachRelay(t, chatWithoutConnecting)
+}
+
+func chatWithoutConnecting(t *testing.T, url string) {
 	g := newGroup(t)
 	ann, bo := agrees(g.Add(localMailboxes)), agrees(g.Add(localMailboxes))
 	founds(g, ann)

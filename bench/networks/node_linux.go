@@ -1,6 +1,7 @@
 package networks
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -28,7 +29,9 @@ type node struct {
 	name    string
 	binary  string
 	dir     string
+	command string // empty: run
 	args    []string
+	env     []string
 	device  string
 	api     *client.Client // set once it serves
 	process *exec.Cmd
@@ -42,12 +45,13 @@ func (n *node) start() error {
 		return err
 	}
 	defer func() { _ = log.Close() }()
-	args := []string{"netns", "exec", n.at.space, n.binary, "run", "--data", n.dir, "--name", n.name, "--port", "3000", "--no-browser", "--verbose"}
+	args := []string{"netns", "exec", n.at.space, n.binary, cmp.Or(n.command, "run"), "--data", n.dir, "--name", n.name, "--port", "3000", "--no-browser", "--verbose"}
 	if !slices.Contains(n.args, "--dht-node") && !slices.Contains(n.args, defaults) {
 		args = append(args, "--no-dht")
 	}
 	n.process = exec.Command("ip", append(args, n.args...)...)
 	n.process.Env = append(os.Environ(), "DEMES_KEYCHAIN=off", "DEMES_LOOPBACK=")
+	n.process.Env = append(n.process.Env, n.env...)
 	n.process.Stderr = log
 	n.process.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := n.process.Start(); err != nil {

@@ -28,6 +28,8 @@ var scenes = slices.Concat([]scene{
 	{"flapping", "a laptop whose network comes and goes, ten times", false, flapping},
 	{"moving", "a laptop changes from one home to another", false, moving},
 	{"keeper", "two who are never online together, and a keeper between them that moves", true, keeper},
+	{"server", "a chat's own server, with a certificate from pebble", true, serverWithCertificate},
+	{"server-caddy", "the same behind a proxy", true, serverBehindCaddy},
 	{"call", "a call between two homes that are connected only through a third member", true, call},
 	{"nap", "a node sleeps, is frozen, moves and wakes", true, nap},
 	{"lost", "a laptop is lost; its account is imported when everybody's addresses are others", false, lost},

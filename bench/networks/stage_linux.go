@@ -29,6 +29,7 @@ type stage struct {
 	lengths Lengths
 	quick   bool // see quickly
 	lab     *lab
+	env     []string // of the nodes
 	nodes   []*node
 	ends    []func()
 	steps   []Step
@@ -137,7 +138,7 @@ func (s *stage) record(format string, args ...any) {
 
 // node starts a node on a computer.
 func (s *stage) node(at *computer, name string, args ...string) *node {
-	n := &node{at: at, name: name, binary: s.binary, dir: filepath.Join(s.dir, name), args: args}
+	n := &node{at: at, name: name, binary: s.binary, dir: filepath.Join(s.dir, name), args: args, env: s.env}
 	s.must(os.MkdirAll(s.dir, 0o700))
 	s.nodes = append(s.nodes, n)
 	s.must(n.start())

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	ownrelay "github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/longtest"
 )
 
@@ -25,6 +26,21 @@ func TestWithARealRelay(t *testing.T) {
 	if url == "" {
 		url = relaytest.Real(t)
 	}
+	testRelayProgram(t, url)
+}
+
+func TestWithTheRelayOfAServer(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	own, err := ownrelay.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(own.Close)
+	testRelayProgram(t, own.URL)
+}
+
+func testRelayProgram(t *testing.T, url string) {
 	var secret Secret
 	rand.Read(secret[:])
 	open := func(t *testing.T) *Box { return localClient(t).Open([]string{url}, []Secret{secret}, nil) }

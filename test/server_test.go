@@ -1,0 +1,77 @@
+package test
+
+import (
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/compat"
+	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/feature/server/relay"
+	"github.com/demes-chat/demes/internal/lab/group"
+)
+
+// withEachRelay runs a test with a relay that others wrote, and with that of a server.
+func withEachRelay(t *testing.T, test func(t *testing.T, url string)) {
+	long(t)
+	t.Parallel()
+	t.Run("foreign", func(t *testing.T) { test(t, relaytest.Real(t)) })
+	t.Run("own", func(t *testing.T) {
+		own, err := relay.Start()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(own.Close)
+		test(t, own.URL)
+	})
+}
+
+// addServer starts a server with a link of the admin, who agrees to it. It returns the server's origin.
+func addServer(t *testing.T, g *group.Group, admin *group.Node) string {
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	origin := fmt.Sprint("http://", free.Addr())
+	var invite struct{ Link string }
+	admin.Must("POST", "/chats/"+g.Chat+"/invites", map[string]bool{"keeper": true}, &invite)
+	server := exec.CommandContext(t.Context(), binary, "serve", "--loopback", "--data", t.TempDir(), "--web", origin, invite.Link)
+	server.Env = append(os.Environ(), "DEMES_KEYCHAIN=off")
+	_ = free.Close()
+	if err := server.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = server.Wait() })
+	sees(g, admin, "the server's offer", func(v demes.ChatView) bool { return v.ServerOffer != nil })
+	g.Until(group.WaitTimeout, "the server's mailbox", func() error {
+		return admin.Call("PUT", "/chats/"+g.Chat+"/server", map[string]string{"keeper": admin.View().ServerOffer.Keeper, "answer": "on"}, nil)
+	})
+	return origin
+}
+
+// TestTheFifthReleaseUsesAServer has it join and write without any link. To it, the server is a relay like any other.
+func TestTheFifthReleaseUsesAServer(t *testing.T) {
+	fifth := released(t, compat.All()[4])
+	t.Parallel()
+	g := newGroup(t)
+	ann, old := g.Add(localMailboxes), agrees(g.AddWith(fifth, localMailboxes))
+	founds(g, ann)
+	origin := addServer(t, g, ann)
+	old.SetFaults(demes.LinkFault{Peer: "*", Cut: true})
+	old.Must("POST", "/joins", map[string]string{"link": ann.Invite()}, nil)
+	g.Until(group.WaitTimeout, "the guest to be in", func() error { return has(old, g.Chat) })
+	ann.Send("Through our own server")
+	untilRead(g, old, "Through our own server")
+	old.Send("It works")
+	untilRead(g, ann, "It works")
+
+	response, err := http.Get(origin + "/api/v1/node")
+	if err != nil || response.StatusCode != http.StatusNotFound {
+		t.Fatalf("the server's origin answers for the local API: %v, %v", response, err)
+	}
+	_ = response.Body.Close()
+}
