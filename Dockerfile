@@ -4,10 +4,12 @@ FROM golang:1.26 AS build
 WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -ldflags='-s -w' -o /demes ./cmd/demes && mkdir /data
+RUN go run ./release -web /site
 
 FROM scratch
 COPY --from=build /demes /demes
 COPY --from=build --chown=65532:65532 /data /data
+COPY --from=build /site /usr/share/demes/site/
 USER 65532:65532
 ENV PATH=/ DEMES_DATA=/data
 VOLUME /data

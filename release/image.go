@@ -151,9 +151,18 @@ func (p *program) imageLayer() (plain, packed []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	site, err := p.site()
+	if err != nil {
+		return nil, nil, err
+	}
+	files := append([]file{{"demes", 0o755, binary}, {"LICENSES.txt", 0o644, p.licences}}, below("usr/share/", site)...)
 	var layer, small bytes.Buffer
 	data := tar.Header{Typeflag: tar.TypeDir, Name: "data/", Mode: 0o755, Uid: imageUser, Gid: imageUser} // a new volume gets this owner
-	if err := writePlainTar(&layer, []tar.Header{data}, []file{{"demes", 0o755, binary}, {"LICENSES.txt", 0o644, p.licences}}, p.time); err != nil {
+	folders := []tar.Header{data}
+	for _, dir := range foldersOf(files) {
+		folders = append(folders, tar.Header{Typeflag: tar.TypeDir, Name: dir + "/", Mode: 0o755})
+	}
+	if err := writePlainTar(&layer, folders, files, p.time); err != nil {
 		return nil, nil, err
 	}
 	packer, err := gzip.NewWriterLevel(&small, compression)

@@ -34,6 +34,7 @@ func TestThePublisherNamesTheHomeAndTheImage(t *testing.T) {
 
 func sampleImage(t *testing.T, processors ...string) []byte {
 	r, dir := &release{source: source{version: "1.2.3", fullVersion: "1.2.3", time: undated}}, t.TempDir()
+	r.site = func() ([]file, error) { return []file{{sharedSite + "index.html", 0o644, []byte("page")}}, nil }
 	var programs []*program
 	for _, arch := range processors {
 		p := &program{release: r, target: target{"linux", arch}, binary: filepath.Join(dir, arch), licences: []byte("licences")}
@@ -135,6 +136,9 @@ func TestImageLeadsToTheProgramOfEachProcessor(t *testing.T) {
 		if files["data/"].Uid != imageUser || files["demes"].Uid != 0 || string(files["LICENSES.txt"].data) != "licences" {
 			t.Errorf("%s: the files are %v", want.arch, files)
 		}
+		if string(files["usr/share/demes/site/index.html"].data) != "page" || files["usr/share/"].Mode != 0o755 {
+			t.Errorf("%s: the browser app is missing", want.arch)
+		}
 		if d := forDocker[i]; d.Config != manifest.Config.path() || d.Layers[0] != manifest.Layers[0].path() || d.RepoTags[0] != imageName+":"+want.tag {
 			t.Errorf("%s: manifest.json has %+v", want.arch, d)
 		}
@@ -148,6 +152,7 @@ func TestDockerfileHasTheSettingsOfTheImage(t *testing.T) {
 	want := []string{
 		"COPY --from=build /demes " + s.Entrypoint[0],
 		"COPY --from=build --chown=" + s.User + " /data " + names(s.Volumes),
+		"COPY --from=build /site /usr/share/" + sharedSite,
 		"USER " + s.User,
 		"ENV " + strings.Join(s.Env, " "),
 		"VOLUME " + names(s.Volumes),

@@ -161,6 +161,11 @@ func (k packager) configure(r *release, arch string, files []file, stage func([]
 		{"dst": "/usr/share/demes", "type": "dir"}, // rpm removes only the folders that it is told of
 		{"dst": "/usr/share/" + k.licences[:strings.LastIndex(k.licences, "/")], "type": "dir"},
 	}
+	for _, dir := range foldersOf(files) {
+		if strings.HasPrefix(dir+"/", "/usr/share/"+sharedSite) {
+			contents = append(contents, object{"dst": dir, "type": "dir"})
+		}
+	}
 	for _, f := range files {
 		entry := object{"src": stage(f.data), "dst": f.name, "file_info": object{"mode": f.mode}}
 		if k.name == "rpm" && f.name == "/usr/share/"+k.licences {

@@ -25,6 +25,7 @@ type release struct {
 
 	// These do their work once, for the first format that needs it.
 	manual func() ([]file, error)
+	site   func() ([]file, error)
 	nfpm   func() error
 }
 
@@ -47,6 +48,7 @@ func build(ctx context.Context, opts options) error {
 	}
 	r := &release{home: opts.home, webApp: opts.webApp}
 	r.manual = sync.OnceValues(func() ([]file, error) { return r.makeManual(ctx) })
+	r.site = sync.OnceValues(func() ([]file, error) { return r.makeSharedSite(ctx) })
 	r.nfpm = sync.OnceValue(func() error { return r.fetchNFPM(ctx) })
 	if r.source, err = readSource(ctx, root, opts.version); err != nil {
 		return err

@@ -40,6 +40,11 @@ func (p *program) shareFiles() ([]file, error) {
 	case "windows":
 		files = slices.DeleteFunc(files, func(f file) bool { return strings.HasPrefix(f.name, "man/") })
 	case "linux":
+		site, err := p.site()
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, site...)
 		files = append(files,
 			file{"applications/demes.desktop", 0o644, menuEntry},
 			file{"metainfo/io.github.demes_chat.demes.metainfo.xml", 0o644, p.fill(metainfo)},

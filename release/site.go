@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/demes-chat/demes/internal/text/pasted"
@@ -28,13 +29,48 @@ func parseWebApp(text string) (string, error) {
 	return address, nil
 }
 
-func (r *release) buildSite(ctx context.Context) (static.Files, error) {
+func (r *release) compileSite(ctx context.Context) (static.Files, error) {
 	licences, err := (&program{release: r, target: browser}).collectLicences(ctx)
 	if err != nil {
 		return nil, err
 	}
 	logf("compiling for %s", browser)
-	site, err := static.Build(ctx, static.Options{Source: r.root, Version: r.fullVersion, Project: r.home, Extra: static.Files{"LICENSES.txt": licences}})
+	return static.Build(ctx, static.Options{Source: r.root, Version: r.fullVersion, Project: r.home, Extra: static.Files{"LICENSES.txt": licences}})
+}
+
+// sharedSite is where demes serve --site looks for the browser app, below /usr/share.
+const sharedSite = "demes/site/"
+
+// makeSharedSite returns the browser app for the Linux packages and the image. It has no Brotli files, which would make
+// each of those 8 MB larger.
+func (r *release) makeSharedSite(ctx context.Context) ([]file, error) {
+	site, err := r.compileSite(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return below(sharedSite, filesOf(site.Gzipped())), nil
+}
+
+func filesOf(site static.Files) (files []file) {
+	for _, name := range slices.Sorted(maps.Keys(site)) {
+		files = append(files, file{name, 0o644, site[name]})
+	}
+	return files
+}
+
+// foldersOf returns the folders that lead to the files, parents first.
+func foldersOf(files []file) []string {
+	folders := map[string]bool{}
+	for _, f := range files {
+		for dir := path.Dir(f.name); len(dir) > 1; dir = path.Dir(dir) {
+			folders[dir] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(folders))
+}
+
+func (r *release) buildSite(ctx context.Context) (static.Files, error) {
+	site, err := r.compileSite(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -66,9 +102,5 @@ func writeSiteArchive(ctx context.Context, r *release, _ []*program, path string
 	if err != nil {
 		return err
 	}
-	var files []file
-	for _, name := range slices.Sorted(maps.Keys(site)) {
-		files = append(files, file{name, 0o644, site[name]})
-	}
-	return writeArchive(path, writeTar, files, r.time)
+	return writeArchive(path, writeTar, filesOf(site), r.time)
 }

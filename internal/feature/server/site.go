@@ -33,7 +33,7 @@ func FindSite(named string) (string, error) {
 	if named == "" {
 		program, _ := os.Executable() // without it, the last candidate is left
 		beside := filepath.Dir(program)
-		candidates = []string{filepath.Join(beside, "site"), filepath.Join(beside, "..", "share", "demes", "site"), "/usr/share/demes/site"}
+		candidates = []string{filepath.Join(beside, "share", "demes", "site"), filepath.Join(beside, "..", "share", "demes", "site"), "/usr/share/demes/site"}
 	}
 	for _, dir := range candidates {
 		if (site{os.DirFS(dir)}).isComplete() {

@@ -16,6 +16,15 @@ var compressible = []string{".wasm", ".bin", ".js", ".css", ".json", ".txt", ".h
 // Precompressed returns the site with NAME.br and NAME.gz beside each file that gains by it, for hosts that serve those
 // in its place. It takes about two minutes of processor time.
 func (f Files) Precompressed() Files {
+	return f.withEncodings(map[string]func([]byte) []byte{".br": compressWithBrotli, ".gz": compress})
+}
+
+// Gzipped is like Precompressed without NAME.br, and takes seconds.
+func (f Files) Gzipped() Files {
+	return f.withEncodings(map[string]func([]byte) []byte{".gz": compress})
+}
+
+func (f Files) withEncodings(byEnding map[string]func([]byte) []byte) Files {
 	var (
 		all  = maps.Clone(f)
 		mu   sync.Mutex
@@ -25,12 +34,14 @@ func (f Files) Precompressed() Files {
 		if !slices.Contains(compressible, path.Ext(name)) {
 			continue
 		}
-		work.Go(func() {
-			withBrotli, withGzip := compressWithBrotli(content), compress(content)
-			mu.Lock()
-			defer mu.Unlock()
-			all[name+".br"], all[name+".gz"] = withBrotli, withGzip
-		})
+		for ending, encode := range byEnding {
+			work.Go(func() {
+				encoded := encode(content)
+				mu.Lock()
+				defer mu.Unlock()
+				all[name+ending] = encoded
+			})
+		}
 	}
 	work.Wait()
 	delete(all, SumsFile)

@@ -40,6 +40,10 @@ func TestEveryPackageHasTheProgramAndItsFiles(t *testing.T) {
 	}
 }
 
+func TestThePackagesHaveTheBrowserApp(t *testing.T) {
+	sh(t, `cd "$1/usr/share/demes/site"; sha256sum --check --strict --quiet SHA256SUMS; gzip --test node-*.wasm.gz`, unpacked(t, native(t, dist(t), "deb")))
+}
+
 func TestDebNeedsNoDesktop(t *testing.T) {
 	need(t, "dpkg-deb")
 	if needs := sh(t, `dpkg-deb --field "$1" Pre-Depends Depends Recommends`, native(t, dist(t), "deb")); needs != "" {
