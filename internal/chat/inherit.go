@@ -84,7 +84,12 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	}
 	c.signer.requeueDropped(c.inheritEvents(saved, before, settled))
 	stored := max(before.GetIndex(), first.GetIndex()+1) // the state with which it joined has no entry
-	c.contents.Fetcher().ScheduleMissedDeletions(c.readMessageHeads(c.endOfLog(min(stored, keep), keep)))
+	lastRead, earlier := c.readMessageHeads(c.endOfLog(min(stored, keep), keep))
+	var start demes.Head
+	if first.GetIndex() <= keep { // otherwise it is of a line that was given up
+		start = wire.GetHead(first)
+	}
+	c.contents.Fetcher().ScheduleMissedDeletions(start, lastRead, earlier)
 	c.inheritOutbox(saved, stayed)
 	c.outbox.Restore()
 	c.outbox.RestoreSent(saved.Values)

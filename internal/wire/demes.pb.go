@@ -7445,8 +7445,9 @@ func (x *Desk) GetPlain() []byte {
 // DeletionsAsk asks which messages of the sender's earlier membership were deleted while it was out.
 type DeletionsAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Held          *Head                  `protobuf:"bytes,1,opt,name=held,proto3" json:"held,omitempty"`  // where the log of that membership ends
-	From          uint64                 `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"` // index at which to go on looking
+	Held          *Head                  `protobuf:"bytes,1,opt,name=held,proto3" json:"held,omitempty"`   // where the log of that membership ends
+	From          uint64                 `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`  // index at which to go on looking
+	Aside         []*Mark                `protobuf:"bytes,3,rep,name=aside,proto3" json:"aside,omitempty"` // further messages that it has read, and that had not settled there
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7493,6 +7494,13 @@ func (x *DeletionsAsk) GetFrom() uint64 {
 		return x.From
 	}
 	return 0
+}
+
+func (x *DeletionsAsk) GetAside() []*Mark {
+	if x != nil {
+		return x.Aside
+	}
+	return nil
 }
 
 type Deletions struct {
@@ -15066,10 +15074,11 @@ const file_demes_proto_rawDesc = "" +
 	"\x04hash\x18\x01 \x01(\fR\x04hash\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x16\n" +
 	"\x06sealed\x18\x03 \x01(\fR\x06sealed\x12\x14\n" +
-	"\x05plain\x18\x04 \x01(\fR\x05plain\"F\n" +
+	"\x05plain\x18\x04 \x01(\fR\x05plain\"l\n" +
 	"\fDeletionsAsk\x12\"\n" +
 	"\x04held\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04held\x12\x12\n" +
-	"\x04from\x18\x02 \x01(\x04R\x04from\"a\n" +
+	"\x04from\x18\x02 \x01(\x04R\x04from\x12$\n" +
+	"\x05aside\x18\x03 \x03(\v2\x0e.demes.v1.MarkR\x05aside\"a\n" +
 	"\tDeletions\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x120\n" +
@@ -16012,131 +16021,132 @@ var file_demes_proto_depIdxs = []int32{
 	63,  // 122: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
 	3,   // 123: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
 	14,  // 124: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	91,  // 125: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	11,  // 126: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	155, // 127: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	14,  // 128: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	63,  // 129: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	102, // 130: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	36,  // 131: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	129, // 132: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	11,  // 133: demes.v1.Events.events:type_name -> demes.v1.Event
-	13,  // 134: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	107, // 135: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	14,  // 136: demes.v1.Settled.head:type_name -> demes.v1.Head
-	93,  // 137: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	11,  // 138: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	19,  // 139: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	13,  // 140: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	14,  // 141: demes.v1.Have.head:type_name -> demes.v1.Head
-	13,  // 142: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	14,  // 143: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	111, // 144: demes.v1.Have.version:type_name -> demes.v1.Version
-	36,  // 145: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	109, // 146: demes.v1.Have.power:type_name -> demes.v1.Power
-	113, // 147: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	111, // 148: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	117, // 149: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	123, // 150: demes.v1.Status.held:type_name -> demes.v1.Held
-	117, // 151: demes.v1.Status.reports:type_name -> demes.v1.Report
-	93,  // 152: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	119, // 153: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	120, // 154: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	4,   // 155: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	127, // 156: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	123, // 157: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	125, // 158: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	127, // 159: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	14,  // 160: demes.v1.Marks.head:type_name -> demes.v1.Head
-	13,  // 161: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	127, // 162: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	0,   // 163: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	63,  // 164: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	63,  // 165: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	108, // 166: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	11,  // 167: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	106, // 168: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	149, // 169: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	151, // 170: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	155, // 171: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	143, // 172: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	142, // 173: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	83,  // 174: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	127, // 175: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	16,  // 176: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	138, // 177: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	139, // 178: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	14,  // 179: demes.v1.Slip.head:type_name -> demes.v1.Head
-	151, // 180: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	135, // 181: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	140, // 182: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	5,   // 183: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	151, // 184: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	36,  // 185: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	68,  // 186: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	144, // 187: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	106, // 188: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	6,   // 189: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	83,  // 190: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	162, // 191: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	148, // 192: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	63,  // 193: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	150, // 194: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	89,  // 195: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	150, // 196: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	150, // 197: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	107, // 198: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	102, // 199: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	79,  // 200: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	90,  // 201: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	81,  // 202: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	154, // 203: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	14,  // 204: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	44,  // 205: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	159, // 206: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	183, // 207: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	162, // 208: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	162, // 209: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	156, // 210: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	16,  // 211: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	14,  // 212: demes.v1.Card.head:type_name -> demes.v1.Head
-	157, // 213: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	36,  // 214: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	7,   // 215: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	77,  // 216: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	163, // 217: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	161, // 218: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	156, // 219: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	15,  // 220: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	15,  // 221: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	162, // 222: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	163, // 223: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 224: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 225: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	171, // 226: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	179, // 227: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	172, // 228: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	175, // 229: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	167, // 230: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	167, // 231: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	168, // 232: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 233: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 234: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 235: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 236: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 237: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	178, // 238: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 239: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	177, // 240: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	180, // 241: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	182, // 242: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	163, // 243: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	163, // 244: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	245, // [245:245] is the sub-list for method output_type
-	245, // [245:245] is the sub-list for method input_type
-	245, // [245:245] is the sub-list for extension type_name
-	245, // [245:245] is the sub-list for extension extendee
-	0,   // [0:245] is the sub-list for field type_name
+	13,  // 125: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	91,  // 126: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	11,  // 127: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	155, // 128: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	14,  // 129: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	63,  // 130: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	102, // 131: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	36,  // 132: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	129, // 133: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	11,  // 134: demes.v1.Events.events:type_name -> demes.v1.Event
+	13,  // 135: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	107, // 136: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	14,  // 137: demes.v1.Settled.head:type_name -> demes.v1.Head
+	93,  // 138: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	11,  // 139: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	19,  // 140: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	13,  // 141: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	14,  // 142: demes.v1.Have.head:type_name -> demes.v1.Head
+	13,  // 143: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	14,  // 144: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	111, // 145: demes.v1.Have.version:type_name -> demes.v1.Version
+	36,  // 146: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	109, // 147: demes.v1.Have.power:type_name -> demes.v1.Power
+	113, // 148: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	111, // 149: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	117, // 150: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	123, // 151: demes.v1.Status.held:type_name -> demes.v1.Held
+	117, // 152: demes.v1.Status.reports:type_name -> demes.v1.Report
+	93,  // 153: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	119, // 154: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	120, // 155: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	4,   // 156: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	127, // 157: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	123, // 158: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	125, // 159: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	127, // 160: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	14,  // 161: demes.v1.Marks.head:type_name -> demes.v1.Head
+	13,  // 162: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	127, // 163: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	0,   // 164: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	63,  // 165: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	63,  // 166: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	108, // 167: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	11,  // 168: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	106, // 169: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	149, // 170: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	151, // 171: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	155, // 172: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	143, // 173: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	142, // 174: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	83,  // 175: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	127, // 176: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	16,  // 177: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	138, // 178: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	139, // 179: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	14,  // 180: demes.v1.Slip.head:type_name -> demes.v1.Head
+	151, // 181: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	135, // 182: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	140, // 183: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	5,   // 184: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	151, // 185: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	36,  // 186: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	68,  // 187: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	144, // 188: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	106, // 189: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	6,   // 190: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	83,  // 191: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	162, // 192: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	148, // 193: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	63,  // 194: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	150, // 195: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	89,  // 196: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	150, // 197: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	150, // 198: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	107, // 199: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	102, // 200: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	79,  // 201: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	90,  // 202: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	81,  // 203: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	154, // 204: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	14,  // 205: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	44,  // 206: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	159, // 207: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	183, // 208: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	162, // 209: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	162, // 210: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	156, // 211: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	16,  // 212: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	14,  // 213: demes.v1.Card.head:type_name -> demes.v1.Head
+	157, // 214: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	36,  // 215: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	7,   // 216: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	77,  // 217: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	163, // 218: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	161, // 219: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	156, // 220: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	15,  // 221: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	15,  // 222: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	162, // 223: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	163, // 224: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 225: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 226: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	171, // 227: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	179, // 228: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	172, // 229: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	175, // 230: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	167, // 231: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	167, // 232: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	168, // 233: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 234: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 235: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 236: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 237: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 238: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	178, // 239: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 240: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	177, // 241: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	180, // 242: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	182, // 243: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	163, // 244: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	163, // 245: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	246, // [246:246] is the sub-list for method output_type
+	246, // [246:246] is the sub-list for method input_type
+	246, // [246:246] is the sub-list for extension type_name
+	246, // [246:246] is the sub-list for extension extendee
+	0,   // [0:246] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }

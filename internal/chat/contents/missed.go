@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -21,7 +22,7 @@ const (
 	missedEarlierValue = "missed.earlier"
 )
 
-// maxMissed limits the deletions in one response.
+// maxMissed limits the deletions in one response, and the messages that a request names.
 const maxMissed = 256
 
 // maxMailedBatches limits the log that is scanned for one enclosure, because the chat is blocked meanwhile.
@@ -36,8 +37,13 @@ type missed struct {
 
 // ScheduleMissedDeletions prepares a request to learn which messages were deleted between this device leaving the
 // chat and rejoining it. end is the last log entry that it read before it left. A request covers the deletions after
-// its head, so each head in earlier, which unread entries follow, gets one of its own afterwards.
-func (fr *Fetcher) ScheduleMissedDeletions(end demes.Head, earlier []demes.Head) {
+// its head, so each head in earlier, which unread entries follow, gets one of its own afterwards. start is the head
+// with which the earlier log began, which serves if no entry followed it.
+func (fr *Fetcher) ScheduleMissedDeletions(start, end demes.Head, earlier []demes.Head) {
+	aside := fr.asideMarks()
+	if end.Index == 0 && len(aside) > 0 {
+		end = start
+	}
 	switch from := cmp.Or(fr.missed.request.GetFrom(), end.Index+1); {
 	case end.Index == 0 && fr.missed.request == nil: // nothing is left of the earlier log
 	case from >= fr.facts.State().MayReadFrom(fr.facts.Self()): // the history has them
@@ -47,8 +53,37 @@ func (fr *Fetcher) ScheduleMissedDeletions(end demes.Head, earlier []demes.Head)
 		fr.setEarlier(nil)
 	case fr.missed.request == nil: // otherwise an earlier request is still outstanding
 		fr.setEarlier(earlier)
-		fr.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(end), From: from})
+		fr.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(end), From: from, Aside: aside})
 	}
+}
+
+// asideMarks names the newest readable messages that are set aside. They may have settled after the earlier log's end.
+func (fr *Fetcher) asideMarks() (marks []*wire.Mark) {
+	for _, id := range slices.Backward(fr.contents.aside.events.order) {
+		if len(marks) == maxMissed {
+			break
+		}
+		if e := fr.contents.findEvent(id).Event; e != nil && e.Kind == demes.KindMessage && len(e.Plain) > 1 {
+			marks = append(marks, wire.PutMark(markOf(e)))
+		}
+	}
+	return marks
+}
+
+func markOf(e *demes.Event) demes.Mark {
+	return demes.Mark{Device: e.ID.Device, Seq: e.ID.Seq, Hash: e.Hash}
+}
+
+// continuedAt returns the same request from another index.
+func continuedAt(ask *wire.DeletionsAsk, from uint64) *wire.DeletionsAsk {
+	return &wire.DeletionsAsk{Held: ask.GetHeld(), From: from, Aside: ask.GetAside()}
+}
+
+// covers reports whether a request shows that its sender has a message: by the hash of the log, or by the message's own.
+func covers(ask *wire.DeletionsAsk, message journal.Entry) bool {
+	aside := ask.GetAside()[:min(len(ask.GetAside()), maxMissed)]
+	namesIt := func(mark *wire.Mark) bool { return wire.GetMark(mark) == markOf(message.Event) }
+	return message.Index <= ask.GetHeld().GetIndex() || slices.ContainsFunc(aside, namesIt)
 }
 
 // setMissed persists the next request for missed deletions: those made while this device was away, before it
@@ -119,7 +154,7 @@ func (fr *Fetcher) DeletionsRequest() *wire.DeletionsAsk { return fr.missed.requ
 func (fr *Fetcher) SupplyDeletions(to demes.DeviceID, ask *wire.DeletionsAsk) *wire.Deletions {
 	all, next := &wire.Deletions{From: ask.GetFrom()}, ask.GetFrom()
 	for range maxMailedBatches {
-		part, err := fr.listDeletions(to, &wire.DeletionsAsk{Held: ask.GetHeld(), From: next})
+		part, err := fr.listDeletions(to, continuedAt(ask, next))
 		if err != nil || part.To == 0 || len(all.Deletions)+len(part.Deletions) > maxMissed {
 			break
 		}
@@ -158,7 +193,7 @@ func (fr *Fetcher) listDeletions(from demes.DeviceID, m *wire.DeletionsAsk) (*wi
 			}
 			answer.To = entry.Index
 			// Cover only messages from before the member left, because it may not read later ones.
-			if _, deletes := fr.deletionTarget(entry.Event, held.Index); deletes && entry.Void == "" {
+			if _, deletes := fr.deletionTarget(entry.Event, m); deletes && entry.Void == "" {
 				answer.Deletions = append(answer.Deletions, &wire.Deletion{Event: wire.PutEvent(entry.Event), Plain: entry.Event.Plain})
 			}
 		}
@@ -167,8 +202,8 @@ func (fr *Fetcher) listDeletions(from demes.DeviceID, m *wire.DeletionsAsk) (*wi
 }
 
 // deletionTarget returns the message that event e deletes. ok is true only if e is an authorized deletion and the
-// message is stored locally, with a log index of at most upTo.
-func (fr *Fetcher) deletionTarget(e *demes.Event, upTo uint64) (target journal.Entry, ok bool) {
+// message is stored locally, and covered by the request.
+func (fr *Fetcher) deletionTarget(e *demes.Event, ask *wire.DeletionsAsk) (target journal.Entry, ok bool) {
 	if e == nil || e.Kind != demes.KindAmend || e.Chat != fr.facts.ChatID() {
 		return target, false
 	}
@@ -179,7 +214,7 @@ func (fr *Fetcher) deletionTarget(e *demes.Event, upTo uint64) (target journal.E
 	id := wire.GetRef(said.GetAmend().GetTarget())
 	target, known, err := fr.facts.Store().Event(fr.facts.ChatID(), id)
 	isStoredMessage := err == nil && known && target.Event.Kind == demes.KindMessage
-	return target, isStoredMessage && target.Index <= upTo && fr.roster.MayAmend(e.ID.Device, id.Device, said.GetAmend(), target.Index)
+	return target, isStoredMessage && covers(ask, target) && fr.roster.MayAmend(e.ID.Device, id.Device, said.GetAmend(), target.Index)
 }
 
 // StepDeletions handles a response that lists the message deletions this device missed before rejoining the chat.
@@ -195,7 +230,7 @@ func (fr *Fetcher) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
 			return fmt.Errorf("missed deletion from %s: %w", from.Short(), err)
 		}
 		e.Plain = fr.contents.discardIfBlocked(e, one.GetPlain())
-		if target, ok := fr.deletionTarget(e, ask.GetHeld().GetIndex()); ok {
+		if target, ok := fr.deletionTarget(e, ask); ok {
 			fr.contents.erase(target.Event.ID, Gone)
 			fr.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: target.Event.ID})
 		}
@@ -208,7 +243,7 @@ func (fr *Fetcher) StepDeletions(from demes.DeviceID, m *wire.Deletions) error {
 		fr.finishMissed()
 		fr.RequestMissedDeletions(from)
 	default:
-		fr.setMissed(&wire.DeletionsAsk{Held: ask.GetHeld(), From: m.GetTo() + 1})
+		fr.setMissed(continuedAt(ask, m.GetTo()+1))
 		fr.RequestMissedDeletions(from)
 	}
 	return nil
