@@ -1262,6 +1262,23 @@ export interface paths {
         patch: operations["change-scheduled"];
         trace?: never;
     };
+    "/chats/{chat}/server": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Decide whether the chat uses a keeper as its server. Its mailbox is tested first, which takes seconds. That is no consent to public relays */
+        put: operations["answer-server"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/start": {
         parameters: {
             query?: never;
@@ -1573,6 +1590,23 @@ export interface paths {
         put?: never;
         /** Test the relays of all chats now. Unless this device has agreed, none is contacted, and all are off */
         post: operations["check-relays"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/network/server/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Test this node's name, port and certificate. The list is empty unless it runs with --web */
+        post: operations["check-server"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2386,6 +2420,8 @@ export interface components {
             keys: components["schemas"]["Keys"];
             knocks?: components["schemas"]["Knock"][];
             latency: components["schemas"]["Latency"];
+            /** @description Only in a browser: it has a link to a server of this chat now, and so has presence and large files. */
+            linked?: boolean;
             /**
              * @description Why this device may lack what others have left in the mailbox: it is still connecting or reading, or no relay answers. Missing once it has read everything.
              * @enum {string}
@@ -2406,6 +2442,8 @@ export interface components {
             next_sees_all?: boolean;
             /** @description The chat holds the user's notes to self. Only their own devices are in it, and nobody can be invited. */
             notes?: boolean;
+            /** @description The mailbox is at the chat's own server. This device uses it without consent to public relays. */
+            own_mailbox?: boolean;
             /** @enum {string} */
             phase: "lobby" | "live" | "left" | "removed";
             /** @description The chat's picture: see GET /pictures/{picture}. */
@@ -2421,6 +2459,8 @@ export interface components {
             /** @description People whose removal waits for those in waiting_for, perhaps the user. They get no new messages, and theirs may reach nobody. */
             removing?: components["schemas"]["Person"][];
             request?: components["schemas"]["Person"];
+            /** @description Ask the user whether the chat is to use this server, and call answer-server. */
+            server_offer?: components["schemas"]["Server"];
             settings: components["schemas"]["Settings"];
             succession: components["schemas"]["Rank"][];
             suite: string;
@@ -3048,6 +3088,8 @@ export interface components {
             mailbox?: boolean;
             /** @description A relay has taken the request. A member finds it there, even if this device goes offline. */
             mailed?: boolean;
+            /** @description The link names the chat's own server, which needs no consent to public relays. */
+            own_mailbox?: boolean;
             problem?: components["schemas"]["ProblemNote"];
             /** @enum {string} */
             state: "connecting" | "knocking" | "waiting" | "joined" | "refused" | "failed";
@@ -3238,7 +3280,7 @@ export interface components {
             account: string;
             asleep?: boolean;
             blocked?: boolean;
-            /** @description The device says that it runs in a browser. It is reached only by mail, and whoever controls the browser app's address could take its keys. */
+            /** @description The device says that it runs in a browser. Unless it is linkable, it is reached only by mail. Whoever controls the browser app's address could take its keys. */
             browser?: boolean;
             by_mail?: boolean;
             council: boolean;
@@ -3259,6 +3301,8 @@ export interface components {
             /** Format: date-time */
             last_seen?: string;
             leaving?: boolean;
+            /** @description A browser that can be linked through a server of the chat, so that large files reach it. */
+            linkable?: boolean;
             /**
              * Format: int64
              * @description Only for an offline device in a chat with a mailbox: the largest file that it gets by mail, in bytes. Warn before a larger one is sent. A photo arrives as a reduced copy.
@@ -3282,6 +3326,7 @@ export interface components {
             role: "founder" | "admin" | "member";
             /** Format: double */
             rtt_ms: number | null;
+            server?: components["schemas"]["Server"];
             through?: string;
             unreachable?: boolean;
             verified: boolean;
@@ -3444,7 +3489,7 @@ export interface components {
             capabilities?: ("connections" | "calls" | "mini_apps" | "imports" | "link_previews" | "scheduling" | "backup_schedule" | "passphrase" | "pairing" | "quit")[];
             data_dir: string;
             device: string;
-            /** @description This node stores and relays the messages of its chats, and cannot read them. */
+            /** @description This node stores and relays the encrypted messages of its chats, and is given no key to them. */
             keeper?: boolean;
             /** @description The file to which this node writes the keys of its connections (--keylog). Warn the user while it is set. */
             keylog?: string;
@@ -4061,6 +4106,34 @@ export interface components {
             waveform?: string;
             /** Format: int32 */
             width?: number;
+        };
+        Server: {
+            /** @description The chat's mailbox is there. */
+            in_use: boolean;
+            /** @description Its device. */
+            keeper: string;
+            /** @description Such as https://chat.example.org. */
+            origin: string;
+            /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
+            serves_app: boolean;
+        };
+        ServerCheck: {
+            advice: string;
+            detail: string;
+            name: string;
+            ok: boolean;
+        };
+        ServerChecksOutput: {
+            checks: components["schemas"]["ServerCheck"][];
+        };
+        ServerInputBody: {
+            /**
+             * @description on: it becomes the chat's only relay, and its browser app the chat's. off: the chat stops using both. dismiss: this device stops asking, and nothing changes.
+             * @enum {string}
+             */
+            answer: "on" | "off" | "dismiss";
+            /** @description The device of a member that has a server. */
+            keeper: string;
         };
         SessionInputBody: {
             /** @description Instead of a code: the id of a browser that stays signed in. Without a signature, the answer is a question to sign. */
@@ -7922,6 +7995,42 @@ export interface operations {
             };
         };
     };
+    "answer-server": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ServerInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Mailbox"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     "start-chat": {
         parameters: {
             query?: never;
@@ -8721,6 +8830,35 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["RelaysOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "check-server": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ServerChecksOutput"];
                 };
             };
             /** @description Error */

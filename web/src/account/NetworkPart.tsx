@@ -1,7 +1,7 @@
 import { useEffect, useId } from 'react'
 import type { NetworkChange, NetworkSettings } from '../api/types'
 import { useCan, useSession, useStore } from '../shell/context'
-import { changeNetwork, loadNetwork } from '../state/mailbox'
+import { changeNetwork, loadNetwork, usesOwnMailbox } from '../state/mailbox'
 import { Icon } from '../ui/Icon'
 import { ProblemText } from '../ui/ProblemText'
 import { t, type Text } from '../words/words'
@@ -42,6 +42,8 @@ function Switch({ label, hint, on, fixed, onChange }: SwitchProps) {
 
 function Switches({ settings, problem, change }: ReturnType<typeof useNetworkSettings>) {
   const canConnect = useCan('connections')
+  const hasOwn = useStore(usesOwnMailbox)
+  const mailLabel = canConnect ? 'Deliver messages while I am offline' : 'Send and receive messages'
   return (
     <div className="network-switches">
       {settings !== null && canConnect && (
@@ -64,13 +66,14 @@ function Switches({ settings, problem, change }: ReturnType<typeof useNetworkSet
       )}
       {settings !== null && (
         <Switch
-          label={canConnect ? 'Deliver messages while I am offline' : 'Send and receive messages'}
+          label={hasOwn ? 'Also use public servers' : mailLabel}
           hint="In chats with a mailbox, DeMes leaves messages, encrypted, on public servers run by others. These see your IP address, and when and how much is sent."
           on={settings.mailboxes === true}
           fixed={settings.mailboxes_fixed === true}
           onChange={(on) => change({ mailboxes: on })}
         />
       )}
+      {hasOwn && <p className="hint">{t('Chats with a server of their own work either way.')}</p>}
       <ProblemText problem={problem} />
     </div>
   )

@@ -11,7 +11,7 @@ import { fetchBackup, type Passphrases, sendBackup } from './backupFile'
 import { download, post, upload } from './transfer'
 import type { LiveListener, OnProgress, Transport } from './transport'
 import type {
-  Account, AppRun, AppUpdates, Backups, Blocked, Browser, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Desktop, Devices, Found, Hit, Invite, Join, JoinTarget, LinkPreview, LiveEvent, Lock, Mailbox, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewBackupSchedule, NewPoll, NewSubscription, NewUpdate, Node, NotifyOffer, NotifySettings, OpenInvite, Pairing, PairingCode, Place, Preview, Privacy, Push, Receipt, RestoreFrom, Safety, SearchQuery, Storage, ThreadPage, Trace, Wake,
+  Account, AppRun, AppUpdates, Backups, Blocked, Browser, Change, Chat, ChatChange, ChatFile, ChatList, Desk, DeskChange, Desktop, Devices, Found, Hit, Invite, Join, JoinTarget, LinkPreview, LiveEvent, Lock, Mailbox, Message, MessagePage, Network, NetworkChange, NetworkSettings, NewBackupSchedule, NewPoll, NewSubscription, NewUpdate, Node, NotifyOffer, NotifySettings, OpenInvite, Pairing, PairingCode, Place, Preview, Privacy, Push, Receipt, RestoreFrom, Safety, SearchQuery, ServerAnswer, Storage, ThreadPage, Trace, Wake,
 } from './types'
 
 /** For requests that take longer: a passphrase is slow on purpose, and the node gives a search or clearing a history 30 s. */
@@ -130,6 +130,7 @@ export class Api {
   mailbox = (chat: string) => this.#call<Mailbox>(`/chats/${part(chat)}/mailbox`)
   /** Without relays, the node chooses them. It tests each one first. */
   setMailbox = (chat: string, relays?: string[]) => this.#call<Mailbox>(`/chats/${part(chat)}/mailbox`, { method: 'PUT', body: { relays }, timeoutMs: SLOW_TIMEOUT_MS })
+  answerServer = (chat: string, keeper: string, answer: ServerAnswer) => this.#call<Mailbox>(`/chats/${part(chat)}/server`, { method: 'PUT', body: { keeper, answer }, timeoutMs: SLOW_TIMEOUT_MS })
   deleteMailbox = (chat: string) => this.#call<void>(`/chats/${part(chat)}/mailbox`, { method: 'DELETE' })
   inviteKeeper = (chat: string) => this.#post<Invite>(`/chats/${part(chat)}/invites`, { keeper: true })
   join = (target: JoinTarget) => this.#post<{ join: string }>('/joins', target)

@@ -30,6 +30,8 @@ export type NetworkChange = Partial<Pick<NetworkSettings, 'dht' | 'port_mapping'
 /** Whether installed members wake this browser by Web Push. */
 export type Wake = Schemas['Wake']
 /** The relays at which a chat leaves messages for members who are offline. */
+export type Server = Schemas['Server']
+export type ServerAnswer = Schemas['ServerInputBody']['answer']
 export type Mailbox = Schemas['Mailbox']
 export type Relay = Schemas['Relay']
 /** One of the user's own devices. `Device` is anybody's. */

@@ -46,7 +46,7 @@ function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
       return seconds === 0 ? tRich('{by} turned off disappearing messages', { by }) : tRich('{by} set messages to disappear after {time}', { by, time: formatDuration(seconds) })
     }
     case 'keeper_added':
-      return tRich('The always-on computer {who} was added. It stores messages and can’t read them', { who })
+      return tRich('The always-on computer {who} was added. It stores encrypted messages', { who })
     case 'keeper_removed':
       return tRich('{by} removed the always-on computer {who}', { by, who })
     case 'started':

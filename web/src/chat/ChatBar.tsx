@@ -6,8 +6,8 @@ import { panelName } from '../members/panelName'
 import { OpenCard } from '../members/PersonLink'
 import { headcount, presence, usesBrowser } from '../members/presence'
 import { whyApart } from '../members/versions'
-import { useCan, useSession, useChatTitle } from '../shell/context'
-import { useIsConnected } from '../shell/presence'
+import { useSession, useChatTitle } from '../shell/context'
+import { useHasLinks, useIsConnected } from '../shell/presence'
 import { useMedia } from '../shell/useMedia'
 import { isGroup, partnerOf } from '../state/partner'
 import { people } from '../state/people'
@@ -44,7 +44,7 @@ interface ChatBarProps {
 /** Says who is online. Among two people, that is about the other person. */
 function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names'>) {
   const isConnected = useIsConnected()
-  const canConnect = useCan('connections')
+  const canConnect = useHasLinks(chat)
   if (chat.phase !== 'live') return <>{whyOver(chat)}</>
   if (chat.notes === true) return <>{t('Only you')}</>
   if (!isConnected) return <>{t('Not connected')}</>

@@ -33,6 +33,7 @@ const WakingHint = soon(async () => (await import('../shell/NotifyHint')).Waking
 const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine)
 const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
 const WaitingLine = soon(async () => (await import('./WaitingLine')).WaitingLine)
+const ServerQuestion = later(async () => (await import('../server/ServerQuestion')).ServerQuestion)
 const MailboxHint = soon(async () => (await import('../mailbox/MailboxHint')).MailboxHint)
 const Panel = later(async () => (await import('../members/Panel')).Panel)
 const InviteDialog = laterDialog(async () => (await import('../members/InviteDialog')).InviteDialog)
@@ -102,7 +103,8 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <Banners chat={chat} />
         <Knocks chat={chat} />
         <ApartLine chat={chat} onInvite={() => setInviting(true)} />
-        {chat.notes !== true && (
+        {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
+        {chat.notes !== true && chat.server_offer === undefined && (
           <UnreachableLine chat={chat} names={names}>
             <MailboxHint room={room}><KeeperHint room={room} names={names} me={me} /></MailboxHint>
           </UnreachableLine>

@@ -109,13 +109,13 @@ function Suggestions({ id, suggestions, selected, onAccept }: { id: string; sugg
 export function Composer(props: ComposerProps) {
   const { chat, names, thread, replyTo, onReplyEnd, editing, onEditEnd, onEditLast } = props
   const session = useSession()
-  const knowsPresence = useKnowsPresence()
+  const knowsPresence = useKnowsPresence(chat)
   const byMail = useStore((state) => usesMailbox(state, chat))
   const { text, change } = useText(chat, editing)
   const field = useAutoGrow(text)
   const uploads = useUploads(chat.id)
   const attached = uploads.length > 0
-  const limit = useStore(fileLimit)
+  const limit = useStore((state) => fileLimit(state, chat.id))
   const tooLarge = editing === null && uploads.some((upload) => isTooLarge(upload, limit))
   const hasFiles = editing === null ? attached : (editing.files ?? []).length > 0
   const isEmpty = text.trim() === '' && !hasFiles

@@ -1,7 +1,8 @@
 import type { Message } from '../api/types'
 import { CopiesFact } from '../files/Copies'
 import { messengerOf } from '../imports/describe'
-import { useCan } from '../shell/context'
+import { useStore } from '../shell/context'
+import { hasLinks } from '../state/capabilities'
 import { harmlessEmoji } from '../text/harmless'
 import { displayName } from '../text/namesakes'
 import { formatList, fullTime } from '../text/time'
@@ -24,7 +25,7 @@ interface MessageInfoProps {
 /** Shows who has received a message, how it has travelled, and all that its tooltips say: a finger cannot hover. */
 export function InfoDialog({ message, onClose, ...rest }: Omit<MessageInfoProps, 'message'> & { message: Message | null; onClose: () => void }) {
   const shown = useLastValue(message)
-  const canTrace = useCan('connections')
+  const canTrace = useStore((state) => hasLinks(state, state.rooms[shown?.chat ?? '']?.chat))
   const instead = shown === null ? null : placeholderFor(shown)
   if (shown?.imported !== undefined) {
     const values = { name: displayName(rest.names, shown.imported.by), messenger: messengerOf(shown.imported) }

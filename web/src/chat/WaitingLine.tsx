@@ -13,7 +13,7 @@ const WithoutOnlyVoter = later(async () => (await import('../details/MissingDevi
 /** Says who is missing while something waits for them. It is a banner only if the user has to decide. */
 export function WaitingLine({ room, names, me }: { room: Room; names: Map<string, string>; me: string }) {
   const waiting = waitingIn(room, names, me, useStore((state) => usesMailbox(state, room.chat)))
-  const knows = useKnowsPresence()
+  const knows = useKnowsPresence(room.chat)
   const isConnected = useIsConnected()
   const mayBeAbandoned = !useCan('connections') && isChanging(room.chat)
   if (waiting === null || !isConnected) return null

@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from 'react'
 import { inApp } from '../android/port'
 import { useCan, useSession, useStore } from '../shell/context'
 import { hasIcon, isRemote } from '../state/desktop'
+import { usesOwnMailbox } from '../state/mailbox'
 import { Button } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { Logo } from '../ui/Logo'
@@ -34,7 +35,7 @@ export function QuitDialog({ open, onClose }: { open: boolean; onClose: () => vo
     >
       <div className="stack-small">
         {isRemote() && <p><strong>{t('You can’t start it again from this page.')}</strong></p>}
-        {store.get().network?.mailboxes === true && <p>{t('Messages that are in a mailbox arrive all the same.')}</p>}
+        {(store.get().network?.mailboxes === true || usesOwnMailbox(store.get())) && <p>{t('Messages that are in a mailbox arrive all the same.')}</p>}
         <WayBack />
         <p className="hint">{t('If you only close this window, DeMes keeps running.')}</p>
       </div>

@@ -12,7 +12,7 @@ import { OpenLinks } from './OpenLinks'
 /** The mailbox, invite links, encryption and connections of a live chat, folded away. */
 export function Advanced(props: { chat: Chat; names: Map<string, string>; me: string }) {
   const { chat, names } = props
-  const knows = useKnowsPresence()
+  const knows = useKnowsPresence(chat)
   return (
     <Fold icon="info" title={t('Advanced')}>
       <div className="details">

@@ -1,6 +1,6 @@
 import type { Chat, Device } from '../api/types'
 import { ContinueLink } from '../chat/ContinueLink'
-import { useCan } from '../shell/context'
+import { useHasLinks } from '../shell/presence'
 import { absences, missingIn } from '../state/waiting'
 import { t } from '../words/words'
 
@@ -31,7 +31,7 @@ export function WithoutOnlyVoter(props: MissingProps) {
 
 /** The way to continue without devices, among a chat's details. */
 export function MissingDevices({ chat, names, me }: MissingProps) {
-  const canConnect = useCan('connections')
+  const canConnect = useHasLinks(chat)
   const missing = missingOf({ chat, names, me })
   if (missing.without.length === 0) return null
   return (

@@ -9,7 +9,7 @@ import { t } from '../words/words'
 import { isVideo } from './kinds'
 import { fileLimit, isTooLarge, MAILED_PHOTO, sizeByMail, tooLargeText } from './limit'
 import { mayHavePlace, placeQuestion } from './place'
-import { LARGE, sizeText } from './size'
+import { LARGE, LARGEST, sizeText } from './size'
 import { attach, changeUpload, detach, type Upload, useUploads } from './uploads'
 import { usePicture } from './usePicture'
 import { VoicePlayer } from './VoicePlayer'
@@ -55,11 +55,10 @@ function Recording({ file, sound }: { file: File; sound: Sound }) {
   return <VoicePlayer sound={sound} source={{ url, progress: null, load: () => Promise.resolve(url), stop: () => undefined }} />
 }
 
-function Attachment({ owner, upload, onEmpty }: { owner: string; upload: Upload; onEmpty?: () => void }) {
+function Attachment({ owner, upload, limit = LARGEST, onEmpty }: { owner: string; upload: Upload; limit?: number; onEmpty?: () => void }) {
   const { key, file, from, sound, progress, agree } = upload
   const app = /^(.+)\.xdc$/iu.exec(file.name)?.[1]
   const name = sound === undefined ? harmlessFileName(app ?? file.name) : t('Voice message')
-  const limit = useStore(fileLimit)
   const about = agree === null ? note(upload, limit) : ''
   /** The focus goes on to a neighbour, so that several are quickly removed. */
   const remove = ({ currentTarget }: MouseEvent) => {
@@ -102,13 +101,13 @@ function Original({ chat, uploads }: { chat: string; uploads: readonly Upload[] 
 /** The files above the field. `onEmpty` is called when the user removes the last. */
 export function Attachments({ chat, onEmpty }: { chat: string; onEmpty?: () => void }) {
   const uploads = useUploads(chat)
-  const limit = useStore(fileLimit)
+  const limit = useStore((state) => fileLimit(state, chat))
   if (uploads.length === 0) return null
   const photos = uploads.filter(({ file }) => mayHavePlace(file) && file.size <= limit)
   const largest = Math.max(...uploads.filter((upload) => !isTooLarge(upload, limit)).map(sizeByMail))
   return (
     <div className="attachments">
-      <ul aria-label={t('Files to send')}>{uploads.map((upload) => <Attachment key={upload.key} owner={chat} upload={upload} onEmpty={onEmpty} />)}</ul>
+      <ul aria-label={t('Files to send')}>{uploads.map((upload) => <Attachment key={upload.key} owner={chat} upload={upload} limit={limit} onEmpty={onEmpty} />)}</ul>
       {largest > MAILED_PHOTO && <LeftOut chat={chat} size={largest} />}
       {photos.length > 0 && <Original chat={chat} uploads={photos} />}
     </div>

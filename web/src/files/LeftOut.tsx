@@ -1,10 +1,13 @@
 /** Names the members whom the mailbox does not bring a large file. */
-import type { Chat } from '../api/types'
+import type { Chat, Member } from '../api/types'
 import { usePersonName, useStore } from '../shell/context'
 import { formatList, formatNumber } from '../text/time'
 import { t } from '../words/words'
 
 const MAX_NAMES = 5
+
+/** Reports whether a member is a browser that no server links. */
+export const isMailOnly = ({ browser, linkable }: Member) => browser === true && linkable !== true
 
 /** Joins the first distinct names, and counts the rest. */
 export function someNames(all: string[]): string {
@@ -24,8 +27,8 @@ export function LeftOut({ chat, size, among }: LeftOutProps) {
   const nameOf = usePersonName()
   const members: Chat['members'] = useStore((state) => state.rooms[chat]?.chat.members) ?? []
   const left = members.filter(({ device, mail_limit: limit = Infinity }) => size > limit && among?.includes(device) !== false)
-  const browsers = left.filter(({ browser }) => browser === true).map((member) => nameOf(member))
-  const others = left.filter(({ browser }) => browser !== true).map((member) => nameOf(member))
+  const browsers = left.filter(isMailOnly).map((member) => nameOf(member))
+  const others = left.filter((member) => !isMailOnly(member)).map((member) => nameOf(member))
   if (left.length === 0) return null
   return (
     <p className={among === undefined ? 'left-out' : 'file-original'} role={among === undefined ? 'status' : undefined} dir="auto">

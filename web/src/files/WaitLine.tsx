@@ -1,8 +1,9 @@
 /** Puts into words what the node says that files wait for. */
 import type { Chat, ChatFile } from '../api/types'
-import { useCan, usePersonName, useStore } from '../shell/context'
+import { usePersonName, useStore } from '../shell/context'
+import { hasLinks } from '../state/capabilities'
 import { t } from '../words/words'
-import { LeftOut } from './LeftOut'
+import { isMailOnly, LeftOut } from './LeftOut'
 import { isOnlyPreview } from './Original'
 
 /** Of several files, the one whose wait comes first here is told. */
@@ -24,7 +25,7 @@ function arrival(file: ChatFile, name: string | undefined): string {
   return name === undefined ? t('Arrives when a device that has it can connect') : t('Arrives when you and {name} can connect', { name })
 }
 
-/** The words where one side is a browser, which never connects; null if the usual ones promise no connection. */
+/** The words where one side is a browser without links; null if the usual ones promise no connection. */
 function withoutConnections({ waits, here, reduced }: ChatFile): string | null {
   if (waits === 'mailbox') return t('Arrives by mailbox')
   if (waits !== 'connection') return null
@@ -32,10 +33,10 @@ function withoutConnections({ waits, here, reduced }: ChatFile): string | null {
   return reduced?.here === true ? t('A smaller copy') : t('Too large or too old for the mailbox. Ask for a new or smaller one')
 }
 
-/** Whether all that lack a photo of which the user has sent a reduced copy are browsers. */
+/** Whether all that lack a photo of which the user has sent a reduced copy are browsers that only mail reaches. */
 function concernsOnlyBrowsers(chat: Chat | undefined, { here, reduced, lacked_by: lacking }: ChatFile): boolean {
   const others = chat?.members.filter(({ device }) => device !== chat.me && lacking?.includes(device) !== false) ?? []
-  return here && reduced !== undefined && others.length > 0 && others.every(({ browser }) => browser === true)
+  return here && reduced !== undefined && others.length > 0 && others.every(isMailOnly)
 }
 
 /** One line for all the files; nothing if none waits. */
@@ -50,7 +51,7 @@ function Wait({ chat: id, file }: { chat: string; file: ChatFile }) {
   const nameOf = usePersonName()
   const holder = file.waits === 'connection' ? file.waits_for?.device : undefined
   const isCutOff = useStore(({ rooms }) => holder !== undefined && Object.values(rooms).some(({ chat }) => chat.members.some((member) => member.device === holder && member.unreachable === true)))
-  const canConnect = useCan('connections')
+  const canConnect = useStore((state) => hasLinks(state, state.rooms[id]?.chat))
   const isForBrowsers = useStore(({ rooms }) => concernsOnlyBrowsers(rooms[id]?.chat, file))
   const promise = file.here ? sentWait(file) : arrival(file, file.waits_for && nameOf(file.waits_for))
   const words = (canConnect && !isForBrowsers ? null : withoutConnections(file)) ?? promise

@@ -26,7 +26,7 @@ function Label({ chat, me, names }: CrownProps) {
 /** Names a group's host in its bar, or whom the group waits for, and opens the ranking. */
 export function Crown(props: CrownProps) {
   const { chat } = props
-  const knows = useKnowsPresence()
+  const knows = useKnowsPresence(chat)
   const openRanking = useContext(OpenRanking)
   if (!knows || !showsHost(chat)) return null
   return (

@@ -10,7 +10,7 @@ export const OpenRanking = createContext<(() => void) | null>(null)
 
 /** Owns the ranking's dialog, which stays open when the host changes. */
 export function RankingProvider({ chat, me, children }: { chat: Chat; me: string; children: ReactNode }) {
-  const isAvailable = useKnowsPresence() && chat.phase === 'live'
+  const isAvailable = useKnowsPresence(chat) && chat.phase === 'live'
   const [open, setOpen] = useState(false)
   const show = useCallback(() => setOpen(true), [])
   if (open && !isAvailable) setOpen(false)

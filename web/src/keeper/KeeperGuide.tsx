@@ -19,7 +19,7 @@ import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'
 import { OpenLinks } from './OpenLinks'
 import { Steps } from './Steps'
-import { useOpenLinks } from './useOpenLinks'
+import { createKeeperLink, useOpenLinks } from './useOpenLinks'
 
 interface About {
   chat: Chat
@@ -52,14 +52,12 @@ function Start(about: About) {
   const session = useSession()
   const { problem, busy, run } = useRequest()
   const notice = useId()
-  const create = async () => {
-    const before = keepersOf(chat).map((keeper) => keeper.device)
-    session.store.dispatch({ type: 'keeper link', chat: chat.id, link: { invite: await session.api.inviteKeeper(chat.id), before } })
-  }
+  const create = () => createKeeperLink(session, chat)
   return (
     <>
       <p>{t('You need a Linux computer that stays on, such as a small rented server or a 64-bit Raspberry Pi, and a terminal on it.')}</p>
-      <p className="hint">{t('It sees who is in the chat and when they write, but not what. It keeps a message until everyone has it, for up to 30 days, or longer while too few of you are online together. All members see that it is there.')}</p>
+      <p className="hint">{t('It sees who is in the chat and when they write. It keeps a message until everyone has it, for up to 30 days, or longer while too few of you are online together. All members see that it is there.')}</p>
+      <p className="hint">{t('It gets no key to the messages. But whoever provides the browser app could read the chat.')}</p>
       {canInvite(chat, me) ? (
         <>
           <Delay {...about} />
@@ -153,7 +151,7 @@ export function KeeperGuide({ open, onClose, ...about }: About & { open: boolean
       open={open}
       onClose={close}
       title={t('Add an always-on computer')}
-      description={t('A keeper is a computer that is always on. It holds messages for people who are offline, and can’t read them.')}
+      description={t('A keeper is a computer that is always on. It holds encrypted messages for people who are offline.')}
       first=".keeper-first, input:checked"
     >
       <div className="keeper-guide"><Guide {...about} made={last || undefined} onClose={close} /></div>

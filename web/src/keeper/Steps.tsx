@@ -8,13 +8,13 @@ import { type Computer, installDeb, joinInContainer, startKeeper } from './comma
 
 const COMPUTERS: [Computer, Text][] = [['debian', 'Debian or Ubuntu'], ['linux', 'Another Linux'], ['container', 'Docker or Podman']]
 
-function Command({ label, text }: { label: string; text: string }) {
+export function Command({ label, text, takesFocus = false }: { label: string; text: string; takesFocus?: boolean }) {
   const id = useId()
   return (
     <div className="keeper-command" role="group" aria-labelledby={id}>
       <p id={id}>{label}</p>
       <textarea className="input" dir="ltr" readOnly rows={3} value={text} spellCheck={false} aria-labelledby={id} onFocus={(event) => event.target.select()} />
-      <CopyButton text={text} label={t('Copy command')} />
+      <CopyButton autoFocus={takesFocus} text={text} label={t('Copy command')} />
     </div>
   )
 }

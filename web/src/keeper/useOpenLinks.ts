@@ -1,10 +1,17 @@
 import { useEffect, useState } from 'react'
 import type { Chat, OpenInvite } from '../api/types'
 import { useSession, useStore } from '../shell/context'
+import type { Session } from '../state/session'
 import { t } from '../words/words'
 
 /** How often to look whether somebody else has made or cancelled a link. No event says so. */
 const CHECK_MS = 10_000
+
+/** Creates a link for a keeper, and stores it with its chat. */
+export async function createKeeperLink({ store, api }: Session, chat: Chat): Promise<void> {
+  const before = chat.members.filter((member) => member.keeper).map((keeper) => keeper.device)
+  store.dispatch({ type: 'keeper link', chat: chat.id, link: { invite: await api.inviteKeeper(chat.id), before } })
+}
 
 /** Returns the links for keepers that are open in a chat, or null while that is not known, and a way to cancel one. */
 export function useOpenLinks(chat: Chat) {

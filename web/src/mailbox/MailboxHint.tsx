@@ -1,7 +1,7 @@
 import { type ReactNode, useEffect, useState } from 'react'
 import type { Message } from '../api/types'
-import { useSession, useStore } from '../shell/context'
-import { isUnasked, turnOn, undelivered } from '../state/mailbox'
+import { useCan, useSession, useStore } from '../shell/context'
+import { isUnasked, needsConsent, turnOn, undelivered } from '../state/mailbox'
 import type { Room } from '../state/state'
 import { storedAnswers } from '../state/storage'
 import { Button } from '../ui/Button'
@@ -26,7 +26,7 @@ function useWaitedLong(oldest: Message | undefined): boolean {
 }
 
 /** The pressed button is gone. */
-function focusField(): void {
+export function focusField(): void {
   if (!isTouchScreen()) document.querySelector<HTMLElement>('.composer-field')?.focus()
 }
 
@@ -39,10 +39,11 @@ export function MailboxHint({ room, children }: { room: Room; children?: ReactNo
   const [busy, setBusy] = useState(false)
   const unasked = isUnasked(settings)
   const waited = useWaitedLong(undelivered(room)[0])
-  const lacks = waited && chat.mailbox !== true && !dismissed && (unasked || settings?.mailboxes === true)
+  const cannotReachInvited = !useCan('connections') && unasked && (chat.invited ?? []).length > 0
+  const lacks = (waited || cannotReachInvited) && chat.mailbox !== true && !dismissed && (unasked || settings?.mailboxes === true)
   const [mailbox] = useMailbox(chat, lacks)
   const offers = lacks && mailbox?.may_change === true
-  const asks = unasked && chat.phase === 'live' && chat.request === undefined && (offers || chat.mailbox === true)
+  const asks = unasked && chat.phase === 'live' && chat.request === undefined && (offers || needsConsent(chat))
   const answered = async (yes: boolean) => {
     focusField()
     if (!yes || !offers) return

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
 import { useSession, useStore } from '../shell/context'
-import { turnOn } from '../state/mailbox'
+import { turnOn, usesMailbox } from '../state/mailbox'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
 import { Question } from './Question'
@@ -28,7 +28,7 @@ export function MailboxOffer({ chat, onAsk, onDone }: MailboxOfferProps) {
     if (yes && (await turnOn(session, chat.id))) onDone?.()
     setStep('offering')
   }
-  if (settings === null || settings.mailboxes_fixed === true || (hasOne && hasAgreed)) return null
+  if (settings === null || settings.mailboxes_fixed === true || usesMailbox({ network: settings }, chat)) return null
   if (!hasOne && mailbox?.may_change !== true) return mailbox && <p className="hint">{t('Mailboxes need an admin.')}</p>
   if (step === 'asking') return <Question takesFocus onAnswer={(yes) => void finish(yes)} />
   return (

@@ -2,6 +2,8 @@
 import { type FormEvent, useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Mailbox, Relay } from '../api/types'
+import { ServerChoice } from '../server/ServerChoice'
+import { isServerRelay, relayName } from '../server/relays'
 import { useCan, useSession, useStore } from '../shell/context'
 import { harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
@@ -31,7 +33,7 @@ function Relays({ relays, label }: { relays: readonly Relay[]; label: string }) 
     <ul className="relays" aria-label={label}>
       {relays.map(({ url, state, detail }) => (
         <li key={url}>
-          <code dir="ltr">{harmlessLine(url)}</code>
+          <code dir="ltr">{harmlessLine(relayName(url))}</code>
           <span className={state === 'ready' ? 'tag tag-good' : 'tag'}>{t(STATES[state])}</span>
           {detail !== undefined && detail !== PLAINLY_READY && <p className="hint" dir="auto">{fromNode(harmlessLine(detail))}</p>}
         </li>
@@ -42,11 +44,11 @@ function Relays({ relays, label }: { relays: readonly Relay[]; label: string }) 
 
 function OwnRelays({ relays, busy, onSave }: { relays: readonly Relay[]; busy: boolean; onSave: (urls: string[]) => void }) {
   const id = useId()
-  const [text, setText] = useState(relays.map(({ url }) => url).join('\n'))
+  const [text, setText] = useState(relays.map(({ url }) => relayName(url)).join('\n'))
   const urls = text.split(/[\s,]+/u).filter((url) => url !== '')
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    onSave(urls)
+    onSave(urls.map((name) => relays.find(({ url }) => relayName(url) === name)?.url ?? name))
   }
   return (
     <form className="field own-relays" onSubmit={submit}>
@@ -68,10 +70,13 @@ function Choices({ chat, relays, onChange }: { chat: Chat; relays: readonly Rela
   const { problem, busy, run } = useRequest()
   const on = relays.length > 0
   const canConnect = useCan('connections') // without, turning it off would cut this device off for good
+  const servers = chat.members.flatMap(({ server }) => server ?? [])
+  const isOnlyServer = relays.length === 1 && servers.some((server) => server.in_use) // it has its own button
   const save = (urls?: string[]) => void (busy || run(async () => onChange(await api.setMailbox(chat.id, urls))))
   return (
     <>
-      {on && canConnect && <TurnOff chat={chat} onDone={() => onChange({ relays: [], may_change: true })} />}
+      {servers.map((server) => <ServerChoice key={server.keeper} chat={chat} server={server} onChange={onChange} />)}
+      {on && canConnect && !isOnlyServer && <TurnOff chat={chat} onDone={() => onChange({ relays: [], may_change: true })} />}
       {!on && agreed && <Button aria-disabled={busy} onClick={() => save()}>{t('Turn on the mailbox')}</Button>}
       {agreed && <Fold title={t('Choose your own servers')}><OwnRelays relays={relays} busy={busy} onSave={save} /></Fold>}
       {busy && <p role="status" className="hint">{t('Checking servers…')}</p>}
@@ -98,7 +103,7 @@ export function MailboxPart({ chat }: { chat: Chat }) {
       {on && <Relays relays={relays} label={t('Servers')} />}
       {spares.length > 0 && <p className="hint">{t('If none of them works, members use these:')}</p>}
       {spares.length > 0 && <Relays relays={spares} label={t('Spare servers')} />}
-      {settings.mailboxes !== true && !fixed && (on || mayChange) && <Question />}
+      {settings.mailboxes !== true && !fixed && (on ? relays.some(({ url }) => !isServerRelay(url)) : mayChange) && <Question />}
       {mayChange ? <Choices chat={chat} relays={relays} onChange={setMailbox} /> : <p className="hint">{t('Only admins can change that.')}</p>}
     </section>
   )

@@ -1,6 +1,6 @@
 import { type KeyboardEvent, useId, useState } from 'react'
 import { useCan, useSession, useStore } from '../shell/context'
-import { changeNetwork, isUnasked } from '../state/mailbox'
+import { changeNetwork, isUnasked, usesOwnMailbox } from '../state/mailbox'
 import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
@@ -17,11 +17,12 @@ interface QuestionProps {
   onAnswer?: (yes: boolean) => void
 }
 
-/** The one question about mailboxes. No relay is contacted before its Yes. */
+/** The one question about mailboxes. No public relay is contacted before its Yes. */
 export function Question({ takesFocus = false, onAnswer }: QuestionProps) {
   const session = useSession()
   const id = useId()
   const canConnect = useCan('connections')
+  const hasOwn = useStore(usesOwnMailbox)
   const [busy, setBusy] = useState(false)
   const answer = async (yes: boolean) => {
     if (busy) return
@@ -40,6 +41,7 @@ export function Question({ takesFocus = false, onAnswer }: QuestionProps) {
       <Fold title={t('Details')}>
         <p>{t('Other people run these servers. They also see when and how much is sent, but cannot read messages or names.')}</p>
         <p>{canConnect ? t('With No, messages arrive only while you are online together.') : t('With No, DeMes in a browser can’t send or receive.')}</p>
+        {hasOwn && <p>{t('Chats with a server of their own work either way.')}</p>}
       </Fold>
     </div>
   )

@@ -13,12 +13,15 @@ import { invitation } from '../text/invitation'
 import { Button } from '../ui/Button'
 import { CopyButton } from '../ui/Copy'
 import { Fold } from '../ui/Fold'
+import { later } from '../ui/later'
 import { t } from '../words/words'
 import { AddKnown } from './AddKnown'
 import { HistoryChoice } from './HistoryChoice'
 import { InviteQr } from './InviteQr'
 import { inviteSentences, needsMailbox } from './inviteWords'
 import { useNetwork } from './useNetwork'
+
+const ServerSteps = later(async () => (await import('../server/ServerSteps')).ServerSteps)
 
 /** Creates a chat's invite link, after the question about mailboxes if that is open. */
 function useInviteLink(chat: Chat) {
@@ -129,6 +132,7 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
       )}
       <div className="invite-folds">
         <Fold title={t('Options')}>
+          {webApp === '' && chat.phase === 'live' && canConnect && <Fold title={t('A friend has an iPhone?')}><ServerSteps chat={chat} /></Fold>}
           {link !== undefined && <div className={linkClass}><Invitation text={text} link={link} /></div>}
           {details.map((detail) => <p key={detail} className="hint">{detail}</p>)}
           {webApp === '' && chat.phase === 'live' && <p className="hint">{t('Guests can join without installing DeMes, also on an iPhone, once an admin enters an address under “Browser app” in the chat’s details.')}</p>}

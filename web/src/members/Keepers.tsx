@@ -1,25 +1,27 @@
 import { useState } from 'react'
 import type { Chat, Member } from '../api/types'
-import { useCan, useSession } from '../shell/context'
-import { useKnowsPresence } from '../shell/presence'
+import { hostOf, mayServeApp, serverTrust } from '../server/trust'
+import { useSession } from '../shell/context'
+import { useHasLinks, useKnowsPresence } from '../shell/presence'
 import { canRemove } from '../state/rights'
 import { unreachableState } from '../state/unreachable'
 import { Avatar } from '../ui/Avatar'
 import { IconButton } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { useLastValue } from '../ui/useLastValue'
-import { t } from '../words/words'
+import { t, tRich } from '../words/words'
 import { whyApart } from './versions'
 
-/** Lists the devices that store and relay messages without being able to read them. */
+/** Lists the devices that store and relay messages, and says what they can learn. */
 export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, string>; me: string }) {
   const session = useSession()
   const [removing, setRemoving] = useState<Member | null>(null)
   const shown = useLastValue(removing)
-  const knows = useKnowsPresence()
+  const knows = useKnowsPresence(chat)
   const keepers = chat.members.filter((member) => member.keeper)
-  const canConnect = useCan('connections')
+  const canConnect = useHasLinks(chat)
   if (keepers.length === 0) return null
+  const mayRead = keepers.some((keeper) => mayServeApp(chat, keeper))
   const nameOf = (keeper: Member) => names.get(keeper.device) ?? ''
   return (
     <section className="panel-part" aria-labelledby="keepers">
@@ -31,6 +33,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
             <span className="member-words">
               <span className="member-name">{nameOf(keeper)}</span>
               {knows && <span className="hint">{keeper.online ? t('online') : (whyApart([keeper]) ?? unreachableState([keeper]) ?? t('offline'))}</span>}
+              {keeper.server !== undefined && <span className="hint server-words">{tRich('Server at {host}', { host: <bdi>{hostOf(keeper.server)}</bdi> })}. {serverTrust(keeper.server)}</span>}
             </span>
             {canRemove(chat, me, keeper) && (
               <IconButton label={t('Remove {name}', { name: nameOf(keeper) })} icon="close" onClick={() => setRemoving(keeper)} />
@@ -38,11 +41,11 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
           </li>
         ))}
       </ul>
-      <p className="hint">{t('They hold messages for members who are offline, and can’t read them.')}</p>
+      <p className="hint">{mayRead ? t('They hold encrypted messages for members who are offline.') : t('They hold messages for members who are offline, and can’t read them.')}</p>
       <ConfirmDialog
         open={removing !== null}
         title={t('Remove {name}?', { name: names.get(shown?.device ?? '') ?? '' })}
-        description={t('It gets no more messages. Nothing is lost.')}
+        description={shown?.server?.in_use === true ? t('This chat’s mailbox is there. Without another one, this cuts off members who use a browser.') : t('It gets no more messages. Nothing is lost.')}
         action={t('Remove')}
         icon="leave"
         onConfirm={async () => removing !== null && session.attempt(session.api.removeMember(chat.id, removing.device))}

@@ -1,7 +1,6 @@
 import { type ReactNode, useContext } from 'react'
 import type { Chat, Named } from '../api/types'
-import { useCan } from '../shell/context'
-import { useKnowsPresence } from '../shell/presence'
+import { useHasLinks, useKnowsPresence } from '../shell/presence'
 import { isGroup } from '../state/partner'
 import { people, type Person } from '../state/people'
 import { displayName } from '../text/namesakes'
@@ -34,12 +33,12 @@ function Row({ who, online, children }: { who: Named; online: boolean; children:
 }
 
 /** One member with all their devices. Only the role and the host’s mark stand beside the name, which needs the room. */
-function OnePerson({ person, name, group, hosts }: { person: Person; name: string; group: boolean; hosts: boolean }) {
+function OnePerson({ chat, person, name, group, hosts }: { chat: Chat; person: Person; name: string; group: boolean; hosts: boolean }) {
   const { primary, devices, online, you } = person
   const back = devices.find((device) => device.rejoined_at !== undefined)?.rejoined_at
   const version = versionNote(devices)
-  const knows = useKnowsPresence()
-  const canConnect = useCan('connections')
+  const knows = useKnowsPresence(chat)
+  const canConnect = useHasLinks(chat)
   const facts = [
     knows && presence(person),
     usesBrowser(person) && t('uses a browser'),
@@ -75,7 +74,7 @@ function sorted(all: Person[]): Person[] {
 export function Members({ chat, names, me, children }: MembersProps) {
   const group = isGroup(chat)
   const all = sorted(people(chat, me)).filter((person) => group || !person.you)
-  const knows = useKnowsPresence()
+  const knows = useKnowsPresence(chat)
   const here = all.filter((person) => person.online).length
   const host = knows && chat.phase === 'live' ? people(chat, me).find(({ devices }) => devices.some(({ device }) => device === chat.host?.device)) : undefined
   return (
@@ -83,7 +82,7 @@ export function Members({ chat, names, me, children }: MembersProps) {
       <section className="panel-part" aria-labelledby={group ? 'members' : undefined}>
         {group && <h2 id="members">{t('Members')} {knows && <span className="hint">{t('{here} of {n} online', { here, n: all.length })}</span>}</h2>}
         <ul className="members">
-          {all.map((person) => <OnePerson key={person.account} person={person} name={names.get(person.primary.device) ?? ''} group={group} hosts={person.account === host?.account} />)}
+          {all.map((person) => <OnePerson key={person.account} chat={chat} person={person} name={names.get(person.primary.device) ?? ''} group={group} hosts={person.account === host?.account} />)}
           {chat.invited?.map((who) => (
             <Row key={who.account} who={who} online={false}>
               <Avatar account={who.account} name={displayName(names, who)} />

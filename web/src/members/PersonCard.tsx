@@ -42,8 +42,8 @@ function RoleAction({ chat, member, name }: { chat: Chat; member: Member; name: 
   )
 }
 
-function Devices({ person, me }: { person: Person; me: string }) {
-  const knows = useKnowsPresence()
+function Devices({ chat, person, me }: { chat: Chat; person: Person; me: string }) {
+  const knows = useKnowsPresence(chat)
   return (
     <details className="connection person-devices">
       <summary><Icon name="chevron" /> {t('{n} devices', { n: person.devices.length })}</summary>
@@ -63,7 +63,7 @@ function Devices({ person, me }: { person: Person; me: string }) {
 }
 
 function Standing({ chat, account, person }: { chat: Chat; account: string; person: Person | undefined }) {
-  const [knows, isConnected] = [useKnowsPresence(), useIsConnected()]
+  const [knows, isConnected] = [useKnowsPresence(chat), useIsConnected()]
   if (person === undefined) return <p className="hint">{chat.invited?.some((one) => one.account === account) === true ? t('invited') : t('not in this chat')}</p>
   const { primary, devices } = person
   const group = isGroup(chat)
@@ -150,7 +150,7 @@ export function PersonCard({ open, ...card }: CardProps & { open: boolean }) {
       </div>
       {own && <OwnPictureButtons />}
       {own ? <OwnActions onClose={onClose} /> : <Actions {...card} who={person?.primary ?? who} member={person?.primary} name={name} />}
-      {person !== undefined && <Devices person={person} me={me} />}
+      {person !== undefined && <Devices chat={chat} person={person} me={me} />}
     </Dialog>
   )
 }

@@ -22,12 +22,12 @@ import { type Anchor, AnchoredMenu } from '../ui/Menu'
 import { OwnWords } from '../ui/OwnWords'
 import { useLastValue } from '../ui/useLastValue'
 import { tRich, t } from '../words/words'
-import { useCan, useNames, useSession, useStore, useChatTitle } from './context'
-import { useIsConnected } from './presence'
+import { useNames, useSession, useStore, useChatTitle } from './context'
+import { useHasLinks, useIsConnected } from './presence'
 
 function usePresence(chat: Chat, me: string): string {
   const isConnected = useIsConnected()
-  const canConnect = useCan('connections')
+  const canConnect = useHasLinks(chat)
   const all = people(chat, me)
   if (chat.phase === 'left' || chat.phase === 'removed') return whyOver(chat)
   if (chat.notes === true) return t('Only you')

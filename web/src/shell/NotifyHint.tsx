@@ -1,6 +1,7 @@
 import { type ReactNode, useState } from 'react'
 import { canPush } from '../installed/push'
 import { hasIcon, isRemote } from '../state/desktop'
+import { usesMailbox } from '../state/mailbox'
 import { storedAnswers } from '../state/storage'
 import { isOwn } from '../state/people'
 import type { State } from '../state/state'
@@ -18,9 +19,10 @@ const WakeOffer = later(async () => (await import('../webapp/WakeOffer')).WakeOf
 
 /** Returns a member in a browser, while the user has yet to say whether this device wakes such members. */
 function browserToAskAbout({ network, rooms }: State) {
-  const isUnasked = network?.wake_asked === false && network.mailboxes === true && !isWebapp()
+  const isUnasked = network?.wake_asked === false && !isWebapp()
   const chats = isUnasked ? Object.values(rooms).map(({ chat }) => chat) : []
-  return chats.filter(({ phase }) => phase === 'live').flatMap(({ members }) => members).find(({ browser }) => browser === true)
+  const mailed = chats.filter((chat) => network?.mailboxes === true || usesMailbox({ network }, chat))
+  return mailed.filter(({ phase }) => phase === 'live').flatMap(({ members }) => members).find(({ browser }) => browser === true)
 }
 
 const somebodyWrote = (state: State) =>

@@ -1,5 +1,6 @@
 import type { Join } from '../api/types'
 import { Question, useUnasked } from '../mailbox/Question'
+import { needsConsent } from '../state/mailbox'
 import { harmlessName, harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { fromNode, namesFromNode } from '../words/fromNode'
@@ -33,7 +34,7 @@ export function Returning() {
   return (
     <section className="returning-list" aria-label={t('Rejoining your chats')}>
       <h2 className="small-title">{t('Rejoining your chats')}</h2>
-      {unasked && missing.some((join) => join.mailbox === true) && <Question />}
+      {unasked && missing.some(needsConsent) && <Question />}
       <ul>{missing.map((join) => <ReturningChat key={join.join} join={join} />)}</ul>
     </section>
   )

@@ -2,6 +2,7 @@ import type { Join } from '../api/types'
 import { Question, useUnasked } from '../mailbox/Question'
 import { useJoinSign } from '../mailbox/useJoinSign'
 import { cancelJoin, hasFailed } from '../state/joining'
+import { needsConsent } from '../state/mailbox'
 import { harmlessLine, harmlessName } from '../text/harmless'
 import { formatDate } from '../text/time'
 import { Button } from '../ui/Button'
@@ -52,7 +53,7 @@ export function WaitingJoins({ beside }: { beside?: string }) {
   const failed = joins.filter(hasFailed)
   const waiting = joins.filter((join) => !hasFailed(join))
   const unasked = useUnasked()
-  const followed = useStore((state) => state.join?.mailbox === true) // its progress asks already
+  const followed = useStore((state) => needsConsent(state.join)) // its progress asks already
   return (
     <>
       {failed.length > 0 && (
@@ -64,7 +65,7 @@ export function WaitingJoins({ beside }: { beside?: string }) {
       {waiting.length > 0 && (
         <section className="returning-list" aria-label={t('Waiting to join')}>
           <h2 className="small-title">{t('Waiting to join')}</h2>
-          {unasked && !followed && waiting.some((join) => join.mailbox === true) && <Question />}
+          {unasked && !followed && waiting.some(needsConsent) && <Question />}
           <ul>{waiting.map((join) => <WaitingJoin key={join.join} join={join} />)}</ul>
         </section>
       )}

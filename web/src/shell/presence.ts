@@ -1,4 +1,5 @@
-import { can } from '../state/capabilities'
+import type { Chat } from '../api/types'
+import { hasLinks } from '../state/capabilities'
 import { useStore } from './context'
 
 /** Whether the page hears from its node. */
@@ -6,7 +7,9 @@ export function useIsConnected(): boolean {
   return useStore((state) => state.connection !== 'lost')
 }
 
-/** Whether the page knows who is online and who hosts. It has that from its node, which needs connections for it. */
-export function useKnowsPresence(): boolean {
-  return useStore((state) => state.connection !== 'lost' && can(state, 'connections'))
+export const useHasLinks = (chat: Chat) => useStore((state) => hasLinks(state, chat))
+
+/** Whether the page knows who is online and who hosts. It has that from its node, which needs links for it: in the given chat, or else in all. */
+export function useKnowsPresence(chat?: Chat): boolean {
+  return useStore((state) => state.connection !== 'lost' && hasLinks(state, chat))
 }

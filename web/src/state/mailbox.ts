@@ -14,10 +14,17 @@ export function isUnasked(settings: NetworkSettings | null): boolean {
   return settings?.mailboxes_asked === false && settings.mailboxes_fixed !== true
 }
 
+/** Whether the mailbox of a chat or a join needs consent to public relays. One at the chat's own server does not. */
+export const needsConsent = (of: Pick<Chat, 'mailbox' | 'own_mailbox'> | null) => of?.mailbox === true && of.own_mailbox !== true
+
 /** Whether this device leaves a chat's messages at its relays. */
 export function usesMailbox({ network }: Pick<State, 'network'>, chat: Chat | undefined): boolean {
-  return chat?.mailbox === true && network?.mailboxes === true
+  if (chat?.mailbox !== true || network === null) return false
+  return network.mailboxes === true || (!needsConsent(chat) && network.mailboxes_fixed !== true)
 }
+
+/** Whether this device uses the mailbox at the own server of any chat. */
+export const usesOwnMailbox = (state: State) => Object.values(state.rooms).some(({ chat }) => !needsConsent(chat) && usesMailbox(state, chat))
 
 export async function loadNetwork({ store, api }: Session): Promise<NetworkSettings> {
   const settings = await api.networkSettings()

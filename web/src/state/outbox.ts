@@ -153,7 +153,7 @@ export class Outbox {
 
   async #upload(chat: string, item: Queued): Promise<string[]> {
     if (hasLostFiles(item)) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: t('The page was closed before the files were sent. Attach them again.') })
-    const files = await storeUploads(this.#api(), item.key, item.text, fileLimit(this.#store.get()))
+    const files = await storeUploads(this.#api(), item.key, item.text, fileLimit(this.#store.get(), chat))
     if (files.length === 0) this.dropFiles(chat, item.key)
     else this.#store.dispatch({ type: 'stored', chat, key: item.key, files })
     return files

@@ -67,7 +67,7 @@ export interface Introduction {
 }
 
 /** Asks for the user's name while the program is downloaded. */
-export function NameForm({ starts, onSubmit }: { starts: boolean; onSubmit: (introduction: Introduction) => void }) {
+export function NameForm({ starts, byServer = false, onSubmit }: { starts: boolean; byServer?: boolean; onSubmit: (introduction: Introduction) => void }) {
   const [name, setName] = useState('')
   const [title, setTitle] = useState('')
   const isComplete = name.trim() !== '' && (!starts || title.trim() !== '')
@@ -81,7 +81,11 @@ export function NameForm({ starts, onSubmit }: { starts: boolean; onSubmit: (int
         <Field label={t('Your name')} value={name} onChange={setName} maxLength={MAX_NAME} autoComplete="nickname" autoFocus />
         {starts && <Field label={t('Chat name')} placeholder={t('Saturday hike')} value={title} onChange={setTitle} maxLength={MAX_TITLE} autoComplete="off" />}
         <div id="consent" className="stack">
-          <p className="hint">{t('Messages travel, encrypted, through public servers run by others, which see your IP address, and when and how much is sent.')}</p>
+          <p className="hint">
+            {byServer
+              ? t('Messages travel, encrypted, through this chat’s own server, which sees your IP address, and when and how much is sent.')
+              : t('Messages travel, encrypted, through public servers run by others, which see your IP address, and when and how much is sent.')}
+          </p>
           <p className="hint">{t('In a browser, DeMes comes from a website. Whoever controls that site could read this chat.')}</p>
           {mayBeEvicted.useValue() && <p className="hint"><strong>{t('This browser may delete your chats. A private window always does.')}</strong></p>}
         </div>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { hasInviteLink, linkOf } from '../text/link'
-import { findInvitation } from './invite'
+import { findInvitation, namesOnlyServer } from './invite'
 
 const field = (number: number, content: Buffer) => Buffer.concat([Buffer.of(number * 8 + 2, content.length), content])
 
@@ -34,3 +34,13 @@ it('lets the messenger take both forms of a link', () => {
   expect([LINK, `https://chat.example/#join=${MAILED}`, 'Saturday #join=hike'].map(hasInviteLink)).toEqual([true, true, false])
   expect([MAILED, LINK, 'localhost:3000'].map(linkOf)).toEqual([LINK, LINK, 'localhost:3000'])
 })
+
+const OWN = 'wss://chat.example/demes/mail/tag/pass'
+
+it.each([
+  [[OWN], true],
+  [[OWN, 'wss://relay.example'], false],
+  [['wss://relay.example/demes/mail/../..'], false],
+  [['wss://relay.example?/demes/mail/a'], false],
+  [[], false],
+])('knows whether %j is only the chat’s own server', (relays, expected) => expect(namesOnlyServer(`demes://join#${content(...relays)}`)).toBe(expected))

@@ -9,7 +9,7 @@ export interface LinkContent {
   secret: string
   /** The name of the link's maker, which nobody has signed. It may be empty. */
   inviter: string
-  hasRelays: boolean
+  relays: string[]
 }
 
 const LINK = { chat: 1, account: 2, secret: 3, contacts: 4, suite: 6 }
@@ -82,7 +82,7 @@ function decode(letters: string): LinkContent | null {
     chat: base32(chat),
     secret: secret.join(),
     inviter: new TextDecoder('utf-8', { fatal: true }).decode(valuesOf(maker, CONTACT.name).at(-1)),
-    hasRelays: contacts.some((contact) => valuesOf(contact, CONTACT.relays).length > 0),
+    relays: contacts.flatMap((contact) => valuesOf(contact, CONTACT.relays)).map((url) => new TextDecoder().decode(url)),
   }
 }
 

@@ -8,7 +8,7 @@ import { Session } from '../state/session'
 import { Store } from '../state/store'
 import { clearAddress, invitationInAddress } from './address'
 import { type Introduction, Invited, NameForm, Visitor, type Wish } from './Entrance'
-import { findInvitation, type Invitation } from './invite'
+import { findInvitation, type Invitation, namesOnlyServer } from './invite'
 import { type NodePort, preload, startNode } from './node/bridge'
 import { supervise } from './node/supervisor'
 import { isNewcomer } from './newcomer'
@@ -42,11 +42,14 @@ function reportLifecycle(port: NodePort): void {
 
 const offerInvitation = ({ store }: Session, link: string) => openOrOffer(store, link)
 
+const isByServer = (wish: Wish) => wish.kind === 'join' && namesOnlyServer(wish.link)
+
 /** Does what the user has asked for at the entrance. A user with a profile confirms an invitation in the messenger's own form. */
 async function fulfil(session: Session, wish: Wish, introduction: Introduction | null): Promise<void> {
   if (wish.kind === 'join') await rememberChoice(wish.link)
   if (introduction === null) return wish.kind === 'join' ? offerInvitation(session, wish.link) : undefined
-  const isIntroduced = (await session.attempt(changeNetwork(session, { mailboxes: true }))) && (await session.rename(introduction.name))
+  const canSend = isByServer(wish) || (await session.attempt(changeNetwork(session, { mailboxes: true })))
+  const isIntroduced = canSend && (await session.rename(introduction.name))
   if (wish.kind === 'join' && isIntroduced) void session.join({ link: wish.link })
   else if (wish.kind === 'join') offerInvitation(session, wish.link)
   else if (isIntroduced) void session.createChat(introduction.title, [], true)
@@ -125,7 +128,7 @@ class Webapp {
     const isNew = !isReturning || (await isNewcomer(portTransport(await this.#port)))
     const wish = isNew && given.kind === 'open' ? await this.#askWish(null, false) : given
     const needsName = isNew && wish.kind !== 'restore'
-    const introduction = needsName ? await this.#ask<Introduction>((submit) => <NameForm starts={wish.kind === 'start'} onSubmit={submit} />) : null
+    const introduction = needsName ? await this.#ask<Introduction>((submit) => <NameForm starts={wish.kind === 'start'} byServer={isByServer(wish)} onSubmit={submit} />) : null
     this.#show(<Loading tookOver={tookOver} />)
     const port = await this.#port
     if (this.#isOver) return

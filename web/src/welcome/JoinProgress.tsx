@@ -3,6 +3,7 @@ import type { Join, JoinState } from '../api/types'
 import { Question, useUnasked } from '../mailbox/Question'
 import { useJoinSign } from '../mailbox/useJoinSign'
 import { cancelJoin, hasFailed } from '../state/joining'
+import { needsConsent } from '../state/mailbox'
 import { harmlessLine } from '../text/harmless'
 import { useCan, useSession } from '../shell/context'
 import { Button } from '../ui/Button'
@@ -55,7 +56,7 @@ export function JoinProgress({ join }: { join: Join }) {
   const at = STEPS.findIndex((step) => step === join.state)
   const { title, detail } = STATES[join.state]
   const waiting = (join.state === 'waiting' || join.problem?.code === 'unreachable') && !over && join.waits_for ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(join.waits_for)) }) : null
-  const asks = useUnasked() && join.mailbox === true && !over
+  const asks = useUnasked() && needsConsent(join) && !over
   const { mailed, isEarly } = useJoinSign(join)
   const mailedTitle = isEarly ? t('Asking to join…') : t('Your request is in the mailbox')
   const mailedDetail = isEarly ? t('Waiting for a member to let you in.') : mailed

@@ -32,6 +32,7 @@ import { mailbox } from './mailbox'
 import { marks } from './marks'
 import { media } from './media'
 import { messages } from './messages'
+import { server } from './server'
 import { sharing } from './sharing'
 import { shell } from './shell'
 import { threads } from './threads'
@@ -63,6 +64,7 @@ export const catalogue = {
   ...joining,
   ...journey,
   ...keeper,
+  ...server,
   ...mailbox,
   ...marks,
   ...media,

@@ -157,6 +157,6 @@ export const messages = {
   '{n} messages found': [{ one: '{n} Nachricht gefunden', other: '{n} Nachrichten gefunden' }, '{n} پیام پیدا شد', { one: '{n} message found', other: '{n} messages found' }],
   '{who} now chooses the admins': ['{who} bestimmt jetzt die Admins', 'اکنون {who} مدیران را انتخاب می‌کند'],
   'Deleted by its author or an admin.': ['Von der verfassenden Person oder einem Admin gelöscht.', 'نویسنده یا یک مدیر آن را حذف کرده است.'],
-  'The always-on computer {who} was added. It stores messages and can’t read them': ['Der ständig laufende Computer {who} wurde hinzugefügt. Er speichert Nachrichten und kann sie nicht lesen', 'رایانهٔ همیشه‌روشن {who} اضافه شد. پیام‌ها را نگه می‌دارد و نمی‌تواند آن‌ها را بخواند'],
+  'The always-on computer {who} was added. It stores encrypted messages': ['Der ständig laufende Computer {who} wurde hinzugefügt. Er speichert verschlüsselte Nachrichten', 'رایانهٔ همیشه‌روشن {who} اضافه شد. پیام‌های رمزگذاری‌شده را نگه می‌دارد'],
   '{by} removed the always-on computer {who}': ['{by} hat den ständig laufenden Computer {who} entfernt', '{by} رایانهٔ همیشه‌روشن {who} را حذف کرد'],
 } satisfies Record<string, Translations>

@@ -1,0 +1,98 @@
+import { act, cleanup, fireEvent, screen } from '@testing-library/react'
+import type { ReactNode } from 'react'
+import { afterEach, expect, it, vi } from 'vitest'
+import type { Api } from '../api/client'
+import type { Chat, Invite, Mailbox, NetworkSettings, Node, Server } from '../api/types'
+import { LeftOut } from '../files/LeftOut'
+import { fileLimit, MAX_MAILED } from '../files/limit'
+import { LARGEST } from '../files/size'
+import { MailboxPart } from '../mailbox/MailboxPart'
+import { MailOffWarning } from '../mailbox/MailOffWarning'
+import { Keepers } from '../members/Keepers'
+import { Members } from '../members/Members'
+import { usesMailbox } from '../state/mailbox'
+import { draw } from '../testing/draw'
+import { chat, member, node } from '../testing/samples'
+import { NameForm } from '../webapp/Entrance'
+import { ServerQuestion } from './ServerQuestion'
+import { ServerSteps } from './ServerSteps'
+
+afterEach(cleanup)
+
+const SERVER: Server = { keeper: 'dev-kim', origin: 'https://chat.example.org', serves_app: true, in_use: true }
+const MAILBOX = { relays: [{ url: 'wss://chat.example.org/demes/mail/tag/secret', state: 'ready' }], may_change: true } as Mailbox
+const UNASKED = { mailboxes: false, mailboxes_asked: false } as NetworkSettings
+const IN_BROWSER: Node = { ...node, capabilities: [] }
+const names = new Map<string, string>()
+const alice = member('alice', { role: 'founder' })
+const served = (server: Server | undefined, more: Partial<Chat> = {}) => chat({ mailbox: true, own_mailbox: true, members: [alice, member('kim', { keeper: true, server })], ...more })
+const press = (name: string) => act(async () => void fireEvent.click(screen.getByRole('button', { name })))
+
+async function show(part: ReactNode, chats: Chat[], api: Partial<Api> = {}, on = node) {
+  const drawn = draw(null, { type: 'opened', node: on, chats, asOf: 0, at: 0 }, { type: 'network', settings: UNASKED })
+  vi.spyOn(drawn.session, 'api', 'get').mockReturnValue(api as Api)
+  vi.spyOn(drawn.session, 'refresh').mockReturnValue()
+  await act(async () => drawn.draw(part))
+  return drawn
+}
+
+it.each([['Use this server', 'on'], ['Not now', 'dismiss']])('warns the admin, and sends the answer %s', async (label, answer) => {
+  const answerServer = vi.fn(async () => MAILBOX)
+  const { container } = await show(<ServerQuestion chat={chat()} server={SERVER} />, [], { answerServer })
+  expect(container.textContent).toMatch(/replaces any public servers.*could take the keys/u)
+  await press(label)
+  expect(answerServer).toHaveBeenCalledExactlyOnceWith(chat().id, 'dev-kim', answer)
+})
+
+it.each([
+  ['serves the app', served(SERVER), false],
+  ['may serve the app', served(undefined, { web_app: 'https://chat.example.org/' }), false],
+  ['is only a mailbox', served({ ...SERVER, serves_app: false }), true],
+  ['is no server', served(undefined), true],
+])('says only what is true of a keeper that %s', async (_, shown, cannotRead) => {
+  const { container } = await show(<Keepers chat={shown} names={names} me={shown.me} />, [shown])
+  expect(container.textContent.includes('can’t read')).toBe(cannotRead)
+})
+
+it('uses an own mailbox without consent, unless mailboxes are disabled', () => {
+  expect(usesMailbox({ network: UNASKED }, served(SERVER))).toBe(true)
+  expect(usesMailbox({ network: UNASKED }, chat({ mailbox: true }))).toBe(false)
+  expect(usesMailbox({ network: { ...UNASKED, mailboxes_fixed: true } }, served(SERVER))).toBe(false)
+})
+
+it('shows an own mailbox without its secret or the question about public relays', async () => {
+  const { container } = await show(<MailboxPart chat={served(SERVER)} />, [], { mailbox: async () => MAILBOX })
+  expect(container.textContent).toMatch(/chat\.example\.org.*Stop using this server/u)
+  expect(container.innerHTML).not.toMatch(/secret|public/u)
+})
+
+it.each([
+  ['no chat yet', [], false],
+  ['only an own server', [served(SERVER)], false],
+  ['a chat on public relays too', [served(SERVER), chat({ id: 'other', mailbox: true })], true],
+])('speaks of public servers only where needed, to a guest with %s', async (_, chats, speaks) => {
+  const { container } = await show(<><NameForm starts={false} byServer onSubmit={vi.fn()} /><MailOffWarning /></>, chats, {}, IN_BROWSER)
+  expect(container.textContent.includes('public servers')).toBe(speaks)
+})
+
+it('puts a new keeper link into the command, quoted, and focuses its button', async () => {
+  const invite = { id: 'i', link: 'demes://join#a$b', keeper: true, expires_at: '2030-01-01T00:00:00Z' } as Invite
+  const invites = vi.fn().mockResolvedValueOnce({ invites: [] }).mockResolvedValue({ invites: [invite] })
+  await show(<ServerSteps chat={chat()} />, [chat()], { invites, inviteKeeper: async () => invite, networkSettings: async () => UNASKED })
+  await press('Create a link for the server')
+  expect(screen.getByRole<HTMLTextAreaElement>('textbox').value).toBe('demes serve --web chat.example.org --site "demes://join#a%24b"')
+  expect(document.activeElement?.textContent).toContain('Copy command')
+})
+
+it.each([true, false])('gives a browser presence and large files only while it is linked: %s', async (linked) => {
+  const shown = chat({ linked, members: [alice, member('bob')] })
+  const { container, session } = await show(<Members chat={shown} names={names} me={shown.me} />, [shown], {}, IN_BROWSER)
+  expect(container.textContent.includes('online')).toBe(linked)
+  expect(fileLimit(session.store.get(), shown.id)).toBe(linked ? LARGEST : MAX_MAILED)
+})
+
+it.each([[true, 'only when you can connect'], [false, 'won’t reach']])('says whether a large file reaches a browser that is linkable: %s', async (linkable, words) => {
+  const shown = chat({ members: [alice, member('bob', { browser: true, linkable, mail_limit: 1 })] })
+  const { container } = await show(<LeftOut chat={shown.id} size={2} />, [shown])
+  expect(container.textContent).toContain(words)
+})

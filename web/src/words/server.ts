@@ -1,0 +1,31 @@
+/** The texts about a chat's own server. */
+import type { Translations } from './words'
+
+export const server = {
+  'It provides the browser app. Whoever controls it could take the keys of members who use a browser, and so read the chat.': ['Er stellt die Browser-App bereit. Wer ihn kontrolliert, könnte die Schlüssel der Mitglieder im Browser an sich nehmen und so den Chat lesen.', 'برنامهٔ مرورگر را ارائه می‌دهد. هر کس آن را در اختیار دارد می‌تواند کلید اعضایی را که از مرورگر استفاده می‌کنند بردارد و گفتگو را بخواند.'],
+  'It sees who writes when, and has no key that opens messages.': ['Er sieht, wer wann schreibt, und hat keinen Schlüssel zu den Nachrichten.', 'می‌بیند چه کسی کی می‌نویسد و کلیدی برای باز کردن پیام‌ها ندارد.'],
+  'Use {host} as this chat’s server?': ['{host} als Server dieses Chats nutzen?', 'از {host} به‌عنوان سرور این گفتگو استفاده شود؟'],
+  'Messages then wait there for members who are offline. It replaces any public servers in this chat, and you don’t agree to those by using it.': ['Nachrichten warten dann dort auf Mitglieder, die offline sind. Er ersetzt alle öffentlichen Server in diesem Chat, und du stimmst diesen damit nicht zu.', 'پیام‌ها آنجا منتظر اعضای آفلاین می‌مانند. جای سرورهای عمومی این گفتگو را می‌گیرد و استفاده از آن به معنای موافقت با آن‌ها نیست.'],
+  'Use this server': ['Diesen Server nutzen', 'استفاده از این سرور'],
+  'Checking the server…': ['Server wird geprüft …', 'در حال بررسی سرور…'],
+  'Server at {host}': ['Server unter {host}', 'سرور در {host}'],
+  'Stop using this server': ['Diesen Server nicht mehr nutzen', 'توقف استفاده از این سرور'],
+  'Stop using this server?': ['Diesen Server nicht mehr nutzen?', 'استفاده از این سرور متوقف شود؟'],
+  'Without another mailbox, this cuts off members who use a browser. The computer stays in the chat until you remove it.': ['Ohne anderen Briefkasten sind Mitglieder im Browser dann abgeschnitten. Der Computer bleibt im Chat, bis du ihn entfernst.', 'بدون صندوق پستی دیگر، ارتباط اعضایی که از مرورگر استفاده می‌کنند قطع می‌شود. رایانه تا وقتی حذفش نکنید در گفتگو می‌ماند.'],
+  'This chat’s mailbox is there. Without another one, this cuts off members who use a browser.': ['Dort ist der Briefkasten dieses Chats. Ohne einen anderen sind Mitglieder im Browser dann abgeschnitten.', 'صندوق پستی این گفتگو آنجاست. بدون صندوقی دیگر، ارتباط اعضایی که از مرورگر استفاده می‌کنند قطع می‌شود.'],
+  'A friend has an iPhone?': ['Jemand hat ein iPhone?', 'دوستتان آیفون دارد؟'],
+  'They can join in a browser, once this chat has a server of its own.': ['Der Beitritt geht im Browser, sobald dieser Chat einen eigenen Server hat.', 'وقتی این گفتگو سرور خودش را داشته باشد، می‌تواند با مرورگر بپیوندد.'],
+  'Install DeMes on a computer that is always on. It needs a name on the internet, and port 443 open.': ['Installiere DeMes auf einem Computer, der immer läuft. Er braucht einen Namen im Internet, und Port 443 muss offen sein.', 'DeMes را روی رایانه‌ای همیشه‌روشن نصب کنید. باید نامی در اینترنت داشته باشد و درگاه 443 آن باز باشد.'],
+  'Create a link that lets it into this chat.': ['Erstelle einen Link, der ihn in diesen Chat lässt.', 'لینکی بسازید که آن را به این گفتگو راه بدهد.'],
+  'Create a link for the server': ['Link für den Server erstellen', 'ساخت لینک برای سرور'],
+  'Run this there, with its name in place of chat.example.org:': ['Führe dort das hier aus, mit seinem Namen statt chat.example.org:', 'این را آنجا اجرا کنید و به جای chat.example.org نام آن را بنویسید:'],
+  'Stay online. When this chat asks, choose “Use this server”.': ['Bleib online. Wenn dieser Chat fragt, wähle „Diesen Server nutzen“.', 'آنلاین بمانید. وقتی این گفتگو پرسید، «استفاده از این سرور» را انتخاب کنید.'],
+  'Stay online until it has joined. Then an admin chooses “Use this server”.': ['Bleib online, bis er beigetreten ist. Dann wählt ein Admin „Diesen Server nutzen“.', 'تا اضافه شدنش آنلاین بمانید. سپس یک مدیر «استفاده از این سرور» را انتخاب می‌کند.'],
+  'Create a new invite link, and send it to your friend.': ['Erstelle einen neuen Einladungslink und schick ihn der Person.', 'لینک دعوت تازه‌ای بسازید و برای دوستتان بفرستید.'],
+  'Chats with a server of their own work either way.': ['Chats mit eigenem Server funktionieren in jedem Fall.', 'گفتگوهایی که سرور خودشان را دارند در هر حال کار می‌کنند.'],
+  'Also use public servers': ['Auch öffentliche Server nutzen', 'استفاده از سرورهای عمومی هم'],
+  'Some chats aren’t sending or receiving.': ['Manche Chats senden und empfangen nichts.', 'بعضی گفتگوها چیزی ارسال یا دریافت نمی‌کنند.'],
+  'It gets no key to the messages. But whoever provides the browser app could read the chat.': ['Er bekommt keinen Schlüssel zu den Nachrichten. Wer aber die Browser-App bereitstellt, könnte den Chat lesen.', 'کلید پیام‌ها را نمی‌گیرد. اما هر کس برنامهٔ مرورگر را ارائه دهد می‌تواند گفتگو را بخواند.'],
+  'They hold encrypted messages for members who are offline.': ['Sie bewahren verschlüsselte Nachrichten für Mitglieder auf, die offline sind.', 'پیام‌های رمزگذاری‌شده را برای اعضای آفلاین نگه می‌دارند.'],
+  'Messages travel, encrypted, through this chat’s own server, which sees your IP address, and when and how much is sent.': ['Nachrichten laufen verschlüsselt über den eigenen Server dieses Chats. Er sieht deine IP-Adresse, und wann und wie viel gesendet wird.', 'پیام‌ها رمزگذاری‌شده از سرور خود این گفتگو می‌گذرند که نشانی IP شما و زمان و حجم ارسال را می‌بیند.'],
+} satisfies Record<string, Translations>
