@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Chat, Member } from '../api/types'
-import { hostOf, mayServeApp, serverTrust } from '../server/trust'
+import { hostOf, mayBeReadByServer, serverTrust } from '../server/trust'
 import { useSession } from '../shell/context'
 import { useHasLinks, useKnowsPresence } from '../shell/presence'
 import { canRemove } from '../state/rights'
@@ -21,7 +21,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
   const keepers = chat.members.filter((member) => member.keeper)
   const canConnect = useHasLinks(chat)
   if (keepers.length === 0) return null
-  const mayRead = keepers.some((keeper) => mayServeApp(chat, keeper))
+  const mayRead = mayBeReadByServer(chat)
   const nameOf = (keeper: Member) => names.get(keeper.device) ?? ''
   return (
     <section className="panel-part" aria-labelledby="keepers">

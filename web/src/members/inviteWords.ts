@@ -49,6 +49,6 @@ export function inviteSentences(state: InviteState): string[] {
     hasUnreachableGuest(state) && t('A guest couldn’t connect. Reinvite with a mailbox.'),
     ...(invite === null ? [before] : aboutLink(state, invite)),
     chat.phase === 'live' && guestsRead(chat) === 'past' && t('Guests see shared imports, and what was written before anybody joined.'),
-    canConnect && chat.members.length > 1 && t('While you’re offline, the other members can let people in. If too few are online, your guests wait and join later.'),
+    canConnect && chat.members.filter(({ keeper }) => !keeper).length > 1 && t('While you’re offline, the other members can let people in. If too few are online, your guests wait and join later.'),
   ].filter((sentence) => sentence !== false)
 }

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import type { Chat, Invite, Mailbox, NetworkSettings, Node, Server } from '../api/types'
+import { Encryption } from '../details/Encryption'
 import { LeftOut } from '../files/LeftOut'
 import { fileLimit, MAX_MAILED } from '../files/limit'
 import { LARGEST } from '../files/size'
@@ -10,7 +11,7 @@ import { MailboxPart } from '../mailbox/MailboxPart'
 import { MailOffWarning } from '../mailbox/MailOffWarning'
 import { Keepers } from '../members/Keepers'
 import { Members } from '../members/Members'
-import { usesMailbox } from '../state/mailbox'
+import { prepareInvite, usesMailbox } from '../state/mailbox'
 import { draw } from '../testing/draw'
 import { chat, member, node } from '../testing/samples'
 import { NameForm } from '../webapp/Entrance'
@@ -50,14 +51,21 @@ it.each([
   ['is only a mailbox', served({ ...SERVER, serves_app: false }), true],
   ['is no server', served(undefined), true],
 ])('says only what is true of a keeper that %s', async (_, shown, cannotRead) => {
-  const { container } = await show(<Keepers chat={shown} names={names} me={shown.me} />, [shown])
+  const { container } = await show(<><Keepers chat={shown} names={names} me={shown.me} /><Encryption chat={shown} /></>, [shown])
   expect(container.textContent.includes('can’t read')).toBe(cannotRead)
+  expect(container.textContent.includes('Only members can read')).toBe(cannotRead)
 })
 
 it('uses an own mailbox without consent, unless mailboxes are disabled', () => {
   expect(usesMailbox({ network: UNASKED }, served(SERVER))).toBe(true)
   expect(usesMailbox({ network: UNASKED }, chat({ mailbox: true }))).toBe(false)
   expect(usesMailbox({ network: { ...UNASKED, mailboxes_fixed: true } }, served(SERVER))).toBe(false)
+})
+
+it('asks about public relays before an invite only if the chat uses them', async () => {
+  const { session } = await show(null, [], { networkSettings: async () => UNASKED })
+  expect(await prepareInvite(session, served(SERVER))).toBe(true)
+  expect(await prepareInvite(session, chat({ mailbox: true }))).toBe(false)
 })
 
 it('shows an own mailbox without its secret or the question about public relays', async () => {

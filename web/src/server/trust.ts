@@ -12,4 +12,6 @@ export function serverTrust(server: Server): string {
 }
 
 /** Reports whether a keeper may serve the browser app. Its offer may not have reached this device yet. */
-export const mayServeApp = (chat: Chat, keeper: Member) => keeper.server?.serves_app ?? (chat.web_app ?? '') !== ''
+const mayServeApp = (chat: Chat, keeper: Member) => keeper.server?.serves_app ?? (chat.web_app ?? '') !== ''
+
+export const mayBeReadByServer = (chat: Chat) => chat.members.some((member) => member.keeper && mayServeApp(chat, member))

@@ -76,6 +76,7 @@ export async function turnOnIfNew(session: Session, chat: Chat): Promise<void> {
 export async function prepareInvite(session: Session, chat: Chat): Promise<boolean> {
   if (chat.phase !== 'live') return true
   const settings = await loadNetwork(session)
+  if (usesMailbox({ network: settings }, chat)) return true
   if (isUnasked(settings)) return chat.mailbox !== true && !(await session.api.mailbox(chat.id)).may_change
   if (settings.mailboxes === true && isAlone(chat) && (await session.api.invites(chat.id)).invites.length === 0) await turnOn(session, chat.id)
   return true
