@@ -69,8 +69,8 @@ chat and why. In a pipe or with --verbose, standard error has logs.
                         out of the list of processes
 
 With --keeper, this node stores and relays the messages of its chats, so that
-they reach people who are never online at the same time. It has no keys and
-cannot read them. Use a profile of its own: it stays a keeper.
+they reach people who are never online at the same time. It is given no key
+to them. Use a profile of its own: it stays a keeper.
 
 If you have set a passphrase (demes node passphrase set), the node starts locked.
 Unlock it in the page or with demes node unlock. "--passphrase -" reads the
@@ -95,7 +95,7 @@ func addRunFlags(command *cobra.Command, flags *runFlags) {
 	f.StringVar(&flags.link, "link", "", "become another device of your account, with the `LINK` of demes device add")
 	f.BoolVar(&flags.byMail, "by-mail", false, "with --link: agree to mailboxes, and ask through them too")
 	f.BoolVar(&flags.openLobby, "open-lobby", false, "create a lobby if there is none, and let in everyone in your local network")
-	f.BoolVar(&flags.keeper, "keeper", false, "store and relay the messages of your chats without being able to read them")
+	f.BoolVar(&flags.keeper, "keeper", false, "store and relay the encrypted messages of your chats, without their keys")
 	f.BoolVar(&flags.noBrowser, "no-browser", false, "do not open the browser")
 	f.IntVar(&flags.port, "port", api.AnyPort, "the `PORT` of the page, on this machine only (default: 3000, or the next free one)")
 	f.StringVar(&flags.origin, "ui-origin", "", "also show the page at this `URL`, behind a proxy with TLS or an SSH tunnel")

@@ -85,7 +85,7 @@ func TestTailSaysThatAKeeperCannotRead(t *testing.T) {
 		keeper.ann = s.Add("Kim", func(c *node.Config) { c.Keeper = true })
 		keeper.ann.Enter(link)
 		keeper.serve()
-		if got := keeper.run("tail", "--once"); !strings.Contains(got, "cannot read messages") {
+		if got := keeper.run("tail", "--once"); !strings.Contains(got, "holds only encrypted messages") {
 			t.Errorf("tail says %q", got)
 		}
 	})

@@ -79,7 +79,7 @@ func (f *inviteFlags) addTo(command *cobra.Command) {
 	command.Flags().BoolVar(&f.history, "history", false, "share everybody's earlier messages too")
 	command.Flags().BoolVar(&f.withoutPast, "without-past", false, "share neither imports nor what the founder wrote alone")
 	command.MarkFlagsMutuallyExclusive("history", "without-past")
-	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one keeper join, which cannot read messages")
+	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one keeper join, which stores encrypted messages")
 	command.Flags().BoolVar(&f.message, "message", false, "print the whole invitation, also into a pipe or a file")
 	command.Flags().StringVar(&f.again, "again", "", "print this open `LINK` again, with today's members; - reads it from standard input")
 	for _, other := range []string{"uses", "expires", "history", "without-past", "keeper"} {

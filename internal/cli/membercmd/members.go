@@ -23,7 +23,8 @@ func List(p *task.Program) *cobra.Command {
 		Short: "List the members of a chat",
 		Long: `List the members of a chat: how you are connected with them, up to which message
 they have received and read the chat, and the order in which they host it.
-Keepers store and relay messages, and cannot read them.`,
+Keepers store and relay encrypted messages. Below the list, each keeper that is
+a server is named, with what it can learn.`,
 	}, func(ctx context.Context, t *task.Task) error {
 		me := choose.OwnAccount(t.Chat)
 		rows := [][]string{{"DEVICE", "NAME", "ROLE", "ONLINE", "PATH", "RTT", "RECEIVED", "READ", "HOST ORDER"}}
@@ -45,6 +46,7 @@ Keepers store and relay messages, and cannot read them.`,
 				wording.Milliseconds(m.RTTms), fmt.Sprint(m.Held), fmt.Sprint(m.Read), hostOrder(t.Chat, m.Device)})
 		}
 		t.PrintResultTable(t.Chat, rows)
+		describeServers(t)
 		if text := wording.NoHost(t.Chat); text != "" && !t.JSON {
 			t.Say(text)
 		}
@@ -52,6 +54,15 @@ Keepers store and relay messages, and cannot read them.`,
 		t.WarnOfPendingChanges()
 		return nil
 	})
+}
+
+// describeServers says which keepers are servers, and what those can learn.
+func describeServers(t *task.Task) {
+	for _, m := range t.Chat.Members {
+		if m.Server != nil && !t.JSON {
+			t.Say(fmt.Sprintf("%s is the server at %s. %s", console.Plain(m.Name), console.Plain(m.Server.Origin), wording.ServerTrust(*m.Server)))
+		}
+	}
 }
 
 // Add makes "demes member add".
@@ -88,6 +99,8 @@ func presence(m demes.MemberView) string {
 		return "cannot connect: update your DeMes"
 	case m.Incompatible:
 		return "cannot connect: has to update DeMes"
+	case m.Browser && m.Online:
+		return "yes, uses a browser" + releaseSuffixes[m.Release]
 	case m.Browser:
 		return "by mailbox, uses a browser" + releaseSuffixes[m.Release]
 	case m.Asleep:
