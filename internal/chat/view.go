@@ -47,6 +47,7 @@ func (c *Chat) View() demes.ChatView {
 	shown.Show(&v)
 	relays := c.mailbox.ProvisionalRelays(shown.Unsettled)
 	v.Mailbox, v.OwnMailbox = len(relays) > 0, demes.HasServerRelay(relays)
+	v.Linked = c.links.isLinkedBrowser()
 	v.ServerOffer = c.servers.Question()
 	v.Mail, v.Unposted = c.mailbox.State(), c.mailbox.HasUnposted()
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
@@ -186,6 +187,7 @@ func memberViews(c *Chat) []demes.MemberView {
 			Device: d.String(), Account: m.Account.String(), Name: c.roster.Name(d), Online: c.hosts.Online(d), Role: m.Role,
 			Council: c.facts.State().Votes(d), Held: c.reads.HeldBy(d), Read: c.reads.ReadBy(d), Leaving: m.Leaving,
 			History: m.History, Revoked: c.roster.IsRevoked(d), Asleep: c.hosts.IsAsleep(d), Browser: m.IsBrowser(),
+			Linkable: m.IsBrowser() && c.facts.State().LinksBrowsers(),
 		}
 		if m.Rejoined.Index != 0 {
 			at := session.TimeOf(m.Rejoined.Ms)

@@ -94,7 +94,7 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 			transport, err = openAtUsual(kept, cfg.UsualP2PPort, p2p.Config{
 				Key: key, Port: cfg.P2PPort, Handler: handler, Log: cfg.Log, Values: backed,
 				Loopback: cfg.Loopback, Public: cfg.Public, DHT: cfg.DHT, NoPortMapping: cfg.NoPortMapping,
-				KeyLog: cfg.keyLog(), Tap: cfg.tap,
+				KeyLog: cfg.keyLog(), Tap: cfg.tap, Pipes: web.pipes,
 			})
 			return transport, err
 		},

@@ -3,21 +3,28 @@ package daemon
 import (
 	"context"
 	"errors"
-	"net/http"
 
 	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/p2p/pipe"
 )
 
 // webServer is the server of demes serve --web. The zero value stands for none.
-type webServer struct{ server *server.Server }
+type webServer struct {
+	server *server.Server
+	pipes  *pipe.Listener // the transport closes it
+}
 
 func openWebServer(cfg Config) (webServer, error) {
 	if cfg.Server.Origin == "" {
 		return webServer{}, nil
 	}
+	pipes, err := pipe.NewListener(cfg.Server.Origin)
+	if err != nil {
+		return webServer{}, err
+	}
 	opened, err := server.Open(cfg.Dir, cfg.Server, cfg.Log)
-	return webServer{opened}, err
+	return webServer{opened, pipes}, err
 }
 
 // forNode returns the server as the node takes it.
@@ -42,7 +49,7 @@ func (w webServer) attach(running *openedNode) (*openedNode, error) {
 	}
 	closeNode := running.close
 	running.close = func(ctx context.Context) error { return errors.Join(closeNode(ctx), w.close()) }
-	if err := w.server.Listen(http.NotFoundHandler()); err != nil {
+	if err := w.server.Listen(w.pipes); err != nil {
 		return nil, errors.Join(err, running.leave())
 	}
 	return running, nil

@@ -122,3 +122,21 @@ func (s *State) decodeKeeper(m *wire.KeeperState) (*Keeper, error) {
 		By: demes.AccountID(wire.HashOf(m.GetBy())),
 	}, nil
 }
+
+// LinksBrowsers reports whether browsers can dial the keeper.
+func (k *Keeper) LinksBrowsers() bool { return wire.PipeAddress(k.Addresses) != "" }
+
+// LinksBrowsers reports whether the chat has a keeper that browsers can dial.
+func (s *State) LinksBrowsers() bool {
+	for _, k := range s.Keepers {
+		if k.LinksBrowsers() {
+			return true
+		}
+	}
+	return false
+}
+
+// IsMailOnly reports whether a member can have no links: it is a browser, and the chat has no server.
+func (s *State) IsMailOnly(d demes.DeviceID) bool {
+	return s.Members[d].IsBrowser() && !s.LinksBrowsers()
+}

@@ -231,6 +231,7 @@ func trimAddresses(all []string) []string {
 	if wire.IsBrowser(all) {
 		return nil
 	}
+	all = wire.WithoutPipes(all) // a browser joins by mail
 	if len(all) <= maxLinkAddresses {
 		return all
 	}

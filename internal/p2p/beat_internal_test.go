@@ -39,7 +39,7 @@ func TestWhenSilenceEndsALink(t *testing.T) {
 		"a link that sleeps":               {wire.NoBeat, []uint32{wire.NoBeat, wire.NoBeat}, never},
 		"a wait for the host that gave up": {wire.NoBeat, []uint32{wire.NoBeat, wire.FastBeat, wire.NoBeat}, 11 * time.Second},
 	} {
-		p, begin := &pair{}, time.Now()
+		p, begin := &pair{t: &Transport{}}, time.Now()
 		b := &heartbeats{link: &link{pair: p}, remoteInterval: c.theirs, end: time.NewTimer(never)}
 		for i, wish := range c.ours {
 			p.interval = wish

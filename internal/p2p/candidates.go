@@ -43,6 +43,9 @@ const (
 // candidateAddresses lists the addresses at which this node may be dialled. Addresses observed by other nodes come
 // first, because hole punching must use the external address that the NAT has assigned.
 func (t *Transport) candidateAddresses() []string {
+	if t.isBrowser {
+		return nil
+	}
 	var out []string
 	for _, addr := range t.reach.Observed() {
 		out = append(out, addr.String())
@@ -59,7 +62,7 @@ func (t *Transport) candidateAddresses() []string {
 // also holds this node's clock, whether it offers relaying, and the peer's address as seen from here.
 func (t *Transport) addressMessageFor(conn network.Conn) []byte {
 	w := &wire.Ways{Addresses: t.candidateAddresses(), Relays: t.reach.Relays(), ClockMs: time.Now().UnixMilli()}
-	if !address.Relayed(conn.RemoteMultiaddr()) {
+	if !address.Relayed(conn.RemoteMultiaddr()) && !address.IsPipe(conn.RemoteMultiaddr()) {
 		w.Seen = conn.RemoteMultiaddr().String()
 	}
 	return wire.Marshal(w)
@@ -135,13 +138,14 @@ func (p *pair) applyAddressMessage(conn network.Conn, w *wire.Ways) {
 }
 
 // redialAddresses lists the addresses at which to dial the peer next time. The remote address of conn comes first
-// if this node dialled it directly; the advertised addresses follow.
+// if this node dialled it directly; the advertised addresses follow. Of those a pipe is first, because the list gets
+// truncated on its way into the log.
 func (p *pair) redialAddresses(conn network.Conn, advertised []ma.Multiaddr) []string {
 	var out []string
 	if at := conn.RemoteMultiaddr(); conn.Stat().Direction == network.DirOutbound && !address.Relayed(at) {
 		out = append(out, at.String())
 	}
-	for _, addr := range advertised {
+	for _, addr := range slices.Concat(ma.FilterAddrs(advertised, address.IsPipe), advertised) {
 		if text := addr.String(); !slices.Contains(out, text) {
 			out = append(out, text)
 		}
@@ -215,16 +219,17 @@ func (p *pair) dialDirect(ctx context.Context) {
 
 // relayAddressesFor returns up to maxRelayRoutes addresses at which to dial a peer through a relay. It builds them
 // from the directly connected members that offer relaying, whether or not the peer is known to use those relays.
-func (t *Transport) relayAddressesFor(id peer.ID) (out []ma.Multiaddr) {
+func (t *Transport) relayAddressesFor(to *pair) (out []ma.Multiaddr) {
 	for _, p := range t.allPairs() {
 		if len(out) == maxRelayRoutes {
 			break
 		}
 		conn := p.directConn()
-		if p.id == id || conn == nil {
+		if p == to || conn == nil {
 			continue
 		}
-		if !p.isRelay() || p.sleeps() {
+		isOutOfReach := to.hasBrowser() && !p.isServer()
+		if !p.isRelay() || p.sleeps() || isOutOfReach {
 			continue
 		}
 		if addr, err := ma.NewMultiaddr(fmt.Sprintf("%s/p2p/%s/p2p-circuit", conn.RemoteMultiaddr(), p.id)); err == nil {

@@ -14,6 +14,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -137,7 +138,8 @@ func (d *dialer) runAttempt() {
 // nextDelay returns how long to wait before the next dial attempt.
 func (d *dialer) nextDelay() time.Duration {
 	linked, relayedOnly := d.pair.linked()
-	rare := d.pair.beatInterval() == wire.RareBeat
+	isOwnServer := d.pair.t.isBrowser && slices.ContainsFunc(d.addresses(), address.IsPipe) // all other links need it
+	rare := d.pair.beatInterval() == wire.RareBeat && !isOwnServer
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	c := d.policy
@@ -212,9 +214,12 @@ func (d *dialer) reconnect(ctx context.Context, c dialPolicy) {
 	if len(c.via) > 0 && (d.dialThrough(ctx, c.via) || early) {
 		return
 	}
+	if p.hasBrowser() {
+		limit = libhost.BrowserDialTimeout
+	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	d.dial(ctx, append(d.addresses(), p.t.relayAddressesFor(p.id)...))
+	d.dial(ctx, append(d.addresses(), p.t.relayAddressesFor(p)...))
 }
 
 // dial connects to the peer at the given addresses or those in libp2p's peerstore, and sets up a link on success.
@@ -230,7 +235,7 @@ func (d *dialer) dial(ctx context.Context, addrs []ma.Multiaddr) {
 		t.log.Debug("dial failed", "device", d.pair.device.Short(), "err", err)
 		return
 	}
-	t.handler.Reached(d.pair.device)
+	d.pair.reportReached()
 	t.linkOf(conn)
 }
 
@@ -318,11 +323,11 @@ func (d *dialer) addresses() []ma.Multiaddr {
 }
 
 // isDialled reports whether this node tries to reach the peer. It does not if no chat has an address for it, as for a
-// former member.
+// former member. A pair with a browser does not count, because only a server can connect it.
 func (d *dialer) isDialled() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return len(d.known) > 0 && !d.policy.noDial
+	return len(d.known) > 0 && !d.policy.noDial && !d.pair.hasBrowser()
 }
 
 // The addresses of one device are dialled addressStep apart for each dial in progress, but at most maxAddressStep

@@ -127,6 +127,6 @@ func (d *dialer) dialThrough(ctx context.Context, relays []demes.DeviceID) bool 
 		t.log.Debug("dial through a minder failed", "device", d.pair.device.Short(), "minder", relay.device.Short(), "err", err)
 		return false
 	}
-	t.handler.Reached(d.pair.device)
+	d.pair.reportReached()
 	return true
 }

@@ -5,7 +5,7 @@
 // direction, and a separate stream of heartbeats, which report liveness, the current hosts and the round-trip
 // time. The package finds routes by itself: package discovery supplies the addresses of members and packages nat and
 // holepunch traverse routers (reach.go, punch.go), when package outreach permits it (outside.go). A sleeping node has its links
-// relayed by one member, and sends no heartbeats (sleep.go).
+// relayed by one member, and sends no heartbeats (sleep.go). A browser has its links relayed by a server (browser.go).
 //
 // All input from a peer is bounded before it is stored, and a device that is not a peer can use only the join
 // protocol. The package does not interpret frames, and does not choose its peers: the caller of SetPeers does.
@@ -37,6 +37,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
+	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/p2p/admission"
 	"github.com/demes-chat/demes/internal/p2p/discovery"
 	"github.com/demes-chat/demes/internal/p2p/faults"
@@ -46,6 +47,7 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/nat"
 	"github.com/demes-chat/demes/internal/p2p/outreach"
 	"github.com/demes-chat/demes/internal/p2p/packets"
+	"github.com/demes-chat/demes/internal/p2p/pipe"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -112,6 +114,10 @@ type Config struct {
 	// Reachable declares that this node is publicly reachable (a public address or a forwarded port). It then relays
 	// for members without waiting for a successful probe.
 	Reachable bool
+	// Pipes, if not nil, makes this node a server: it accepts browsers there, and relays for members.
+	Pipes *pipe.Listener
+	// Browser restricts the node to dialling servers, and circuits through them. It opens no port.
+	Browser bool
 
 	// KeyLog, if not nil, receives the keys of all connections in the NSS key log format.
 	KeyLog io.Writer
@@ -127,6 +133,8 @@ type Transport struct {
 	self           demes.DeviceID
 	key            ed25519.PrivateKey
 	port           int
+	isBrowser      bool
+	isPaused       atomic.Bool
 	session        uint64
 	serial         atomic.Uint64
 	host           host.Host
@@ -175,7 +183,7 @@ func Open(cfg Config) (*Transport, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open transport: %w", err)
 	}
-	port, err := libhost.FreePort(cfg.Port, cfg.Loopback)
+	port, err := cfg.choosePort()
 	if err != nil {
 		return nil, err
 	}
@@ -184,7 +192,7 @@ func Open(cfg Config) (*Transport, error) {
 		return nil, fmt.Errorf("open transport: %w", err)
 	}
 	t := &Transport{
-		log: cfg.Log, handler: cfg.Handler, tap: cfg.Tap, key: cfg.Key, port: port,
+		log: cfg.Log, handler: cfg.Handler, tap: cfg.Tap, key: cfg.Key, port: port, isBrowser: cfg.Browser,
 		session: binary.BigEndian.Uint64(random[:]) | 1,
 		faults:  faults.NewTable(),
 		pairs:   make(map[demes.DeviceID]*pair),
@@ -202,7 +210,7 @@ func Open(cfg Config) (*Transport, error) {
 		Faults: t.faults, Spawn: t.spawn, Begin: t.beginWork, Done: t.work.Done,
 	})
 	t.sockets = libhost.NewSockets(func(packet []byte, from netip.AddrPort) {
-		if t.dht != nil {
+		if address.HasSockets && t.dht != nil {
 			t.dht.Receive(packet, from)
 		}
 	}, t.knockListeners.handleKnock, func(from netip.AddrPort) { t.puncher.HandleProbe(from) })
@@ -212,12 +220,12 @@ func Open(cfg Config) (*Transport, error) {
 	}
 	t.settings = outreach.OpenSettings(cfg.Values, len(cfg.DHT) > 0, cfg.mayMapPorts())
 	t.policy = outreach.New(t.self, outreachNode{t.sleep}, t.settings, t.log)
-	if len(cfg.DHT) > 0 {
+	if address.HasSockets && len(cfg.DHT) > 0 {
 		t.dht = t.newDHT(cfg)
 	}
 	if t.host, err = libhost.New(libhost.Config{
 		Key: key, Port: port, Loopback: cfg.Loopback, Gater: t.gater, Rank: t.rankAddresses, KeyLog: cfg.KeyLog, Sockets: t.sockets, Circuits: &t.circuits,
-		Lifelines: &t.lifelines,
+		Lifelines: &t.lifelines, Pipes: cfg.Pipes, Browser: cfg.Browser,
 	}); err != nil {
 		t.cancel()
 		return nil, err
@@ -240,7 +248,7 @@ func (t *Transport) start(cfg Config) error {
 		return err
 	}
 	t.joins = newJoinServer(t)
-	t.lan = discovery.NewMDNS(discovery.MDNSConfig{Host: t.host, Off: cfg.Loopback, Log: t.log, Spawn: t.spawn, Found: t.handleLANPeer, HasMissingPeer: t.needsLANDiscovery})
+	t.lan = discovery.NewMDNS(discovery.MDNSConfig{Host: t.host, Off: cfg.Loopback || cfg.Browser, Log: t.log, Spawn: t.spawn, Found: t.handleLANPeer, HasMissingPeer: t.needsLANDiscovery})
 	t.reach = t.newReach(cfg)
 	t.host.SetStreamHandler(framesProtocol, func(s network.Stream) {
 		if l := t.linkOf(s.Conn()); l != nil {
@@ -284,7 +292,7 @@ func (t *Transport) start(cfg Config) error {
 	t.gater.SetOpen(true)
 	t.spawn(t.sleep.run)
 	t.spawn(func() { t.lan.RotateNames(t.ctx) })
-	if t.dht != nil {
+	if address.HasSockets && t.dht != nil {
 		t.spawn(func() { t.dht.Run(t.ctx) })
 	}
 	return nil
@@ -313,10 +321,11 @@ func (t *Transport) evictStranger(id peer.ID) {
 	}
 }
 
-// isCut reports whether a simulated network fault currently disconnects this node from a peer.
+// isCut reports whether a pause or a simulated network fault currently disconnects this node from a peer.
 func (t *Transport) isCut(id peer.ID) bool {
 	device, err := libhost.DeviceOf(id)
-	return err == nil && t.faults.Cuts(device)
+	hasFault := err == nil && t.faults.Cuts(device)
+	return hasFault || t.isPaused.Load()
 }
 
 // SetPeers replaces the set of devices to which the transport stays connected. The map gives each device's known
@@ -344,6 +353,7 @@ func (t *Transport) SetPeers(peers map[demes.DeviceID][]string) {
 			t.pairs[device] = p
 			added = append(added, p)
 		}
+		p.isBrowser.Store(wire.IsBrowser(texts))
 		if p.dialer.setKnownAddresses(texts) {
 			better = append(better, p)
 		}
@@ -514,5 +524,14 @@ func (t *Transport) Queued() (bytes int) {
 // mayMapPorts reports whether the configuration allows port mapping at the router.
 func (cfg Config) mayMapPorts() bool {
 	knownReachable := cfg.Reachable || cfg.Public != ""
-	return !cfg.Loopback && !cfg.NoPortMapping && !knownReachable
+	hasRouter := !cfg.Loopback && !cfg.Browser
+	return hasRouter && !cfg.NoPortMapping && !knownReachable
+}
+
+// choosePort returns the port on which the node is to listen, or 0 for a browser.
+func (cfg Config) choosePort() (int, error) {
+	if cfg.Browser || !address.HasSockets {
+		return 0, nil
+	}
+	return libhost.FreePort(cfg.Port, cfg.Loopback)
 }

@@ -38,6 +38,7 @@ type pair struct {
 	signal signaller
 	done   chan struct{} // closed when the peer is removed
 
+	isBrowser     atomic.Bool                // the peer is one, according to SetPeers
 	sleepMode     atomic.Bool                // one of the two sleeps, and the other knows it
 	sleepState    atomic.Pointer[wire.Sleep] // the state sent to the peer; nil: none
 	lastPulseLoss atomic.Pointer[pulseLoss]
@@ -88,12 +89,12 @@ func (p *pair) hasLinkThrough(relays []demes.DeviceID) bool {
 	})
 }
 
-// addLink creates a link for a connection. It returns nil if the peer has been removed or has maxLinks links. t.mu
-// must be held.
+// addLink creates a link for a connection. It returns nil if the peer has been removed or has maxLinks links, and
+// during a pause. t.mu must be held.
 func (p *pair) addLink(conn network.Conn) *link {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.removed || len(p.links) >= maxLinks {
+	if p.removed || p.t.isPaused.Load() || len(p.links) >= maxLinks {
 		return nil
 	}
 	l := newLink(p, conn)
@@ -390,6 +391,9 @@ func (p *pair) beatNow() {
 func (p *pair) beatInterval() uint32 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.hasBrowser() { // its only thread is often busy for longer than a fast interval
+		return max(p.interval, wire.SlowBeat)
+	}
 	return p.interval
 }
 
@@ -408,6 +412,9 @@ func (p *pair) directConn() network.Conn {
 // knownAddresses lists the peer's addresses, at most wire.MaxAddresses. The address at which l was dialled comes
 // first, then the addresses that the peer advertises.
 func (p *pair) knownAddresses(l *link) []string {
+	if p.isBrowser.Load() {
+		return nil
+	}
 	var addrs []ma.Multiaddr
 	if l.dialled {
 		addrs = append(addrs, l.conn.RemoteMultiaddr())

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quic-go/quic-go"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes/internal/p2p/libhost"
@@ -112,8 +111,8 @@ type pulseLoss struct {
 type keepAlive struct {
 	link  *link
 	sleep *sleep
-	quic  *quic.Conn     // nil for TCP and relayed links
-	from  netip.AddrPort // expected source of knocks
+	quic  *libhost.QUICConn // nil for TCP and relayed links
+	from  netip.AddrPort    // expected source of knocks
 
 	running  bool
 	isCaller bool

@@ -30,6 +30,9 @@ func (t *Transport) newReach(cfg Config) *nat.Reach {
 	if cfg.mayMapPorts() {
 		reach.WantsPort, reach.PortMappingPaused = t.policy.WantsPortMapping, t.policy.PortMappingPaused
 	}
+	if cfg.Pipes != nil {
+		reach.Pipe = cfg.Pipes.Multiaddr()
+	}
 	reach.Sleep = t.sleep
 	return nat.New(t.ctx, reach)
 }
@@ -42,11 +45,11 @@ func (m natMembers) Announce()                { m.t.announceAddresses() }
 func (m natMembers) HandleMove()              { m.t.handleAddressChange() }
 func (m natMembers) HandleNewRelay()          { m.t.redialDisconnected() }
 
-// Links lists the direct connections to members, omitting members in low-power mode.
+// Links lists the direct connections to members, omitting browsers and members in low-power mode.
 func (m natMembers) Links() (links []nat.Link) {
 	for _, p := range m.t.allPairs() {
-		if conn := p.directConn(); conn != nil && !p.sleeps() {
-			links = append(links, nat.Link{Conn: conn, Relays: p.isRelay()})
+		if conn := p.directConn(); conn != nil && !p.sleeps() && !p.isBrowser.Load() {
+			links = append(links, nat.Link{Conn: conn, Relays: p.isRelay(), IsServer: p.isServer()})
 		}
 	}
 	return links
@@ -98,6 +101,9 @@ func (t *Transport) handleAddressChange() {
 // relayed. A link that is relayed on purpose, to save power, does not count.
 func (t *Transport) needsLANDiscovery() bool {
 	return slices.ContainsFunc(t.allPairs(), func(p *pair) bool {
+		if p.hasBrowser() {
+			return false
+		}
 		linked, relayedOnly := p.linked()
 		return !linked || relayedOnly && !p.dialer.currentPolicy().keepRelayed
 	})

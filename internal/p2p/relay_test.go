@@ -31,14 +31,19 @@ type device struct {
 
 func newDevice(t testing.TB, reachable bool) *device {
 	t.Helper()
+	return openDevice(t, p2p.Config{Reachable: reachable})
+}
+
+// openDevice starts a transport on loopback, with a new key.
+func openDevice(t testing.TB, cfg p2p.Config) *device {
+	t.Helper()
 	_, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	d := &device{Recorder: transporttest.NewRecorder(), id: demes.DeviceID(key.Public().(ed25519.PublicKey))}
-	d.Transport, err = p2p.Open(p2p.Config{
-		Key: key, Handler: d.Recorder, Log: testLog(), Loopback: true, Reachable: reachable,
-	})
+	cfg.Key, cfg.Handler, cfg.Log, cfg.Loopback = key, d.Recorder, testLog(), true
+	d.Transport, err = p2p.Open(cfg)
 	if err != nil {
 		t.Fatalf("open: %v", err)
 	}

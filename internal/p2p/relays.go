@@ -76,7 +76,7 @@ func (m *sleepRelays) eligiblePeers(views []peerView) map[demes.DeviceID]peerVie
 	fit, unfit := map[demes.DeviceID]peerView{}, map[demes.DeviceID]*link{}
 	for _, view := range views {
 		switch {
-		case view.link == nil:
+		case view.link == nil, view.isBrowser.Load():
 		case m.unfit[view.device] == view.link || m.hasProvedUnusable(view):
 			unfit[view.device] = view.link
 		case view.remoteState.GetKnows():

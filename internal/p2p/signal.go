@@ -71,6 +71,9 @@ func (s *signaller) fill(w *wire.Ways) {
 // or nil to begin. send is called later, from another goroutine, if this node has a signal for the peer. A sleeping
 // node takes no part.
 func (t *Transport) Signal(device demes.DeviceID, received *wire.Ways, send func(*wire.Ways)) {
+	if !address.HasSockets {
+		return
+	}
 	p := t.pairOf(device)
 	if p == nil || !p.wantsLink() || t.sleep.IsAsleep() {
 		return

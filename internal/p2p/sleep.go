@@ -152,6 +152,9 @@ func (s *sleep) reconcile() (wait time.Duration) {
 	a.relayState.idle = a.power.IsAsleep()
 	for _, seen := range a.peers {
 		c := a.dialPolicyFor(seen)
+		if seen.hasBrowser() {
+			c = c.withBrowser()
+		}
 		courses[seen.pair] = c
 		a.relayState.idle = a.relayState.idle && (seen.link != nil || c.noDial)
 	}

@@ -6,53 +6,43 @@ import (
 	"errors"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/p2p"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// unconnected is a node.Transport that reaches nobody.
-type unconnected struct{}
+// membersOnly is the transport without joins, because a server relays only between members.
+type membersOnly struct{ *p2p.Transport }
 
-var errUnconnected = errors.New("the browser app has no direct connections")
+var errJoinsByMail = errors.New("the browser app joins only by mail")
 
-func (unconnected) Join(context.Context, wire.Target, []byte) ([]byte, demes.DeviceID, error) {
-	return nil, demes.DeviceID{}, errUnconnected
+func (membersOnly) Join(context.Context, wire.Target, []byte) ([]byte, demes.DeviceID, error) {
+	return nil, demes.DeviceID{}, errJoinsByMail
 }
 
-func (unconnected) OpenFiles(context.Context, demes.DeviceID) (wire.Stream, error) {
-	return nil, errUnconnected
-}
-
-// Settings reports that the DHT and port mapping are off for good.
-func (unconnected) Settings() demes.NetworkSettings {
-	return demes.NetworkSettings{DHTFixed: true, PortMappingFixed: true}
-}
-
-func (unconnected) Network(context.Context) demes.NetworkView {
+// Network reports nothing: a browser has no port or router.
+func (membersOnly) Network(context.Context) demes.NetworkView {
 	return demes.NetworkView{Open: []string{}}
 }
 
-func (unconnected) Send(demes.DeviceID, []byte) bool                         { return false }
-func (unconnected) Queued() int                                              { return 0 }
-func (unconnected) LimitFiles(int, int) (sent, got int64)                    { return 0, 0 }
-func (unconnected) Addresses() []string                                      { return nil }
-func (unconnected) PeerID() string                                           { return "" }
-func (unconnected) ChangeSettings(demes.NetworkChange) error                 { return nil }
-func (unconnected) Path(demes.DeviceID) (relay demes.DeviceID, relayed bool) { return relay, false }
-func (unconnected) IsUnreachable(demes.DeviceID) bool                        { return false }
-func (unconnected) Seek(context.Context, []*wire.Rendezvous) bool            { return false }
-func (unconnected) Close() error                                             { return nil }
+func (membersOnly) ChangeSettings(demes.NetworkChange) error                            { return nil }
+func (membersOnly) Seek(context.Context, []*wire.Rendezvous) bool                       { return false }
+func (membersOnly) SetInvites([]wire.OpenInvite)                                        {}
+func (membersOnly) Expect(context.Context, ed25519.PublicKey)                           {}
+func (membersOnly) FindMembers(context.Context, ed25519.PublicKey, func(*wire.Contact)) {}
 
-func (unconnected) SetPeers(map[demes.DeviceID][]string)                                {}
-func (unconnected) SetHosting(demes.DeviceID, []*wire.Hosting)                          {}
-func (unconnected) SetBeatInterval(demes.DeviceID, uint32)                              {}
-func (unconnected) SetPower(demes.Power)                                                {}
-func (unconnected) SetRosters([]wire.Roster)                                            {}
-func (unconnected) SetNeeds(map[demes.DeviceID]wire.Need)                               {}
-func (unconnected) SetRendezvous([]string)                                              {}
-func (unconnected) SetInvites([]wire.OpenInvite)                                        {}
-func (unconnected) SetFaults([]wire.Fault)                                              {}
-func (unconnected) NetworkChanged()                                                     {}
-func (unconnected) SendPacket(demes.DeviceID, []byte, bool)                             {}
-func (unconnected) Expect(context.Context, ed25519.PublicKey)                           {}
-func (unconnected) Signal(demes.DeviceID, *wire.Ways, func(*wire.Ways))                 {}
-func (unconnected) FindMembers(context.Context, ed25519.PublicKey, func(*wire.Contact)) {}
+// openTransport starts the node's transport. p.mu must be held, or p not be shared yet.
+func (p *profile) openTransport(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
+	transport, err := p2p.Open(p2p.Config{Key: key, Handler: handler, Log: p.cfg.Log, Browser: true})
+	if err != nil {
+		return nil, err
+	}
+	transport.SetPaused(p.isHidden.Load())
+	p.transport = transport
+	return membersOnly{transport}, nil
+}
+
+// applyVisibility pauses the transport of a hidden page, and resumes that of a visible one.
+func (p *profile) applyVisibility() {
+	p.withNode(func(*node.Node) { p.transport.SetPaused(p.isHidden.Load()) })
+}

@@ -1,5 +1,5 @@
 // Package webapp runs a node inside a browser: the same node, store and API as the installed program, compiled to
-// WebAssembly. It has no connections to other devices, so everything travels by mail.
+// WebAssembly. It has links only through a chat's server. Without one, everything travels by mail.
 //
 //	page ─ MessagePort ─▶ worker ─▶ bridge_js.go ─▶ api ─▶ node ─▶ store ─▶ the worker's file system ─▶ OPFS
 //
@@ -12,6 +12,7 @@ import (
 	"crypto/rand"
 	"log/slog"
 	"net/http"
+	"strings"
 
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/node"
@@ -32,6 +33,11 @@ type Config struct {
 	// TrialRelays replace the suggested relays, and allow relays on this machine. A published site has none.
 	TrialRelays []string
 	Log         *slog.Logger
+}
+
+// isTrial reports whether relays may be on this machine. Without TLS, a browser runs the app only from localhost.
+func (cfg Config) isTrial() bool {
+	return len(cfg.TrialRelays) > 0 || strings.HasPrefix(cfg.Home, "http://")
 }
 
 // App is a running node with its API.
@@ -81,8 +87,15 @@ func (a *App) authorize(r *http.Request) *http.Request {
 // NetworkChanged retries unreachable relays at once, and checks that the open connections are alive.
 func (a *App) NetworkChanged() { a.profile.withNode((*node.Node).NetworkChanged) }
 
+// SetHidden drops the links while the page is hidden, because members send pushes only with letters. It does not block.
+func (a *App) SetHidden(hidden bool) {
+	a.profile.isHidden.Store(hidden)
+	go a.profile.applyVisibility()
+}
+
 // FlushMail posts at once what waits for a later letter.
 func (a *App) FlushMail() {
+	a.profile.applyVisibility() // first, because linked members get no letters
 	a.profile.withNode(func(n *node.Node) { go n.FlushMail(context.Background()) })
 }
 

@@ -50,6 +50,7 @@ import { webappHonest } from './webapp/honest.mjs'
 import { webappKills } from './webapp/kills.mjs'
 import { webappReleases } from './webapp/releases.mjs'
 import { webappSafari } from './webapp/safari.mjs'
+import { webappServer } from './webapp/server.mjs'
 import { invitation, workflow } from './workflow.mjs'
 
 /** The longest ones first. */
@@ -64,7 +65,7 @@ const PLAN = {
   resisting: [media],
   webkit: [safari],
 }
-const WEBAPP_TESTS = [webappGuest, webappFaults, webappAlone, webappKills, webappEntrance, webappHonest, webappReleases]
+const WEBAPP_TESTS = [webappGuest, webappFaults, webappServer, webappAlone, webappKills, webappEntrance, webappHonest, webappReleases]
 const WEBAPP_PLAN = { firefox: [webappAlone, webappGuest], chromium: WEBAPP_TESTS, webkit: [webappSafari] }
 /** Ends a test that takes no step for this long: it waits for something without a limit of its own, such as a pressed key. */
 const STALLED_MS = 300_000

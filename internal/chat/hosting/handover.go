@@ -105,6 +105,7 @@ func (h *Hosting) StepHandoverAsk(from demes.DeviceID, m *wire.HandoverAsk) erro
 // startHandover begins to transfer Raft leadership to a device.
 func (h *Hosting) startHandover(to demes.DeviceID, cause wire.HostRecord_Cause) {
 	h.successor, h.successorAt, h.cause = to, h.facts.Now().Mono, cause
+	h.isByMail = h.facts.State().Members[h.facts.Self()].IsBrowser() && !h.peers.SameLine(to)
 	h.continueHandover()
 	h.hosts.ScheduleDuties(0)
 }
@@ -126,8 +127,7 @@ func (h *Hosting) continueHandover() bool {
 	if h.successor.IsZero() {
 		return false
 	}
-	byMail := h.facts.State().Members[h.facts.Self()].IsBrowser()
-	isReachable := byMail || h.peers.SameLine(h.successor)
+	isReachable := h.isByMail || h.peers.SameLine(h.successor)
 	if h.facts.Now().Mono-h.successorAt > HandoverTimeout || !isReachable || h.voters.isLeaving(h.successor) {
 		h.successor = demes.DeviceID{}
 		return false
@@ -146,7 +146,7 @@ func (h *Hosting) continueHandover() bool {
 		return false // adjustCouncil gives it a vote
 	case !slices.Equal(h.facts.State().Council, []demes.DeviceID{h.successor}):
 		return h.voters.announceCouncil([]demes.DeviceID{h.successor})
-	case byMail:
+	case h.isByMail:
 		_ = g.PassVote(h.facts.Now(), h.successor) // the next call retries
 		return true
 	}

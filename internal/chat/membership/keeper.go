@@ -83,6 +83,13 @@ type advertisement struct {
 	publishedAt int64 // Mono ms when this device last published its addresses; 0: never
 }
 
+// isCoveredBy reports whether the addresses in the log have the keeper's preferred one, and agree on that for browsers.
+func (a *advertisement) isCoveredBy(logged []string) bool {
+	direct := wire.WithoutPipes(a.addresses)
+	hasPreferred := len(direct) == 0 || slices.Contains(logged, direct[0])
+	return hasPreferred && wire.PipeAddress(logged) == wire.PipeAddress(a.addresses)
+}
+
 // RecordKeeperAddresses stores the network addresses that a keeper (storage-only peer) advertises, so that the
 // Raft leader can write them to the log. It does nothing if the addresses are invalid or the device is not a
 // keeper.
@@ -108,7 +115,7 @@ func (js *JoinServer) PublishKeeperAddresses() {
 	maps.DeleteFunc(js.keeperAddresses, func(device demes.DeviceID, _ *advertisement) bool { return js.facts.State().Keepers[device] == nil })
 	for _, device := range demes.SortedDevices(js.keeperAddresses) {
 		p := js.keeperAddresses[device]
-		if slices.Contains(js.facts.State().Keepers[device].Addresses, p.addresses[0]) {
+		if p.isCoveredBy(js.facts.State().Keepers[device].Addresses) {
 			continue
 		}
 		at := p.since + KeeperAddressDelay

@@ -58,13 +58,13 @@ func FileWait(f demes.FileView) string {
 }
 
 // LeftOut says who does not get a file of some size by mail. It is empty if everybody who is offline does. isForGood is
-// set if one of them uses a browser, and so never gets it.
+// set if one of them uses a browser in a chat without a server, and so never gets it.
 func LeftOut(chat demes.ChatView, size int64) (words string, isForGood bool) {
 	var browsers, others, sentences []string
 	for _, m := range chat.Members {
 		switch {
 		case m.MailLimit == 0 || size <= m.MailLimit:
-		case m.Browser:
+		case m.Browser && !m.Linkable:
 			browsers = append(browsers, m.Name)
 		default:
 			others = append(others, m.Name)

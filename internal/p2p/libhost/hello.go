@@ -1,3 +1,5 @@
+//go:build !js
+
 package libhost
 
 import (
@@ -62,7 +64,7 @@ const handshakeTimeout = 5 * time.Second
 // returns nil if addr cannot be dialled directly.
 func HandshakeFor(key ed25519.PrivateKey, addr ma.Multiaddr) func(context.Context) (peer.ID, error) {
 	hostPort, ok := address.HostPort(addr)
-	if !ok || address.Relayed(addr) {
+	if !ok || address.Relayed(addr) || address.IsPipe(addr) {
 		return nil
 	}
 	if _, err := addr.ValueForProtocol(ma.P_QUIC_V1); err == nil {

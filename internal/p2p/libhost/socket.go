@@ -1,3 +1,5 @@
+//go:build !js
+
 package libhost
 
 import (
@@ -143,12 +145,6 @@ func (s *Sockets) Knock(local net.Addr, to netip.AddrPort) {
 	if at, has := s.all.Load(socketName{from.AddrPort().Port(), to.Addr().Is6()}); has {
 		_, _ = at.(*socket).connTo(to).WriteToUDPAddrPort([]byte(knock), to)
 	}
-}
-
-// Unmapped converts a UDP address to a netip.AddrPort, turning an IPv4-mapped IPv6 address into IPv4.
-func Unmapped(addr *net.UDPAddr) netip.AddrPort {
-	at := addr.AddrPort()
-	return netip.AddrPortFrom(at.Addr().Unmap(), at.Port())
 }
 
 // Send sends a raw, non-QUIC packet from the socket on which the node accepts connections.

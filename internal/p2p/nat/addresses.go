@@ -36,6 +36,7 @@ func (r *Reach) Addresses() []string {
 	for _, addr := range r.public {
 		add(addr, address.RankNamed)
 	}
+	add(r.pipe, address.RankNamed)
 	confirmed, guesses := r.externalAddresses()
 	for _, addr := range confirmed {
 		add(addr, address.RankPublic)

@@ -71,8 +71,9 @@ func (awake) MayConnect(_, _ peer.ID) bool { return false }
 
 // Link is a direct connection to a member.
 type Link struct {
-	Conn   network.Conn
-	Relays bool // the member offers to relay connections
+	Conn     network.Conn
+	Relays   bool // the member offers to relay connections
+	IsServer bool // browsers reach this node only through that member
 }
 
 // Config configures a Reach.
@@ -88,6 +89,8 @@ type Config struct {
 	// declares the same without an address.
 	Public    string
 	Reachable bool
+	// Pipe is the address at which browsers dial this node, or nil. A node that has one relays for members.
+	Pipe ma.Multiaddr
 	// WantsPort reports whether a port mapping is wanted; nil disables port mapping.
 	WantsPort func() bool
 	// PortMappingPaused reports whether requests to the router are suspended; nil: never.
@@ -111,6 +114,7 @@ type Reach struct {
 
 	always         bool           // the user has declared this node publicly reachable
 	public         []ma.Multiaddr // the addresses that the user has configured, if any
+	pipe           ma.Multiaddr
 	router         router
 	events         event.Subscription
 	wake           chan struct{} // triggers a check of the relay reservations
@@ -135,11 +139,11 @@ func New(ctx context.Context, cfg Config) *Reach {
 	r := &Reach{
 		ctx: ctx, host: cfg.Host, port: cfg.Port, members: cfg.Members, log: cfg.Log, spawn: cfg.Spawn,
 		maxConns: cfg.MaxConns, maxAddressConns: cfg.MaxAddressConns,
-		always: cfg.Reachable || cfg.Public != "", public: publicAddresses(cfg.Public, cfg.Port),
+		always: cfg.Reachable || cfg.Public != "", public: publicAddresses(cfg.Public, cfg.Port), pipe: cfg.Pipe,
 		sleep: cmp.Or[Sleep](cfg.Sleep, awake{}),
 		wake:  make(chan struct{}, 1), networkChanged: make(chan struct{}, 1), reserved: make(map[peer.ID]reservation),
 	}
-	if cfg.WantsPort != nil {
+	if address.HasSockets && cfg.WantsPort != nil {
 		r.router = r.newRouter(cfg.WantsPort, cfg.PortMappingPaused)
 	}
 	return r
@@ -154,12 +158,10 @@ func (r *Reach) Start() (err error) {
 		return fmt.Errorf("watch addresses: %w", err)
 	}
 	r.startRelay()
-	if r.always {
+	if r.always || r.pipe != nil {
 		r.offerRelay()
 	}
-	for _, mapper := range r.router.mappers() {
-		r.spawn(func() { mapper.Run(r.ctx) })
-	}
+	r.startMappers()
 	r.spawn(r.drainEvents)
 	r.spawn(func() { address.Watch(r.ctx, time.Now, r.localFingerprint, r.networkChanged, r.HandleMove) })
 	r.spawn(r.maintain)

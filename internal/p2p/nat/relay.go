@@ -14,6 +14,8 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/relay"
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/util"
 	ma "github.com/multiformats/go-multiaddr"
+
+	"github.com/demes-chat/demes/internal/p2p/address"
 )
 
 const (
@@ -75,6 +77,9 @@ func (r *Reach) offerRelay() {
 // startRelay starts this node's circuit relay service, unless it is already running. At first the service relays
 // only to members in low-power mode; offerRelay opens it to all members.
 func (r *Reach) startRelay() {
+	if !address.HasSockets {
+		return
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.service != nil {
@@ -128,10 +133,11 @@ func (r *Reach) maintain() {
 			r.probeViaAnyMember()
 		case <-r.wake:
 		}
-		if r.always || r.sleep.IsIdle() {
+		if r.sleep.IsIdle() {
 			continue
 		}
-		if confirmed, _ := r.externalAddresses(); len(confirmed) == 0 {
+		r.reserveAtServers()
+		if confirmed, _ := r.externalAddresses(); !r.always && len(confirmed) == 0 {
 			r.refreshReservations()
 		}
 	}
@@ -173,6 +179,22 @@ func (r *Reach) refreshReservations() {
 	}
 }
 
+// reserveAtServers maintains a reservation at each server, also if installed members can dial this node directly.
+func (r *Reach) reserveAtServers() {
+	for _, l := range r.members.Links() {
+		if l.IsServer && l.Relays && !r.hasFreshReservation(l.Conn) {
+			r.reserveAt(l.Conn.RemotePeer())
+		}
+	}
+}
+
+func (r *Reach) hasFreshReservation(conn network.Conn) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	held := r.reserved[conn.RemotePeer()]
+	return held.conn == conn && time.Now().Before(held.renew)
+}
+
 func (r *Reach) hasReservation(id peer.ID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -211,10 +233,10 @@ func (r *Reach) reserveAt(id peer.ID) {
 		return
 	}
 	r.mu.Lock()
-	_, before := r.reserved[id]
+	isRenewal := r.reserved[id].conn == conn
 	r.reserved[id] = reservation{through, conn, time.Now().Add(reservationTTL / 2)}
 	r.mu.Unlock()
-	if !before {
+	if !isRenewal {
 		r.members.HandleNewRelay()
 	}
 }

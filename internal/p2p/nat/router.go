@@ -7,6 +7,7 @@ import (
 
 	ma "github.com/multiformats/go-multiaddr"
 
+	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/p2p/portmap"
 )
 
@@ -35,6 +36,16 @@ func (r router) mappers() []*portmap.Mapper {
 		return nil
 	}
 	return []*portmap.Mapper{r.nat, r.firewall}
+}
+
+// startMappers runs the port mappers until the context ends.
+func (r *Reach) startMappers() {
+	if !address.HasSockets {
+		return
+	}
+	for _, mapper := range r.router.mappers() {
+		r.spawn(func() { mapper.Run(r.ctx) })
+	}
 }
 
 // CheckPort makes the port mappers re-evaluate immediately whether a mapping is wanted.

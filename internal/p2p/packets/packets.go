@@ -13,7 +13,6 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
-	"github.com/quic-go/quic-go"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/address"
@@ -224,7 +223,7 @@ func (l *lane) sendLoop(ctx context.Context, stream network.Stream) error {
 
 // datagramConn returns the QUIC connection underlying conn for sending datagrams, or nil if conn is TCP or
 // relayed.
-func datagramConn(conn network.Conn) (direct *quic.Conn) {
+func datagramConn(conn network.Conn) (direct *libhost.QUICConn) {
 	if !address.Relayed(conn.RemoteMultiaddr()) {
 		conn.As(&direct)
 	}

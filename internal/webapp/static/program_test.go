@@ -66,7 +66,7 @@ func TestTheModuleLacksWhatABrowserDoesItself(t *testing.T) {
 	}
 	for _, forbidden := range []string{
 		"github.com/ncruces/", "crypto/tls.(*Conn).Handshake", "net/http.(*Transport).RoundTrip", "net/http.(*http2ClientConn).",
-		"golang.org/x/text/encoding/japanese.", "github.com/pion/webrtc/",
+		"golang.org/x/text/encoding/japanese.", "github.com/pion/webrtc/", "github.com/quic-go/", "github.com/miekg/dns",
 	} {
 		for edge := range strings.Lines(string(edges)) {
 			if strings.Contains(edge, "-> "+forbidden) && !sharedData.MatchString(edge) {

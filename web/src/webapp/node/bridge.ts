@@ -54,6 +54,7 @@ export async function startNode({ site, onStop }: StartOptions): Promise<NodePor
   send({ kind: 'start', loaded, site, home: `${location.origin}/` })
   await Promise.race([ready, ended])
   life.signal.throwIfAborted()
+  if (document.hidden) send({ kind: 'hidden' })
 
   let stopping = false
   life.signal.addEventListener('abort', () => {
@@ -62,7 +63,10 @@ export async function startNode({ site, onStop }: StartOptions): Promise<NodePor
   return {
     fetch: (request) => fetchFrom(send, life.signal, request),
     live: (query, onEvent, onClose) => subscribe(send, life.signal, query, onEvent, onClose),
-    check: () => checkWorker(send, life.signal, () => end(new NodeError('internal', 'the worker does not respond'))),
+    check() {
+      if (!document.hidden) send({ kind: 'visible' })
+      checkWorker(send, life.signal, () => end(new NodeError('internal', 'the worker does not respond')))
+    },
     hidden: () => send({ kind: 'hidden' }),
     async stop() {
       stopping = true

@@ -45,6 +45,7 @@ export type ToWorker =
   | { kind: 'live'; query: string }
   | { kind: 'check' }
   | { kind: 'hidden' }
+  | { kind: 'visible' }
   | { kind: 'stop' }
 
 export type FromWorker = { kind: 'ready' } | { kind: 'stopped' } | { kind: 'failed'; code: string; message: string }
@@ -90,6 +91,7 @@ export interface GoNode {
   fetch(call: Call): void
   live(listener: Listener): void
   networkChanged(): void
+  setHidden(isHidden: boolean): void
   flushMail(): void
   stop(): void
 }

@@ -1,0 +1,58 @@
+package p2p
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes/internal/p2p/address"
+)
+
+// A browser has a pipe to each server of its chats, and circuits through those to the other members
+// (spec/wire.md#pipes). Nobody searches for it, or tries to reach it directly.
+
+// hasBrowser reports whether this node or the peer is a browser.
+func (p *pair) hasBrowser() bool { return p.t.isBrowser || p.isBrowser.Load() }
+
+// isServer reports whether the peer advertises an address for browsers.
+func (p *pair) isServer() bool {
+	return slices.ContainsFunc(p.dialer.advertisedAddresses(), address.IsPipe)
+}
+
+// withBrowser adapts a dial policy to a pair with a browser. Its circuit stays, and a sleeping node waits to be dialled.
+func (c dialPolicy) withBrowser() dialPolicy {
+	c.keepRelayed, c.initiateDirect = true, false
+	c.noDial = c.noDial || c.slow
+	return c
+}
+
+// reportReached tells the Handler of a successful dial. A browser does not: earlier releases refuse it although it is
+// in their chat.
+func (p *pair) reportReached() {
+	if !p.hasBrowser() {
+		p.t.handler.Reached(p.device)
+	}
+}
+
+// SetPaused closes all links and refuses new ones, or dials the peers again. When a pause returns, the Handler knows of
+// the closed links.
+func (t *Transport) SetPaused(paused bool) {
+	wasPaused := t.isPaused.Swap(paused)
+	switch {
+	case paused == wasPaused:
+	case paused:
+		t.closeLinks("this node pauses")
+	default:
+		t.redialDisconnected()
+	}
+}
+
+func (t *Transport) closeLinks(reason string) {
+	for _, p := range t.allPairs() {
+		p.mu.Lock()
+		links := slices.Clone(p.links)
+		p.mu.Unlock()
+		for _, l := range links {
+			l.close(reason)
+		}
+		p.selectActive()
+	}
+}

@@ -1,0 +1,6 @@
+package p2p
+
+import "context"
+
+// prepareLifeline does nothing: only QUIC links have lifelines.
+func (*link) prepareLifeline(context.Context) (dial func()) { return func() {} }
