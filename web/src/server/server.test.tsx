@@ -2,7 +2,7 @@ import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import type { ReactNode } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
-import type { Chat, Invite, Mailbox, NetworkSettings, Node, Server } from '../api/types'
+import type { Chat, Mailbox, NetworkSettings, Node, Server } from '../api/types'
 import { Encryption } from '../details/Encryption'
 import { LeftOut } from '../files/LeftOut'
 import { fileLimit, MAX_MAILED } from '../files/limit'
@@ -84,7 +84,7 @@ it.each([
 })
 
 it('puts a new keeper link into the command, quoted, and focuses its button', async () => {
-  const invite = { id: 'i', link: 'demes://join#a$b', keeper: true, expires_at: '2030-01-01T00:00:00Z' } as Invite
+  const invite = { id: 'i', link: 'demes://join#a$b', qr_svg: '', keeper: true, expires_at: '2030-01-01T00:00:00Z' }
   const invites = vi.fn().mockResolvedValueOnce({ invites: [] }).mockResolvedValue({ invites: [invite] })
   await show(<ServerSteps chat={chat()} />, [chat()], { invites, inviteKeeper: async () => invite, networkSettings: async () => UNASKED })
   await press('Create a link for the server')
