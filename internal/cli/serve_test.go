@@ -24,17 +24,17 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 )
 
-// server is a command that runs a node until it is stopped.
-type server struct {
+// runningNode is a command that runs a node until it is stopped.
+type runningNode struct {
 	*terminal
 	self demes.NodeView
 	stop func()
 }
 
 // startServer runs a command on a data folder until its node answers.
-func startServer(t *testing.T, dir string, args ...string) *server {
+func startServer(t *testing.T, dir string, args ...string) *runningNode {
 	t.Helper()
-	s := &server{terminal: newTerminal()}
+	s := &runningNode{terminal: newTerminal()}
 	ready, ended := make(chan bool), make(chan bool)
 	s.Stdout = writerFunc(func([]byte) { close(ready) })
 	ctx, cancel := context.WithCancel(context.Background())
@@ -62,7 +62,7 @@ func startServer(t *testing.T, dir string, args ...string) *server {
 }
 
 // says waits until the server has printed a text.
-func (s *server) says(t *testing.T, text string) {
+func (s *runningNode) says(t *testing.T, text string) {
 	t.Helper()
 	for end := time.Now().Add(3 * time.Minute); !strings.Contains(s.err.String(), text); time.Sleep(task.PollInterval) {
 		if time.Now().After(end) {
