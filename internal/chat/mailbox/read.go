@@ -142,7 +142,7 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 	if len(fresh) > 0 && m.stepEvents(l.from, &wire.Events{Events: fresh}) != nil {
 		fresh = nil // a retry would fail too
 	}
-	m.waking.Add(fresh)
+	m.waking.Add(m.eventsToPush(l, fresh))
 	m.schedule.hasNewMessage = m.schedule.hasNewMessage || len(fresh) > 0
 	if l.Order != nil && m.applyOrder(l) {
 		m.storeSignedHead(l.Order.GetSigned())
