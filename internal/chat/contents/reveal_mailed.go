@@ -16,19 +16,33 @@ import (
 // valid whatever has happened since (spec/members.md#enclosures).
 
 // MissingRefs returns the IDs of events that this device cannot decrypt, for a plaintext request. The newest
-// uncommitted events come first, then the oldest committed ones.
+// uncommitted events come first, then the oldest committed ones, and then the newest, because nobody may have the oldest.
 func (fr *Fetcher) MissingRefs() (refs []*wire.EventRef) {
 	for _, e := range slices.Backward(fr.facts.Pending().InOrder()) {
 		if fr.lacksContent(e) && len(refs) < maxRequestedPending {
 			refs = append(refs, wire.PutRef(e.ID))
 		}
 	}
-	for _, entry := range fr.firstMissing() { // they may still be pending on their author's device
+	for _, entry := range fr.missingAtBothEnds() { // they may still be pending on their author's device
 		if len(refs) < maxRequestedPending {
 			refs = append(refs, wire.PutRef(entry.Event.ID))
 		}
 	}
 	return refs
+}
+
+// newestMissing is how many entries at the end of the missing range a request covers.
+const newestMissing = 128
+
+// missingAtBothEnds returns the events of firstMissing, and the newest ones whose plaintext is missing.
+func (fr *Fetcher) missingAtBothEnds() []journal.Entry {
+	oldest, end := fr.firstMissing(), fr.missing().To
+	if len(oldest) == 0 || oldest[len(oldest)-1].Index == end {
+		return oldest
+	}
+	from := max(oldest[len(oldest)-1].Index, end-min(end, newestMissing)) + 1
+	entries, _ := fr.facts.Store().From(fr.facts.ChatID(), from, newestMissing) // an error ends the chat
+	return append(oldest, fr.onlyMissing(entries)...)
 }
 
 // AwaitingKeys returns the IDs of up to limit settled events that wait for keys which this device has lost. Over a
@@ -128,15 +142,40 @@ func (fr *Fetcher) SkipUnneeded() {
 	}
 }
 
-// skipSupplied moves the start of the next plaintext request past the log entries whose plaintext has arrived. The
-// given map holds new arrivals that may not be stored yet.
+// skipSupplied narrows the range of missing plaintext, from both ends, by the log entries whose plaintext has arrived.
+// The given map holds new arrivals that may not be stored yet.
 func (fr *Fetcher) skipSupplied(taken map[demes.EventID][]byte) {
-	for fr.RetryDeferred(); !fr.noKeys.Empty(); {
+	isAwaited := func(at journal.Entry) bool {
+		isMissing := at.Void == "" && fr.lacksContent(at.Event) && taken[at.Event.ID] == nil
+		return isMissing && !fr.eraseIfDue(&at)
+	}
+	fr.RetryDeferred()
+	fr.trimStart(isAwaited)
+	fr.trimEnd(isAwaited)
+}
+
+// trimEnd ends the range of missing plaintext at its last awaited entry.
+func (fr *Fetcher) trimEnd(isAwaited func(journal.Entry) bool) {
+	end := fr.noKeys.To
+	for end > fr.noKeys.From {
+		entries, _ := fr.facts.Store().Settled(fr.facts.ChatID(), end, 1) // an error ends the chat
+		if len(entries) == 0 || isAwaited(entries[0]) {
+			break
+		}
+		end--
+	}
+	if end != fr.noKeys.To {
+		fr.noKeys.To = end
+		fr.saveNoKeys()
+		fr.out.Notify(session.Notice{Kind: session.NoticeMode})
+	}
+}
+
+// trimStart begins the range of missing plaintext at its first awaited entry.
+func (fr *Fetcher) trimStart(isAwaited func(journal.Entry) bool) {
+	for !fr.noKeys.Empty() {
 		entries, _ := fr.facts.Store().Settled(fr.facts.ChatID(), fr.noKeys.From, wire.MaxBatch) // an error ends the chat
-		lacks := slices.IndexFunc(entries, func(at journal.Entry) bool {
-			isMissing := at.Void == "" && fr.lacksContent(at.Event) && taken[at.Event.ID] == nil
-			return isMissing && !fr.eraseIfDue(&at)
-		})
+		lacks := slices.IndexFunc(entries, isAwaited)
 		if lacks == 0 || len(entries) == 0 {
 			return
 		}

@@ -93,8 +93,13 @@ func (fr *Fetcher) firstMissing() []journal.Entry {
 		return nil
 	}
 	entries, _ := fr.facts.Store().Settled(fr.facts.ChatID(), missing.From, wire.MaxBatch) // an error ends the chat
+	return fr.onlyMissing(entries)
+}
+
+// onlyMissing returns those of the entries whose plaintext is still to be fetched.
+func (fr *Fetcher) onlyMissing(entries []journal.Entry) []journal.Entry {
 	return slices.DeleteFunc(slices.Clone(entries), func(at journal.Entry) bool {
-		if at.Index > missing.To || at.Void != "" {
+		if at.Index > fr.missing().To || at.Void != "" {
 			return true
 		}
 		return !fr.lacksContent(at.Event) || fr.contents.dueTombstone(&at) != nil
