@@ -19,7 +19,7 @@ const (
 )
 
 // specification are the files with the rules. No two of their sections have one anchor.
-var specification = []string{"spec/wire.md", "spec/log.md", "spec/members.md", "spec/contents.md", "spec/promises.md"}
+var specification = []string{"spec/wire.md", "spec/log.md", "spec/members.md", "spec/server.md", "spec/contents.md", "spec/promises.md"}
 
 // limited matches the packages whose limits have to be on testsPage: the root, and those of the protocol.
 var limited = regexp.MustCompile(`^(\.|internal/council|internal/(feature/activity|feature/miniapp/archive|wire|ledger|chat)(/.+)?)$`)

@@ -25,20 +25,21 @@ import (
 type device struct {
 	*node.Node // nil: it is off
 
-	world       *world
-	name        string
-	owner       *person
-	id          demes.DeviceID
-	disk        *disk
-	endpoint    atomic.Pointer[transporttest.Endpoint]
-	offline     atomic.Bool               // it has no network, also after a restart
-	frozenAt    atomic.Pointer[demes.Now] // its clock while it is suspended
-	clock       func() demes.Now
-	relayConns  sync.Map    // of net.Conn
-	refusesMail atomic.Bool // its user has turned mailboxes off
-	server      node.Server // nil: it is a member
-	lost        bool
-	hasWords    bool // it can make backups, and link devices
+	world        *world
+	name         string
+	owner        *person
+	id           demes.DeviceID
+	disk         *disk
+	endpoint     atomic.Pointer[transporttest.Endpoint]
+	offline      atomic.Bool               // it has no network, also after a restart
+	frozenAt     atomic.Pointer[demes.Now] // its clock while it is suspended
+	clock        func() demes.Now
+	relayConns   sync.Map    // of net.Conn
+	refusesMail  atomic.Bool // its user has turned mailboxes off
+	server       node.Server // nil: it is a member
+	agreesAnyway atomic.Bool // to public relays, although the group has a server
+	lost         bool
+	hasWords     bool // it can make backups, and link devices
 
 	deletesHere bool      // its user has deleted messages from it, or from the device whose backup it has
 	exitsSeen   int       // how many of its user's exits it is known to have heard of

@@ -18,7 +18,9 @@ func TestMailBringsTheDeletionOfAMessageThatNeverSettledForWhoReturns(t *testing
 				w.visit(ben, "remove")
 				w.pass(15 * day)
 				w.sync()
-				w.during(ben, func() { m.deleted = w.decide(ben, ben.DeleteMessage(ctx, w.chat, w.eventID(demes.MessageView{ID: m.id}))) })
+				w.during(ben, func() {
+					m.deleted = w.decide(ben, ben.DeleteMessage(ctx, w.chat, w.eventID(demes.MessageView{ID: m.id})))
+				})
 				inviteCyAgain(w)
 			})
 		})

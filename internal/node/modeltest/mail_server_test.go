@@ -201,3 +201,18 @@ func TestServerWithANewDiskBringsEverybodyBack(t *testing.T) {
 		})
 	}
 }
+
+// Only Ben agrees, and adds a public spare. dialRelay fails the test if anybody else contacts that.
+func TestServerIsNoConsentToPublicRelays(t *testing.T) {
+	mailScene(t, mailSetup{hasServer: true, browser: "Cy1"}, func(w *mailWorld, ana, _, ben, _ *device) {
+		ben.agreesAnyway.Store(true)
+		w.during(ben, func() {
+			if _, err := ben.SetMailbox(ctx, w.chat, []string{w.allRelays[0].URL + demes.ServerMailPath + "a/b"}); err == nil {
+				w.fatalf("a public relay passes for the group's server")
+			}
+			_, err := ben.SetMailbox(ctx, w.chat, nil, w.allRelays[0].URL)
+			w.must(err)
+		})
+		w.visit(ana, "say")
+	})
+}

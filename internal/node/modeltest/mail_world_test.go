@@ -56,7 +56,7 @@ func (d *device) canConnect() bool {
 // allowsPublicRelays reports whether the user has agreed to them.
 func (d *device) allowsPublicRelays() bool {
 	hasServer := d.world.mail != nil && d.world.mail.hasServer
-	return !hasServer && !d.refusesMail.Load()
+	return (!hasServer || d.agreesAnyway.Load()) && !d.refusesMail.Load()
 }
 
 // newMailWorld returns when all devices are in the group, and off.
