@@ -58,7 +58,7 @@ func readTestsPage(t *testing.T) (rows []row, without []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	anchor := regexp.MustCompile(`\(\.\./spec/(?:wire|log|members|contents|promises)\.md#([a-z0-9-]+)\)`)
+	anchor := regexp.MustCompile(`\(\.\./spec/(?:wire|log|members|server|contents|promises)\.md#([a-z0-9-]+)\)`)
 	limit := regexp.MustCompile("`(Max[A-Z][A-Za-z]*)`")
 	var sections []string
 	rules, _, _ := strings.Cut(string(text), claimsHeading)

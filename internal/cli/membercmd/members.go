@@ -101,8 +101,6 @@ func presence(m demes.MemberView) string {
 		return "cannot connect: has to update DeMes"
 	case m.Browser && m.Online:
 		return "yes, uses a browser" + releaseSuffixes[m.Release]
-	case m.Linkable && m.Online:
-		return "yes, uses a browser" + releaseSuffixes[m.Release]
 	case m.Browser:
 		return "by mailbox, uses a browser" + releaseSuffixes[m.Release]
 	case m.Asleep:

@@ -781,6 +781,7 @@ schema = {
   ["deletions_ask"] = {
     [1] = { name = "held", form = "message", encoding = 2, inner = "head" },
     [2] = { name = "from", form = "uint", encoding = 0 },
+    [3] = { name = "aside", form = "message", encoding = 2, repeated = true, inner = "mark" },
   },
   ["desk"] = {
     [1] = { name = "hash", form = "hash", encoding = 2 },
@@ -936,6 +937,7 @@ schema = {
     [82] = { name = "ways", form = "message", encoding = 2, inner = "ways" },
     [83] = { name = "account_sync", form = "message", encoding = 2, inner = "account_sync" },
     [84] = { name = "place", form = "message", encoding = 2, inner = "added_chat" },
+    [85] = { name = "server", form = "message", encoding = 2, inner = "server_offer" },
     [90] = { name = "forward", form = "message", encoding = 2, inner = "forward" },
     [91] = { name = "forwarded", form = "message", encoding = 2, inner = "forwarded" },
     [92] = { name = "hint", form = "message", encoding = 2, inner = "hint" },
@@ -1128,6 +1130,7 @@ schema = {
     [4] = { name = "contacts", form = "message", encoding = 2, repeated = true, inner = "contact" },
     [5] = { name = "not_after_ms", form = "int", encoding = 0 },
     [6] = { name = "suite", form = "uint", encoding = 0 },
+    [7] = { name = "server_tag", form = "size", encoding = 2 },
   },
   ["list_changes"] = {
     [1] = { name = "rows", form = "message", encoding = 2, repeated = true, inner = "list_row" },
@@ -1325,6 +1328,11 @@ schema = {
   },
   ["rules_record"] = {
     [1] = { name = "rules", form = "uint", encoding = 0 },
+  },
+  ["server_offer"] = {
+    [1] = { name = "origin", form = "size", encoding = 2 },
+    [2] = { name = "pass", form = "size", encoding = 2 },
+    [3] = { name = "serves_app", form = "bool", encoding = 0 },
   },
   ["settings"] = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },
