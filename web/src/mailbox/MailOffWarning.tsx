@@ -6,10 +6,13 @@ import { t } from '../words/words'
 
 /** The guest of a chat's own server has never been asked about public relays, and lacks nothing until a chat needs them. */
 function lacksConsent(state: State): boolean {
-  const { network, node, rooms } = state
+  const { network, returning, rooms } = state
   if (network?.mailboxes !== false) return false
-  if (Object.values(rooms).some(({ chat }) => chat.phase === 'live' && needsConsent(chat))) return true
-  return !usesOwnMailbox(state) && (!isUnasked(network) || node?.restored === true)
+  const chats = Object.values(rooms).map(({ chat }) => chat)
+  if (chats.some((chat) => chat.phase === 'live' && needsConsent(chat)) || returning.some(needsConsent)) return true
+  const hasServer = usesOwnMailbox(state) || returning.some((join) => join.own_mailbox === true)
+  const isRestored = chats.some(({ problem }) => problem?.code === 'restored')
+  return !hasServer && (!isUnasked(network) || isRestored)
 }
 
 /** Warns, above every screen, while a node without connections may not use mailboxes either, as after a restore. */

@@ -25,7 +25,7 @@ export function ServerSteps({ chat }: { chat: Chat }) {
     <>
       <p className="hint">{t('They can join in a browser, once this chat has a server of its own.')}</p>
       <ol className="server-steps">
-        <li>{t('Install DeMes on a computer that is always on. It needs a name on the internet, and port 443 open.')}</li>
+        <li>{t('Install DeMes on a computer that is always on. It needs a name on the internet, and ports 443 and 4001 open.')}</li>
         <li>
           <p>{t('Create a link that lets it into this chat.')}</p>
           {!isOpen && (
