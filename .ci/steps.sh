@@ -152,11 +152,11 @@ step_systems() { # vets the files of the other systems, for processors that the 
   for target in darwin/arm64 windows/amd64; do CGO_ENABLED=0 GOOS=${target%/*} GOARCH=${target#*/} roomy go vet ./...; done
   need staticcheck
   # The packages that have files for browsers, with the flags of static.Env, whose compiled code they share.
-  # Left out of vet: nostr, whose tests need a WebSocket server, which WebAssembly lacks.
+  # Left out of vet: nostr, p2p and discovery, whose tests need servers and sockets, which WebAssembly lacks.
   export GOOS=js GOARCH=wasm CGO_ENABLED=0 GOFLAGS="-mod=readonly -trimpath -buildvcs=false -tags=sqlite3_dotlk" # the tag is for the store's tests
   local packages
   mapfile -t packages < <(git ls-files '*_js.go' | xargs dirname | sort -u | sed 's,^,./,')
-  roomy go vet $(printf '%s\n' "${packages[@]}" | grep -v /nostr)
+  roomy go vet $(printf '%s\n' "${packages[@]}" | grep -vE '/(nostr|p2p|discovery)$')
   staticcheck -tests=false "${packages[@]}"
 }
 
