@@ -24,7 +24,7 @@ const (
 	keepAliveIdle = 10 * time.Minute
 )
 
-// Listen opens the server's ports, and serves them until Close. links handles the WebSockets at LinkPath.
+// Listen opens the server's ports, and serves them until Close. links handles the WebSockets at pipe.Path.
 func (s *Server) Listen(links http.Handler) error {
 	listener, err := s.listen(cmp.Or(s.opts.Listen, s.addressAt(s.port())))
 	if err != nil {

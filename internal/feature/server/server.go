@@ -29,13 +29,12 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/p2p/pipe"
 )
 
 const (
 	// Folder is the part of the data folder that has the notes and certificates.
 	Folder = "server"
-	// LinkPath is where browsers open their links.
-	LinkPath = "/demes/link"
 
 	// minFree is the disk space that notes leave to the keeper's chats.
 	minFree = 64 << 20
@@ -103,11 +102,11 @@ func (s *Server) hasRoom() bool {
 	return err != nil || free >= minFree // if it is unknown, the write decides
 }
 
-// Serve serves the origin on a listener, until Close. links handles the WebSockets at LinkPath.
+// Serve serves the origin on a listener, until Close. links handles the WebSockets at pipe.Path.
 func (s *Server) Serve(listener net.Listener, links http.Handler) {
 	routes := http.NewServeMux()
 	routes.Handle("GET "+demes.ServerMailPath, s.relay)
-	routes.Handle("GET "+LinkPath, links)
+	routes.Handle("GET "+pipe.Path, links)
 	routes.HandleFunc("GET "+checkPath, s.serveCheck)
 	if s.opts.SiteDir != "" {
 		routes.Handle("GET /", site{os.DirFS(s.opts.SiteDir)})
