@@ -149,7 +149,8 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 func (o *Offers) Question() *demes.ServerView {
 	for _, d := range demes.SortedDevices(o.facts.State().Keepers) {
 		one, exists := o.all[d]
-		if exists && !one.Answered && o.mailbox.MaySetRelays() && !o.isAccepted(one) {
+		isUnanswered := exists && !one.Answered
+		if isUnanswered && o.mailbox.MaySetRelays() && !o.isAccepted(one) {
 			return o.View(d)
 		}
 	}

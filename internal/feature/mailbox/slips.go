@@ -35,8 +35,9 @@ func (co *Courier) postSlips(ctx context.Context) {
 		last := co.slipPosts[lane]
 		isRunning := last.isRunning() // before the snapshot, which then has the result
 		next := co.snapshot().slips[lane]
+		lostConsent := last.mayBePublic && !co.ms.Allowed()
 		switch {
-		case isRunning && (last.slip != next || last.mayBePublic && !co.ms.Allowed()):
+		case isRunning && (last.slip != next || lostConsent):
 			last.cancel()
 		case !isRunning && next != nil && co.snapshot().isEnabled:
 			co.slipPosts[lane] = co.postSlip(ctx, lane, next)
