@@ -186,7 +186,7 @@ func TestAReportAheadOfTheLogIsNotKept(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo := r.guests[0], r.guests[1]
 	r.says(ann, "one")
-	bo.chat.reads.RecordMarks(bo.ID, 0, 1_000, session.Positions{})
+	bo.chat.reads.RecordMarks(bo.ID, 0, 1_000, session.Lacks{})
 	r.run(2_000)
 	r.says(ann, "two")
 	r.run(1_000)

@@ -240,12 +240,13 @@ func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
 type Cells_Column int32
 
 const (
-	Cells_ONLINE     Cells_Column = 0 // 1: online; 2: online and asleep
-	Cells_HELD       Cells_Column = 1
-	Cells_READ       Cells_Column = 2
-	Cells_UNSEEN     Cells_Column = 3
-	Cells_LACKS_FROM Cells_Column = 4
-	Cells_LACKS_TO   Cells_Column = 5
+	Cells_ONLINE       Cells_Column = 0 // 1: online; 2: online and asleep
+	Cells_HELD         Cells_Column = 1
+	Cells_READ         Cells_Column = 2
+	Cells_UNSEEN       Cells_Column = 3
+	Cells_LACKS_FROM   Cells_Column = 4
+	Cells_LACKS_TO     Cells_Column = 5
+	Cells_LACKS_EXCEPT Cells_Column = 6 // the columns 6 to 19 have from and to of each range in lacks.except
 )
 
 // Enum value maps for Cells_Column.
@@ -257,14 +258,16 @@ var (
 		3: "UNSEEN",
 		4: "LACKS_FROM",
 		5: "LACKS_TO",
+		6: "LACKS_EXCEPT",
 	}
 	Cells_Column_value = map[string]int32{
-		"ONLINE":     0,
-		"HELD":       1,
-		"READ":       2,
-		"UNSEEN":     3,
-		"LACKS_FROM": 4,
-		"LACKS_TO":   5,
+		"ONLINE":       0,
+		"HELD":         1,
+		"READ":         2,
+		"UNSEEN":       3,
+		"LACKS_FROM":   4,
+		"LACKS_TO":     5,
+		"LACKS_EXCEPT": 6,
 	}
 )
 
@@ -9931,6 +9934,7 @@ type Positions struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	From          uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"`
 	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`
+	Except        []*Positions           `protobuf:"bytes,3,rep,name=except,proto3" json:"except,omitempty"` // only in a lacks: up to 7 ranges within it that are not lacking
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9977,6 +9981,13 @@ func (x *Positions) GetTo() uint64 {
 		return x.To
 	}
 	return 0
+}
+
+func (x *Positions) GetExcept() []*Positions {
+	if x != nil {
+		return x.Except
+	}
+	return nil
 }
 
 // Goodbye says that the sender goes offline on purpose.
@@ -15214,11 +15225,11 @@ const file_demes_proto_rawDesc = "" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x14\n" +
 	"\x05added\x18\x03 \x03(\fR\x05added\x12%\n" +
-	"\x05cells\x18\x04 \x03(\v2\x0f.demes.v1.CellsR\x05cells\"\xb5\x01\n" +
+	"\x05cells\x18\x04 \x03(\v2\x0f.demes.v1.CellsR\x05cells\"\xc7\x01\n" +
 	"\x05Cells\x12.\n" +
 	"\x06column\x18\x01 \x01(\x0e2\x16.demes.v1.Cells.ColumnR\x06column\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value\x12\x12\n" +
-	"\x04runs\x18\x03 \x03(\rR\x04runs\"R\n" +
+	"\x04runs\x18\x03 \x03(\rR\x04runs\"d\n" +
 	"\x06Column\x12\n" +
 	"\n" +
 	"\x06ONLINE\x10\x00\x12\b\n" +
@@ -15228,7 +15239,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x06UNSEEN\x10\x03\x12\x0e\n" +
 	"\n" +
 	"LACKS_FROM\x10\x04\x12\f\n" +
-	"\bLACKS_TO\x10\x05\"e\n" +
+	"\bLACKS_TO\x10\x05\x12\x10\n" +
+	"\fLACKS_EXCEPT\x10\x06\"e\n" +
 	"\aForward\x12\x14\n" +
 	"\x05frame\x18\x01 \x01(\fR\x05frame\x12\x1c\n" +
 	"\tsignature\x18\x02 \x01(\fR\tsignature\x12\x0e\n" +
@@ -15261,10 +15273,11 @@ const file_demes_proto_rawDesc = "" +
 	"\x06unseen\x18= \x01(\x04R\x06unseen\x12\x1a\n" +
 	"\bseatless\x18\x05 \x01(\bR\bseatless\x12!\n" +
 	"\flacks_status\x18\x06 \x01(\bR\vlacksStatus\x12)\n" +
-	"\x05lacks\x18F \x01(\v2\x13.demes.v1.PositionsR\x05lacks\"/\n" +
+	"\x05lacks\x18F \x01(\v2\x13.demes.v1.PositionsR\x05lacks\"\\\n" +
 	"\tPositions\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
-	"\x02to\x18\x02 \x01(\x04R\x02to\"\t\n" +
+	"\x02to\x18\x02 \x01(\x04R\x02to\x12+\n" +
+	"\x06except\x18\x03 \x03(\v2\x13.demes.v1.PositionsR\x06except\"\t\n" +
 	"\aGoodbye\"T\n" +
 	"\bHandover\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
@@ -16060,93 +16073,94 @@ var file_demes_proto_depIdxs = []int32{
 	14,  // 161: demes.v1.Marks.head:type_name -> demes.v1.Head
 	13,  // 162: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
 	127, // 163: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	0,   // 164: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	63,  // 165: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	63,  // 166: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	108, // 167: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	11,  // 168: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	106, // 169: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	149, // 170: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	151, // 171: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	155, // 172: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	143, // 173: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	142, // 174: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	83,  // 175: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	127, // 176: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	16,  // 177: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	138, // 178: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	139, // 179: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	14,  // 180: demes.v1.Slip.head:type_name -> demes.v1.Head
-	151, // 181: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	135, // 182: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	140, // 183: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	5,   // 184: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	151, // 185: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	36,  // 186: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	68,  // 187: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	144, // 188: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	106, // 189: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	6,   // 190: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	83,  // 191: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	162, // 192: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	148, // 193: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	63,  // 194: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	150, // 195: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	89,  // 196: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	150, // 197: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	150, // 198: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	107, // 199: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	102, // 200: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	79,  // 201: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	90,  // 202: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	81,  // 203: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	154, // 204: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	14,  // 205: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	44,  // 206: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	159, // 207: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	183, // 208: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	162, // 209: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	162, // 210: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	156, // 211: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	16,  // 212: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	14,  // 213: demes.v1.Card.head:type_name -> demes.v1.Head
-	157, // 214: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	36,  // 215: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	7,   // 216: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	77,  // 217: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	163, // 218: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	161, // 219: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	156, // 220: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	15,  // 221: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	15,  // 222: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	162, // 223: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	163, // 224: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 225: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 226: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	171, // 227: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	179, // 228: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	172, // 229: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	175, // 230: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	167, // 231: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	167, // 232: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	168, // 233: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 234: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 235: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 236: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 237: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 238: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	178, // 239: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 240: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	177, // 241: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	180, // 242: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	182, // 243: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	163, // 244: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	163, // 245: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	246, // [246:246] is the sub-list for method output_type
-	246, // [246:246] is the sub-list for method input_type
-	246, // [246:246] is the sub-list for extension type_name
-	246, // [246:246] is the sub-list for extension extendee
-	0,   // [0:246] is the sub-list for field type_name
+	127, // 164: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 165: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	63,  // 166: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	63,  // 167: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	108, // 168: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	11,  // 169: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	106, // 170: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	149, // 171: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	151, // 172: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	155, // 173: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	143, // 174: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	142, // 175: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	83,  // 176: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	127, // 177: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	16,  // 178: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	138, // 179: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	139, // 180: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	14,  // 181: demes.v1.Slip.head:type_name -> demes.v1.Head
+	151, // 182: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	135, // 183: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	140, // 184: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	5,   // 185: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	151, // 186: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	36,  // 187: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	68,  // 188: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	144, // 189: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	106, // 190: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	6,   // 191: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	83,  // 192: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	162, // 193: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	148, // 194: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	63,  // 195: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	150, // 196: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	89,  // 197: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	150, // 198: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	150, // 199: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	107, // 200: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	102, // 201: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	79,  // 202: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	90,  // 203: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	81,  // 204: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	154, // 205: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	14,  // 206: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	44,  // 207: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	159, // 208: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	183, // 209: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	162, // 210: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	162, // 211: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	156, // 212: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	16,  // 213: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	14,  // 214: demes.v1.Card.head:type_name -> demes.v1.Head
+	157, // 215: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	36,  // 216: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	7,   // 217: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	77,  // 218: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	163, // 219: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	161, // 220: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	156, // 221: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	15,  // 222: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	15,  // 223: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	162, // 224: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	163, // 225: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 226: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 227: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	171, // 228: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	179, // 229: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	172, // 230: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	175, // 231: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	167, // 232: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	167, // 233: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	168, // 234: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 235: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 236: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 237: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 238: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 239: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	178, // 240: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 241: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	177, // 242: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	180, // 243: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	182, // 244: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	163, // 245: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	163, // 246: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	247, // [247:247] is the sub-list for method output_type
+	247, // [247:247] is the sub-list for method input_type
+	247, // [247:247] is the sub-list for extension type_name
+	247, // [247:247] is the sub-list for extension extendee
+	0,   // [0:247] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }

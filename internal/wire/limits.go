@@ -23,6 +23,9 @@ const (
 	MaxSealing = demes.MaxEventBody + 4<<10
 	// MaxBatch is the size of the parts in which the settled log is sent.
 	MaxBatch = 256 << 10
+
+	// MaxLacksExceptions is how many ranges of Positions.Except count.
+	MaxLacksExceptions = 7
 	// MaxAddresses limits the addresses of one device.
 	MaxAddresses = 16
 )

@@ -54,6 +54,7 @@ type Fetcher struct {
 	awaited          demes.DeviceID          // the member whose response is outstanding; zero: none
 	requestedAt      int64                   // Mono ms; 0: request at once
 	noKeysTotal      uint64                  // initial length of noKeys, for the progress display
+	supplied         int                     // how many contents members have supplied since the start
 	unopened         unopened                // pending events without a content
 	missed           missed                  // deletions from between two memberships
 }
@@ -359,6 +360,7 @@ func (fr *Fetcher) markUnavailable(from demes.DeviceID, lacks Span, ids []demes.
 func (fr *Fetcher) notifyOpened(ids []demes.EventID) {
 	if len(ids) > 0 {
 		fr.retries = 0
+		fr.supplied += len(ids)
 		fr.out.Notify(session.Notice{Kind: session.NoticeSettled, Ids: ids})
 	}
 	fr.out.Notify(session.Notice{Kind: session.NoticeMembers})

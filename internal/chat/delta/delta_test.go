@@ -126,3 +126,15 @@ func TestADeltaAtTheEdgeOfItsLimits(t *testing.T) {
 		}
 	}
 }
+
+func TestADeltaKeepsTheExceptionsOfWhatIsLacking(t *testing.T) {
+	s := everybody(1, 30)
+	s.Held[0].Lacks = &wire.Positions{From: 1, To: 20}
+	for i := range uint64(wire.MaxLacksExceptions) {
+		s.Held[0].Lacks.Except = append(s.Held[0].Lacks.Except, &wire.Positions{From: 2*i + 2, To: 2*i + 2})
+	}
+	patched, _ := patch(nil, diff(nil, tableOf(s)))
+	if got := patched.status().GetHeld()[0]; got.String() != s.Held[0].String() {
+		t.Errorf("got %v, want %v", got, s.Held[0])
+	}
+}

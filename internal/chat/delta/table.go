@@ -18,7 +18,7 @@ const (
 // row holds one device's values in a status, indexed by wire.Cells_Column.
 type row struct {
 	device demes.DeviceID
-	cells  [wire.Cells_LACKS_TO + 1]uint64
+	cells  [wire.Cells_LACKS_EXCEPT + 2*wire.MaxLacksExceptions]uint64
 }
 
 func (r row) isEmpty() bool { return r == row{device: r.device} }
@@ -48,6 +48,11 @@ func tableOf(s *wire.Status) table {
 		set(h.GetDevice(), wire.Cells_UNSEEN, h.GetUnseen())
 		set(h.GetDevice(), wire.Cells_LACKS_FROM, h.GetLacks().GetFrom())
 		set(h.GetDevice(), wire.Cells_LACKS_TO, h.GetLacks().GetTo())
+		except := h.GetLacks().GetExcept()
+		for i := range wire.Cells_Column(min(len(except), wire.MaxLacksExceptions)) {
+			set(h.GetDevice(), wire.Cells_LACKS_EXCEPT+2*i, except[i].GetFrom())
+			set(h.GetDevice(), wire.Cells_LACKS_EXCEPT+2*i+1, except[i].GetTo())
+		}
 	}
 	return slices.DeleteFunc(slices.SortedFunc(maps.Values(rows), byDevice), row.isEmpty)
 }
@@ -67,6 +72,11 @@ func (t table) status() *wire.Status {
 		held := &wire.Held{Device: d, Held: cells[wire.Cells_HELD], Read: cells[wire.Cells_READ], Unseen: cells[wire.Cells_UNSEEN]}
 		if cells[wire.Cells_LACKS_TO] != 0 {
 			held.Lacks = &wire.Positions{From: cells[wire.Cells_LACKS_FROM], To: cells[wire.Cells_LACKS_TO]}
+			for ends := range slices.Chunk(cells[wire.Cells_LACKS_EXCEPT:], 2) {
+				if ends[1] != 0 {
+					held.Lacks.Except = append(held.Lacks.Except, &wire.Positions{From: ends[0], To: ends[1]})
+				}
+			}
 		}
 		s.Held = append(s.Held, held)
 	}

@@ -12,7 +12,7 @@ type reportedMarks struct {
 	head   demes.Head
 	read   uint64
 	unseen uint64
-	lacks  session.Positions
+	lacks  session.Lacks
 	at     int64 // Mono ms; 0: report at once
 }
 
@@ -95,7 +95,7 @@ func (mk *Marks) OwnMarks() *wire.Marks {
 // StepMarks stores a member's progress report: how far it has committed and read the log, and its wall clock.
 func (mk *Marks) StepMarks(from demes.DeviceID, m *wire.Marks) {
 	p, l := mk.peers.Peer(from), mk.links.Of(from)
-	mk.reads.RecordMarks(from, m.GetHeld(), m.GetRead(), session.ReadPositions(m.GetLacks()))
+	mk.reads.RecordMarks(from, m.GetHeld(), m.GetRead(), session.ReadLacks(m.GetLacks()))
 	mk.reads.RecordOwnRead(from, m.GetOwnRead())
 	mk.reads.RecordUnseen(from, m.GetUnseen())
 	p.RecordHead(wire.GetHead(m.GetHead()))

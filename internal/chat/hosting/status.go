@@ -174,7 +174,7 @@ func (h *Hosting) StepStatus(from demes.DeviceID, m *wire.Status) (accepted bool
 	h.hosts.RecordOnline(whole.GetOnline())
 	h.hosts.RecordAsleep(whole.GetAsleep())
 	for _, one := range whole.GetHeld() {
-		h.reads.RecordMarks(wire.Device(one.GetDevice()), one.GetHeld(), one.GetRead(), session.ReadPositions(one.GetLacks()))
+		h.reads.RecordMarks(wire.Device(one.GetDevice()), one.GetHeld(), one.GetRead(), session.ReadLacks(one.GetLacks()))
 		h.reads.RecordUnseen(wire.Device(one.GetDevice()), one.GetUnseen())
 	}
 	for _, r := range m.GetReports() {

@@ -185,10 +185,10 @@ type storedState struct {
 	Parts        partBudget `json:",omitzero"`
 	Enclosed     uint64     `json:",omitempty"` // the relays have this device's events up to here in a guest's history
 
-	ReadPosted    uint64            `json:",omitempty"` // the read receipt in this device's last letter
-	LacksPosted   session.Positions `json:",omitzero"`  // the missing contents in this device's last letter
-	CouncilPosted demes.Hash        `json:",omitzero"`  // the councilHash when the whole order was last posted
-	SidePosted    sideNews          `json:",omitzero"`  // what this device's last letter said of its side
+	ReadPosted    uint64        `json:",omitempty"` // the read receipt in this device's last letter
+	LacksPosted   session.Lacks `json:",omitzero"`  // the missing contents in this device's last letter
+	CouncilPosted demes.Hash    `json:",omitzero"`  // the councilHash when the whole order was last posted
+	SidePosted    sideNews      `json:",omitzero"`  // what this device's last letter said of its side
 }
 
 // Components are the other parts of a chat that its Mailbox uses.

@@ -9,7 +9,7 @@ import (
 func (rs *readers) recordDelivered(l *letter) {
 	facts := rs.facts
 	if l.GetHave().GetHead().GetLine() == facts.State().Head.Line {
-		rs.reads.RecordMarks(l.from, l.GetHeld(), l.GetRead(), session.ReadPositions(l.GetLacks()))
+		rs.reads.RecordMarks(l.from, l.GetHeld(), l.GetRead(), session.ReadLacks(l.GetLacks()))
 	}
 	if own := markOf(l, facts.Self()); rs.hasEvent(own) {
 		r := rs.recipient(l.from)
@@ -45,8 +45,7 @@ func (rs *readers) restoreDelivered() {
 // hasUnpostedRead reports whether the user has a new receipt to post to the store-and-forward relays: a read
 // position, or contents that the last letter named as missing.
 func (m *Mailbox) hasUnpostedRead() bool {
-	posted, lacks := m.stored.LacksPosted, m.reads.OwnLacks()
-	gotContents := posted.To != 0 && (lacks.From > posted.From || lacks.To < posted.To)
+	gotContents := m.reads.OwnLacks().HasShrunkSince(m.stored.LacksPosted)
 	if m.outbox.ReadMarks().Receipt() <= m.stored.ReadPosted && !gotContents {
 		return false
 	}

@@ -322,7 +322,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	}
 	k.RevokedPosted = l.body.GetRevoked()
 	k.ReadPosted, k.SidePosted = l.body.GetRead(), l.side
-	k.LacksPosted = session.ReadPositions(l.body.GetLacks())
+	k.LacksPosted = session.ReadLacks(l.body.GetLacks())
 	if f := l.body.GetKeys(); f != nil && !l.parcel.isOld {
 		m.rejoins.posted = demes.Sum(wire.Marshal(f))
 	}

@@ -27,6 +27,7 @@ type Receipts struct {
 	history  *history.History
 
 	positions map[uint64]uint64 // cache of positionAt, by log index
+	present   present
 }
 
 // New returns the receipts of a chat, and registers them as the source of what this device lacks.
@@ -39,10 +40,13 @@ func New(
 }
 
 // Unsettle clears the cache after a rollback of the log.
-func (r *Receipts) Unsettle() { clear(r.positions) }
+func (r *Receipts) Unsettle() {
+	clear(r.positions)
+	r.present = present{}
+}
 
 // ownLacks returns a range that covers the messages whose contents this device may see, and lacks.
-func (r *Receipts) ownLacks() session.Positions {
+func (r *Receipts) ownLacks() session.Lacks {
 	unopened := r.contents.Unopened()
 	if fetch := r.history.Progress(); fetch != nil {
 		unopened = contents.Span{From: 1, To: max(fetch.Total, unopened.To)}
@@ -51,9 +55,10 @@ func (r *Receipts) ownLacks() session.Positions {
 		unopened = contents.Span{From: 1, To: max(skipped, unopened.To)}
 	}
 	if unopened.Empty() {
-		return session.Positions{}
+		return session.Lacks{}
 	}
-	return session.Positions{From: r.positionAt(unopened.From-1) + 1, To: r.positionAt(unopened.To)}
+	span := session.Positions{From: r.positionAt(unopened.From-1) + 1, To: r.positionAt(unopened.To)}
+	return session.NewLacks(span, r.presentInGap())
 }
 
 // skippedUpTo returns the last index that this device may see and that precedes its log, or 0 if there is none. A late

@@ -14,18 +14,18 @@ import (
 // order, and a new device takes back no receipt (spec/contents.md#receipts).
 
 // SetOwnLacks sets the callback that returns the range of messages whose contents this device lacks.
-func (rs *Reads) SetOwnLacks(lacks func() Positions) { rs.ownLacks = lacks }
+func (rs *Reads) SetOwnLacks(lacks func() Lacks) { rs.ownLacks = lacks }
 
 // OwnLacks returns a range that covers the messages whose contents this device may see, and lacks.
-func (rs *Reads) OwnLacks() Positions {
+func (rs *Reads) OwnLacks() Lacks {
 	if rs.ownLacks == nil {
-		return Positions{}
+		return Lacks{}
 	}
 	return rs.ownLacks()
 }
 
 // LacksOf returns a range that covers the messages up to HeldBy(d) that are not known to have reached d's person.
-func (rs *Reads) LacksOf(d demes.DeviceID) Positions {
+func (rs *Reads) LacksOf(d demes.DeviceID) Lacks {
 	return rs.DeliveredTo(rs.roster.PersonOf(d)).lacksUpTo(rs.HeldBy(d))
 }
 
@@ -39,7 +39,7 @@ func (rs *Reads) DeliveredToUser() PositionSet {
 }
 
 // recordDelivered adds a device's report to what was delivered to its person.
-func (rs *Reads) recordDelivered(person demes.AccountID, held uint64, lacks Positions) {
+func (rs *Reads) recordDelivered(person demes.AccountID, held uint64, lacks Lacks) {
 	before := rs.marks.delivered[person]
 	after := before.withReport(held, lacks)
 	rs.marks.delivered[person] = after

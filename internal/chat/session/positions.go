@@ -63,14 +63,6 @@ func (s PositionSet) with(added Positions) (out PositionSet) {
 	return out
 }
 
-// withReport returns the union of the set and all positions up to held that are not in lacks.
-func (s PositionSet) withReport(held uint64, lacks Positions) PositionSet {
-	if lacks.isEmpty() {
-		return s.with(Positions{1, held})
-	}
-	return s.with(Positions{1, min(held, lacks.From-1)}).with(Positions{min(lacks.To, held) + 1, held})
-}
-
 // Within returns the positions of the set from first to last.
 func (s PositionSet) Within(first, last uint64) (out PositionSet) {
 	for _, one := range s {
@@ -79,18 +71,4 @@ func (s PositionSet) Within(first, last uint64) (out PositionSet) {
 		}
 	}
 	return out
-}
-
-// lacksUpTo returns the smallest range that covers the positions up to last which are not in the set.
-func (s PositionSet) lacksUpTo(last uint64) Positions {
-	lacks := Positions{1, last}
-	for _, one := range s {
-		if one.From == 1 {
-			lacks.From = one.To + 1
-		}
-		if one.From <= last && last <= one.To {
-			lacks.To = one.From - 1
-		}
-	}
-	return lacks
 }

@@ -31,7 +31,7 @@ type Reads struct {
 	roster *Roster
 	marks  marks
 
-	ownLacks func() Positions // nil: this device lacks nothing
+	ownLacks func() Lacks // nil: this device lacks nothing
 }
 
 // marks holds the members' delivery and read positions.
@@ -51,7 +51,7 @@ type marks struct {
 
 type report struct {
 	held, read uint64
-	lacks      Positions
+	lacks      Lacks
 }
 
 // markDirty flags the delivery and read receipts as having unsaved changes, and records the time of the first
@@ -83,7 +83,7 @@ func (rs *Reads) ReadBy(d demes.DeviceID) uint64 { return rs.marks.read[rs.roste
 // RecordMarks records member d's delivery and read receipts. held and read are the positions of the last messages
 // that d has received and read, and lacks covers those without a content. Positions beyond the local log take effect
 // as the log grows.
-func (rs *Reads) RecordMarks(d demes.DeviceID, held, read uint64, lacks Positions) {
+func (rs *Reads) RecordMarks(d demes.DeviceID, held, read uint64, lacks Lacks) {
 	r, m, end := &rs.marks, rs.facts.state.Members[d], rs.facts.state.Position
 	delete(r.ahead, d)
 	if m == nil {

@@ -65,6 +65,19 @@ func TestAContentThatNobodySuppliesIsNotDelivered(t *testing.T) {
 	})
 }
 
+func TestAMessageBetweenTwoLostOnesIsDelivered(t *testing.T) {
+	alone(t, func(w *importWorld) {
+		lost, between, lostToo := w.ann.Say(w.chat, "Lost"), w.ann.Say(w.chat, "Between"), w.ann.Say(w.chat, "Lost too")
+		w.Settle(w.chat, lostToo, w.ann)
+		w.must(w.ann.DeleteHere(ctx, w.chat, lost))
+		w.must(w.ann.DeleteHere(ctx, w.chat, lostToo))
+		w.bo.Enter(w.ann.Link(w.chat))
+		wantReceipts(t, w.ann, w.chat, between, "Bo delivered")
+		wantReceipts(t, w.ann, w.chat, lost, "Bo waiting")
+		wantReceipts(t, w.ann, w.chat, lostToo, "Bo waiting")
+	})
+}
+
 func TestReceiptsByMailWaitForTheFiles(t *testing.T) {
 	longtest.Only(t)
 	inMailWorld(t, func(w *mailWorld) {

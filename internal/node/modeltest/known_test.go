@@ -6,9 +6,7 @@ import (
 )
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
-var knownFailures = map[string]string{
-	"TestMailWorldsKeepThePromises/9131": "after a revocation and a new line, an author shows a message as waiting that the founder has; the cause is not known",
-}
+var knownFailures = map[string]string{}
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
 func skipIfKnown(t *testing.T) {
