@@ -119,7 +119,9 @@ func (c *Chat) closeGap(base *wire.Base, member demes.DeviceID, head demes.Head)
 	}
 	*rebuiltAt = c.facts.Now().Mono
 	// Use the available state nearest to the end of the member's log.
-	if state, err := c.snapshots.StateNear(max(from, since)); err == nil { // otherwise the newest state will do
+	state, err := c.snapshots.StateNear(max(from, since))
+	canEnter := err == nil && !state.FirstRelease()
+	if canEnter { // otherwise the newest state will do
 		base.State, base.Tree, base.Welcome = state.Wire(), state.Group.Tree(), nil
 		if state.Head.Index == since && from < since {
 			base.Welcome = c.membership.JoinServer().WelcomeAt(since)
