@@ -123,18 +123,23 @@ func TestSettledMessagesReachWhoDoesNotKnowTheHost(t *testing.T) {
 	founder := w.Nodes[0]
 	admitGuest(t, w)
 	admitGuest(t, w)
-	var witness, absent *Node
-	for _, n := range others(w, founder) {
+	var witness *Node
+	var voters []*Node
+	for _, n := range w.Nodes {
 		if founder.chat.Facts().State().Votes(n.ID) {
-			absent = n
+			voters = append(voters, n)
 		} else {
 			witness = n
 		}
 	}
+	if len(voters) != 3 {
+		t.Fatalf("the scene needs three voters\n%s", w.Describe())
+	}
+	author, absent := voters[0], voters[2]
 	absent.Crash()
 	host := admitGuest(t, w)
 	admitGuest(t, w)
-	_ = founder.Say("while you were away")
+	_ = author.Say("while you were away")
 	w.Run(60_000)
 	old := w.Host()
 	old.input(func() { _ = old.chat.At(old.clock()).Hosting().Handover(&host.ID) })
@@ -145,7 +150,7 @@ func TestSettledMessagesReachWhoDoesNotKnowTheHost(t *testing.T) {
 	w.Partition(absent.index)
 	w.cut(absent, witness, false)
 	startAll(t, []*Node{absent})
-	if !w.Until(noticeTimeout, func() bool { return w.check.hasHad(absent, founder.Sent[0]) }) {
+	if !w.Until(noticeTimeout, func() bool { return w.check.hasHad(absent, author.Sent[0]) }) {
 		t.Fatalf("%s does not get the message from %s\n%s", absent.Name, witness.Name, w.Describe())
 	}
 }
