@@ -16,7 +16,8 @@ export async function axe(page, name) {
     if (!navigator.userAgent.includes('Firefox/')) return
     for (const property of Object.keys(Element.prototype)) if (/^aria\w+Elements$/.test(property)) delete Element.prototype[property]
   })
-  await page.evaluate(source)
+  const isLoaded = await page.evaluate(() => window.axe !== undefined)
+  if (!isLoaded) await page.evaluate(source)
   const found = await page.evaluate(async () => (await window.axe.run(document, { resultTypes: ['violations'] })).violations)
   return found.flatMap((violation) =>
     violation.nodes.map((node) => `${name}: ${violation.id}: ${node.target.join(' ')}: ${node.failureSummary.replaceAll('\n', ' ')}`),

@@ -4,6 +4,7 @@ import { chromium, firefox } from 'playwright-core'
 import { WEBKIT } from './webdriver.mjs'
 
 const CHROMIUM = process.env.CHROMIUM ?? '/usr/bin/chromium'
+const HEADLESS_SHELL = `${CHROMIUM}-headless-shell`
 const FIREFOX = process.env.FIREFOX ?? '/usr/bin/firefox-esr'
 
 /** With these features, each window loads two pages for its address bar. That costs about a tenth of the tests' processor time. */
@@ -28,7 +29,14 @@ const chromiumWith = (more) => ({
 /** Starts Chromium, with more arguments. */
 export const launch = (...more) => chromium.launch(chromiumWith(more))
 
-/** The same with a profile in a folder. Returns its context. */
+/** A test's page lives for seconds, so optimizing its scripts costs more than it saves. */
+export const NO_SCRIPT_OPTIMIZER = '--js-flags=--no-turbofan --no-maglev'
+
+/** Starts Chromium's engine without the browser around it, if that is installed. It needs a fifth less processor time. */
+export const launchEngine = (...more) =>
+  chromium.launch({ ...chromiumWith(more), executablePath: existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : CHROMIUM })
+
+/** Starts Chromium with a profile in a folder. Returns its context. */
 export const launchProfile = (folder, options, ...more) => chromium.launchPersistentContext(folder, { ...chromiumWith(more), ...options })
 
 /** Firefox asks no server of its own accord. Playwright turns off updates, telemetry and the lists of bad sites. */

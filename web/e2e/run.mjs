@@ -5,7 +5,7 @@ import { parseArgs, stripVTControlCharacters } from 'node:util'
 import { amends } from './amends.mjs'
 import { apps, hostileApp } from './apps.mjs'
 import { board } from './board.mjs'
-import { BROWSERS, watch } from './browser.mjs'
+import { BROWSERS, launchEngine, NO_SCRIPT_OPTIMIZER, watch } from './browser.mjs'
 import { builtApps } from './built.mjs'
 import { backup } from './backup.mjs'
 import { calls } from './calls.mjs'
@@ -65,6 +65,11 @@ const PLAN = {
   resisting: [media],
   webkit: [safari],
 }
+/** These use nothing of Chromium but its engine. The others need its notifications, permissions or defences. */
+const ENGINE_ONLY = new Set([
+  walk, lab, goOn, amends, builtApps, workflow, invitation, gallery, languages, lostLaptop, seldom, waiting, mailbox, signs, board, marks, faces, backup,
+  expression, habits, finding, movingIn, thumb, targets, lateGuest,
+])
 const WEBAPP_TESTS = [webappGuest, webappFaults, webappServer, webappAlone, webappKills, webappEntrance, webappHonest, webappReleases]
 const WEBAPP_PLAN = { firefox: [webappAlone, webappGuest], chromium: WEBAPP_TESTS, webkit: [webappSafari] }
 /** Ends a test that takes no step for this long: it waits for something without a limit of its own, such as a pressed key. */
@@ -91,6 +96,11 @@ async function takePictures(browser, run) {
   console.error(`pictures of the pages: ${folder}/e2e-failed-*.png`)
 }
 
+function startBrowser(test, kind) {
+  const flags = [...(asked.webapp ? [] : [NO_SCRIPT_OPTIMIZER]), ...(test.flags ?? [])]
+  return kind === 'chromium' && ENGINE_ONLY.has(test) ? launchEngine(...flags) : BROWSERS[kind].start(test.preferences, flags)
+}
+
 /** Runs one test on nodes and a browser of its own; true if it passed. The test gets the browser's name as `kind`. */
 async function passes({ test, kind, name: run }) {
   const problems = []
@@ -103,7 +113,7 @@ async function passes({ test, kind, name: run }) {
   }
   try {
     nodes = await realNodes(binary, test)
-    browser = await BROWSERS[kind].start(test.preferences, test.flags)
+    browser = await startBrowser(test, kind)
     await Promise.race([
       test({ browser, kind, nodes, step: progress, watch: (page, name, into = problems) => watch(page, name, into) }),
       new Promise((_, fail) => { limit = setTimeout(() => fail(new Error(`no step for ${STALLED_MS / 1000} seconds`)), STALLED_MS) }),
