@@ -5,7 +5,7 @@ import { parseArgs, stripVTControlCharacters } from 'node:util'
 import { amends } from './amends.mjs'
 import { apps, hostileApp } from './apps.mjs'
 import { board } from './board.mjs'
-import { BROWSERS, launchEngine, NO_SCRIPT_OPTIMIZER, watch } from './browser.mjs'
+import { BROWSERS, launch, launchEngine, NO_SCRIPT_OPTIMIZER, watch } from './browser.mjs'
 import { builtApps } from './built.mjs'
 import { backup } from './backup.mjs'
 import { calls } from './calls.mjs'
@@ -97,8 +97,9 @@ async function takePictures(browser, run) {
 }
 
 function startBrowser(test, kind) {
-  const flags = [...(asked.webapp ? [] : [NO_SCRIPT_OPTIMIZER]), ...(test.flags ?? [])]
-  return kind === 'chromium' && ENGINE_ONLY.has(test) ? launchEngine(...flags) : BROWSERS[kind].start(test.preferences, flags)
+  if (kind !== 'chromium' || asked.webapp) return BROWSERS[kind].start(test.preferences, test.flags)
+  const start = ENGINE_ONLY.has(test) ? launchEngine : launch
+  return start(NO_SCRIPT_OPTIMIZER, ...(test.flags ?? []))
 }
 
 /** Runs one test on nodes and a browser of its own; true if it passed. The test gets the browser's name as `kind`. */

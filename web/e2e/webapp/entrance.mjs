@@ -82,4 +82,4 @@ export async function webappEntrance({ browser, nodes, watch, step }) {
   await heading(page, 'DeMes couldn’t be loaded').waitFor()
   await look(page, 'no download')
 }
-Object.assign(webappEntrance, WEBAPP_TEST, { flags: [`--host-resolver-rules=MAP ${INSECURE} 127.0.0.1`] })
+Object.assign(webappEntrance, WEBAPP_TEST, { flags: [...WEBAPP_TEST.flags, `--host-resolver-rules=MAP ${INSECURE} 127.0.0.1`] })
