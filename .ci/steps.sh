@@ -78,7 +78,7 @@ step_short() {
 # Never from the cache: it does not see a variable that a package reads before its tests begin.
 step_long() {
   need tools releases collector relay
-  DEMES_LONG=1 go_test long -count=1 -vet=off $(packages_but "$(pure)|test|internal/sim|docs/models" | with_long_tests)
+  DEMES_LONG=1 go_test long -count=1 -vet=off $(packages_but "$(pure)|test|internal/sim|docs/models|internal/node/modeltest" | with_long_tests)
 }
 
 # The long tests of the pure packages. They use no real time, so they can wait for the processor.
@@ -93,34 +93,53 @@ step_worlds() {
   DEMES_LONG=1 GOGC=400 go_test worlds -timeout 120m -count=1 -vet=off -p 1 -parallel 1 ./internal/sim ./docs/models
 }
 
+step_nodes() { # whole nodes in virtual time
+  DEMES_LONG=1 go_test nodes -timeout 120m -count=1 -vet=off ./internal/node/modeltest
+}
+
 # These wait for real time, so no other test competes with them.
 step_processes() {
   need tools releases collector relay page
   DEMES_LONG=1 DEMES_TORTURE=60 go_test processes ./test
 }
 
-step_race() {
-  need tools releases relay
-  # Left out: what has one goroutine (the packages that docs/packages.md calls pure, and the
-  # simulator), and tests whose work is done by other programs.
+# race_test RESULTS ARGUMENT… is go_test under the race detector.
+race_test() {
   local race=(-race -vet=off) arithmetic
   # Not watched: the arithmetic of other people's cryptography and the inside of SQLite, which have no goroutines.
   for arithmetic in crypto/internal/fips140/{edwards25519,mlkem} github.com/{oasisprotocol/curve25519-voi,decred/dcrd,ncruces/go-sqlite3-wasm}; do
     race+=("-gcflags=$arithmetic/...=-race=false -d=checkptr=0 -dwarf=false")
   done
+  go_test "$1" "${race[@]}" "${@:2}"
+}
+
+# tests_in FILE… prints a pattern for the tests that the files declare.
+tests_in() { echo "^($(sed -nE 's/^func (Test\w+).*/\1/p' "$@" | paste -sd '|'))\$"; }
+
+mail_tests() { tests_in internal/feature/featuretest/mailbox_*_test.go; }
+
+step_race() {
+  need tools releases relay
+  # Left out: what has one goroutine (the packages that docs/packages.md calls pure, and the
+  # simulator), and tests whose work is done by other programs.
   local features='internal/feature/(featuretest|mailbox|imports|linkpreview)$' # their tests have virtual time
-  go_test race "${race[@]}" $(packages_but "$(pure)|$features|internal/sim|internal/compat|internal/repotest|release/manual|docs/models|test|internal/node|internal/cli|internal/daemon|internal/platform/desktop") ./mls/interop
+  race_test race $(packages_but "$(pure)|$features|internal/sim|internal/compat|internal/repotest|release/manual|docs/models|test|internal/node|internal/cli|internal/daemon|internal/platform/desktop") ./mls/interop
   # One thread each: the detector itself can abort in tests with virtual time, probably only with more threads.
-  # The two longest come first, so that neither runs alone at the end. Package modeltest would add a minute and a half.
-  go_test race-nodes -cpu 1 "${race[@]}" ./internal/cli ./internal/node $(go list ./internal/node/... | grep -v /modeltest) $(go list ./... | grep -E "$features") \
+  # The longest come first, so that none runs alone at the end. Package modeltest would add a minute and a half.
+  race_test race-nodes -cpu 1 ./internal/cli ./internal/node $(go list ./internal/node/... | grep -v /modeltest) $(go list ./... | grep -E "$features" | grep -v /featuretest) \
     ./internal/cli/... ./internal/daemon ./internal/platform/desktop
-  go_test race-mls "${race[@]}" ./mls -run 'Goroutines|Parallel'
+  race_test race-features -cpu 1 ./internal/feature/featuretest -skip "$(mail_tests)"
+  race_test race-mls ./mls -run 'Goroutines|Parallel'
+}
+
+step_racemail() { # what race skips: it has no real time, so it can wait for the processor
+  race_test racemail -timeout 120m -cpu 1 ./internal/feature/featuretest -run "$(mail_tests)"
 }
 
 step_erasing() { # the files of mls that exist only with this experiment
   need staticcheck
   export GOEXPERIMENT=runtimesecret
-  go_test erasing -vet=off ./mls -run "^($(sed -nE 's/^func (Test\w+).*/\1/p' mls/memory_test.go | paste -sd '|'))\$"
+  go_test erasing -vet=off ./mls -run "$(tests_in mls/memory_test.go)"
   roomy go vet ./mls
   staticcheck ./mls
 }

@@ -60,7 +60,7 @@ jobs:
       - name: Run the linters and the race detector # privileged, because the tests make a namespace
         run: |
           docker run --rm --init --privileged --volume "$PWD:/source:ro" golang:1.26-trixie bash -c \
-            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run lint race'
+            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run lint race racemail'
 
   page:
     runs-on: ubuntu-24.04
