@@ -1,6 +1,7 @@
 package nostr
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -90,7 +91,7 @@ func (c *conn) receive() error {
 			return errFlood
 		case err != nil:
 			return errLost
-		case c.handle(nip01.Decode(data)):
+		case c.handle(data):
 		case flood.Tokens() < 1:
 			return errFlood
 		default:
@@ -101,7 +102,9 @@ func (c *conn) receive() error {
 
 // handle dispatches a relay message to the request or subscription that it belongs to, and reports whether the
 // message was solicited.
-func (c *conn) handle(m nip01.Message) bool {
+func (c *conn) handle(data []byte) bool {
+	rest, content := nip01.CutContent(data)
+	m := nip01.Decode(rest)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	kind, id := m.Text(0), m.Text(1)
@@ -123,7 +126,7 @@ func (c *conn) handle(m nip01.Message) bool {
 		c.handleNotice(m.Text(1))
 	case sub == nil:
 	case kind == "EVENT":
-		return c.handleEvent(sub, m)
+		return c.handleEvent(sub, m, content)
 	case kind == "EOSE" && sub.stored >= 0:
 		sub.stored = -1
 		sub.ended <- nil
@@ -138,11 +141,12 @@ func (c *conn) handle(m nip01.Message) bool {
 	return false
 }
 
-func (c *conn) handleEvent(sub *subscription, m nip01.Message) bool {
+func (c *conn) handleEvent(sub *subscription, m nip01.Message, content string) bool {
 	var e nip01.Event
 	if !m.Get(2, &e) || !sub.filter.Matches(&e) {
 		return false
 	}
+	e.Content = cmp.Or(e.Content, content)
 	author := sub.keys[e.Author]
 	if author == nil { // the random author of a query or ping
 		return false
