@@ -721,7 +721,7 @@ schema = {
     [14] = { name = "removals", form = "message", encoding = 2, repeated = true, inner = "removal_note" },
   },
   ["cells"] = {
-    [1] = { name = "column", form = "enum", encoding = 0, names = { [0] = "ONLINE", [1] = "HELD", [2] = "READ", [3] = "UNSEEN", [4] = "LACKS_FROM", [5] = "LACKS_TO", } },
+    [1] = { name = "column", form = "enum", encoding = 0, names = { [0] = "ONLINE", [1] = "HELD", [2] = "READ", [3] = "UNSEEN", [4] = "LACKS_FROM", [5] = "LACKS_TO", [6] = "LACKS_EXCEPT", } },
     [2] = { name = "value", form = "uint", encoding = 0 },
     [3] = { name = "runs", form = "uint", encoding = 0, repeated = true },
   },
@@ -1189,6 +1189,7 @@ schema = {
   ["positions"] = {
     [1] = { name = "from", form = "uint", encoding = 0 },
     [2] = { name = "to", form = "uint", encoding = 0 },
+    [3] = { name = "except", form = "message", encoding = 2, repeated = true, inner = "positions" },
   },
   ["power"] = {
     [1] = { name = "asleep", form = "bool", encoding = 0 },
