@@ -37,7 +37,8 @@ reach, such as a server.
 With --mailboxes on, this device leaves and fetches encrypted messages on the
 public servers that its chats name, so nobody has to be online at the same time.
 These see your IP address, and when and how much is sent. They cannot read
-messages or names. Off holds for this device, whatever its chats say.
+messages or names. Off holds for this device, whatever its chats say. A chat's
+own server is not public, and stays in use: see demes chat server.
 
 With --web-app, invite links begin with this address, where a guest can join in a
 browser without installing DeMes. Whoever controls the address can take the keys
