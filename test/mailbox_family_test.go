@@ -11,7 +11,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
@@ -25,7 +24,7 @@ type family struct {
 func meetOnce(t *testing.T, g *group.Group) family {
 	founder := g.Nodes[0]
 	founds(g, founder)
-	opensMailbox(g, founder, relaytest.Real(t))
+	opensMailbox(g, founder, oneRelay(t))
 	link := founder.Invite()
 	for _, n := range g.Others(founder) {
 		n.Join(link)

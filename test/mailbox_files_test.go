@@ -8,7 +8,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
@@ -16,7 +15,7 @@ import (
 func TestTheFourthReleaseShowsAPhotoWithAReducedCopy(t *testing.T) {
 	fourth := released(t, compat.All()[3])
 	t.Parallel()
-	url := relaytest.Real(t)
+	url := oneRelay(t)
 	g := newGroup(t)
 	ann, old := agrees(g.Add(localMailboxes)), agrees(g.AddWith(fourth, localMailboxes))
 	founds(g, ann)
@@ -56,7 +55,7 @@ func TestTheFifthReleaseGetsFilesOfOneLetter(t *testing.T) {
 	g := newGroup(t)
 	ann, old := agrees(g.Add(localMailboxes)), agrees(g.AddWith(fifth, localMailboxes))
 	founds(g, ann)
-	opensMailbox(g, ann, relaytest.Real(t))
+	opensMailbox(g, ann, oneRelay(t))
 	cut(ann, old)
 	cut(old, ann)
 	old.Must("POST", "/joins", map[string]string{"link": ann.Invite()}, nil)

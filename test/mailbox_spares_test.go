@@ -7,7 +7,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
-	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
@@ -15,7 +14,7 @@ import (
 func TestTheFourthReleaseUsesAMailboxThatHasSpares(t *testing.T) {
 	fourth := released(t, compat.All()[3])
 	t.Parallel()
-	url, spare := relaytest.Real(t), relaytest.Real(t)
+	url, spare := oneRelay(t), oneRelay(t)
 	g := newGroup(t)
 	ann, old := agrees(g.Add(localMailboxes)), agrees(g.AddWith(fourth, localMailboxes))
 	founds(g, ann)

@@ -20,14 +20,25 @@ func withEachRelay(t *testing.T, test func(t *testing.T, url string)) {
 	long(t)
 	t.Parallel()
 	t.Run("foreign", func(t *testing.T) { test(t, relaytest.Real(t)) })
-	t.Run("own", func(t *testing.T) {
-		own, err := relay.Start()
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(own.Close)
-		test(t, own.URL)
-	})
+	t.Run("own", func(t *testing.T) { test(t, ownRelay(t)) })
+}
+
+// ownRelay starts the relay of a server, and returns its URL.
+func ownRelay(t *testing.T) string {
+	own, err := relay.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(own.Close)
+	return own.URL
+}
+
+// oneRelay is for tests that are too slow to run twice. DEMES_OWN_RELAY=1 chooses the relay of a server.
+func oneRelay(t *testing.T) string {
+	if os.Getenv("DEMES_OWN_RELAY") != "" {
+		return ownRelay(t)
+	}
+	return relaytest.Real(t)
 }
 
 // addServer starts a server with a link of the admin, who agrees to it. It returns the server's origin.
