@@ -1,5 +1,5 @@
 // The browsers that the tests and the pictures use: Debian's Chromium and Firefox, with nothing going on in the background.
-import { existsSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { chromium, firefox } from 'playwright-core'
 import { WEBKIT } from './webdriver.mjs'
 
@@ -28,6 +28,13 @@ const chromiumWith = (more) => ({
 
 /** Starts Chromium, with more arguments. */
 export const launch = (...more) => chromium.launch(chromiumWith(more))
+
+/** Starts Chromium through a command such as nsenter, with another home folder. */
+export function launchThrough(command, home, ...more) {
+  const executablePath = `${home}/chromium`
+  writeFileSync(executablePath, `#!/bin/sh\nexec ${command.join(' ')} "$CHROMIUM" "$@"\n`, { mode: 0o700 })
+  return chromium.launch({ ...chromiumWith(more), executablePath, env: { ...process.env, CHROMIUM, HOME: home } })
+}
 
 /** A test's page lives for seconds, so optimizing its scripts costs more than it saves. */
 export const NO_SCRIPT_OPTIMIZER = '--js-flags=--no-turbofan --no-maglev'

@@ -102,7 +102,10 @@ function startBrowser(test, kind) {
   return start(NO_SCRIPT_OPTIMIZER, ...(test.flags ?? []))
 }
 
-/** Runs one test on nodes and a browser of its own; true if it passed. The test gets the browser's name as `kind`. */
+/**
+ * Runs one test on nodes and a browser of its own; true if it passed. The test gets the browser's name as `kind`. A test's `setting`
+ * replaces the nodes on loopback, and starts the browser.
+ */
 async function passes({ test, kind, name: run }) {
   const problems = []
   let nodes, browser, limit
@@ -113,8 +116,8 @@ async function passes({ test, kind, name: run }) {
     step(words)
   }
   try {
-    nodes = await realNodes(binary, test)
-    browser = await startBrowser(test, kind)
+    nodes = await (test.setting ?? realNodes)(binary, test)
+    browser = await (nodes.startBrowser?.() ?? startBrowser(test, kind))
     await Promise.race([
       test({ browser, kind, nodes, step: progress, watch: (page, name, into = problems) => watch(page, name, into) }),
       new Promise((_, fail) => { limit = setTimeout(() => fail(new Error(`no step for ${STALLED_MS / 1000} seconds`)), STALLED_MS) }),

@@ -10,6 +10,10 @@ export async function foundChat(nodes) {
   await nodes.kill('alice')
   const node = member(await nodes.restart('alice', '--local-mailboxes'))
   const { id } = await node.call('POST', '/chats', { title: 'Family' })
+  return callsOnChat(node, id)
+}
+
+export function callsOnChat(node, id) {
   const call = (method, path, body) => node.call(method, `/chats/${id}${path}`, body)
   return {
     call,
@@ -20,11 +24,11 @@ export async function foundChat(nodes) {
 
 export const freeOrigin = async () => `http://localhost:${await freePort()}`
 
-/** Starts a keeper with a profile of this name. With an origin, it is a server. */
+/** Starts a server on loopback, with a profile of this name. */
 export async function startKeeper(nodes, name, { origin, link }) {
   const ports = ['--port', String(await freePort()), '--p2p-port', String(await freePort())]
-  const web = origin === undefined ? [] : ['--web', origin, '--site-dir', process.env.DEMES_SITE]
-  const args = ['serve', '--data', join(nodes.folder, name), '--name', name, '--loopback', ...ports, ...web, ...(link === undefined ? [] : [link])]
+  const web = ['--web', origin, '--site-dir', process.env.DEMES_SITE]
+  const args = ['serve', '--data', join(nodes.folder, name), '--name', name, '--loopback', ...ports, ...web, link]
   nodes.adopt(name, spawn(process.env.DEMES_BIN, args, { env: { ...process.env, DEMES_KEYCHAIN: 'off' }, stdio: process.env.DEMES_LOGS ? 'inherit' : 'ignore' }))
 }
 

@@ -1,11 +1,13 @@
-// Alice's keeper becomes the chat's server. Ben and Cleo join from its site, and have links through it.
+// Alice's keeper becomes the chat's server. Ben and Cleo join from its site, and have links through it, over TLS: see hosting.mjs.
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { composer, row, say, settled } from '../page.mjs'
-import { acceptServer, download, foundChat, freeOrigin, keeperLink, startKeeper } from './ownServer.mjs'
+import { missingForHosting, newHosting, ORIGIN } from './hosting.mjs'
+import { callsOnChat, download } from './ownServer.mjs'
 import { WEBAPP_TEST } from './site.mjs'
-import { eventually, join, newVisitor } from './visitor.mjs'
+import { button, eventually, join, newVisitor } from './visitor.mjs'
 
 /** More than travels by mail, or is fetched without being asked for. */
 const VIDEO_BYTES = 6_000_000
@@ -18,61 +20,120 @@ const setHidden = (page, hidden) => page.evaluate((value) => {
   document.dispatchEvent(new Event('visibilitychange'))
 }, hidden)
 
-async function keeperBecomesServer({ nodes, alice, origin, step }) {
-  step('webapp server: a keeper is started again with --web')
-  await startKeeper(nodes, 'box', { link: keeperLink(nodes) })
-  await awaitOnline(alice, 'box', true)
-  await nodes.kill('box')
-  await startKeeper(nodes, 'box', { origin })
-  await acceptServer(alice, 'box')
+/** Adds the calls on its only chat to a node. */
+async function inChat(node) {
+  const { chats } = await node.call('GET', '/chats')
+  return { ...node, ...callsOnChat(node, chats[0].id) }
 }
 
-async function allJoin({ nodes, alice, ben, cleo, origin, step }) {
+async function foundChat(nodes) {
+  const alice = await nodes.startFounder('alice')
+  await alice.command('new', 'Family')
+  return inChat(alice)
+}
+
+const awaitOffer = (alice, name) => eventually(`${name} offers to be the server`, async () => (await alice.memberNamed(name))?.server)
+
+async function keeperBecomesServer({ nodes, alice, step }) {
+  step('webapp server: a keeper is started again with --web')
+  const keeper = await nodes.startKeeper('box', await alice.command('invite', '--keeper'))
+  await awaitOnline(alice, 'box', true)
+  await keeper.kill()
+  const server = await nodes.startServer('box')
+  await awaitOffer(alice, 'box')
+  await alice.command('chat', 'server', 'on')
+  return server
+}
+
+async function allJoin({ nodes, alice, ben, cleo, step }) {
   step('webapp server: two browsers and an installed member join by one link')
-  const { link } = await alice.call('POST', '/invites', { uses: 3 })
-  assert.ok(link.startsWith(`${origin}/#join=`), link)
-  await nodes.add('dan', '--local-mailboxes')
-  nodes.command('dan', ['join', link])
+  const link = await alice.command('invite', '--uses', '3')
+  assert.ok(link.startsWith(`${ORIGIN}/#join=`), link)
+  const dan = await nodes.startMember('dan')
+  await dan.command('join', link)
   await Promise.all([join(ben, link, 'Ben'), join(cleo, link, 'Cleo')])
   step('webapp server: they see who is online')
   await Promise.all([seesOnline(ben, 4, 4), seesOnline(cleo, 4, 4)])
   assert.ok((await alice.memberNamed('Ben')).linkable)
   await say(ben, 'Hello by link')
   await settled(cleo, 'Hello by link')
+  return inChat(dan)
 }
 
-async function videoOutlastsItsAuthor({ alice, ben, cleo, step }) {
+/** Types until a page shows it. The sign is short-lived, and is sent only every few seconds. */
+const showsTyping = (page, name, type) => eventually(`${name} is seen typing`, async () => {
+  await type()
+  return page.locator('.typing', { hasText: name }).isVisible()
+})
+
+async function allChat({ ben, cleo, dan, step }) {
+  step('webapp server: they see who is typing, and chat across strict routers')
+  await showsTyping(ben, 'Cleo', () => composer(cleo).press('a'))
+  await say(cleo, 'Hello Dan')
+  await eventually('dan has the text', async () => (await dan.call('GET', '/messages')).messages.some(({ text }) => text === 'Hello Dan'))
+  await showsTyping(cleo, 'dan', () => dan.call('POST', '/typing'))
+  await dan.command('send', 'Hello browsers')
+  await Promise.all([settled(ben, 'Hello browsers'), settled(cleo, 'Hello browsers')])
+}
+
+/** Writes a video of noise, which does not compress, and returns its bytes. It has no metadata for its sender to remove. */
+function writeVideo(path) {
+  const input = ['-f', 'rawvideo', '-pixel_format', 'yuv420p', '-video_size', '400x400', '-i', '-']
+  const output = ['-c:v', 'libx264', '-preset', 'ultrafast', '-qp', '16', '-bitexact', path]
+  execFileSync('ffmpeg', ['-loglevel', 'error', ...input, ...output], { input: randomBytes(VIDEO_BYTES) })
+  const video = readFileSync(path)
+  assert.ok(video.length >= VIDEO_BYTES)
+  return video
+}
+
+/** Plays the video of a message, and returns the bytes that the page saves. */
+async function playAndSave(page, message) {
+  await button(message, /^Play /u).click()
+  const video = page.locator('video')
+  await eventually('the video plays', () => video.evaluate(({ currentTime, videoWidth }) => currentTime > 0 && videoWidth > 0))
+  // It plays in its message if a busy sender had no time for a preview.
+  const saved = await download(page, page.getByRole('dialog').or(message).filter({ has: video }).last())
+  await page.keyboard.press('Escape')
+  return readFileSync(saved)
+}
+
+async function videoOutlastsItsAuthor({ nodes, alice, ben, cleo, dan, step }) {
   step('webapp server: a hidden page has no links, and gets mail')
   await setHidden(cleo, true)
   await awaitOnline(alice, 'Cleo', false)
-  const video = randomBytes(VIDEO_BYTES)
-  await ben.locator('input[type=file]').setInputFiles({ name: 'holiday.bin', mimeType: 'application/octet-stream', buffer: video })
+  const [original, copy] = ['holiday', 'copy'].map((name) => `${nodes.folder}/${name}.mov`)
+  const video = writeVideo(original)
+  await ben.locator('input[type=file]').setInputFiles(original)
   await say(ben, 'The video')
   await row(cleo, 'The video').waitFor()
+  step('webapp server: another device fetches the video')
   await eventually('another device has the video', async () => (await alice.fileOf('The video'))?.copies >= 2)
   step('webapp server: a large file arrives while its author is away')
   await setHidden(ben, true)
   await awaitOnline(alice, 'Ben', false)
   await setHidden(cleo, false)
   await seesOnline(cleo, 3, 4)
-  assert.ok(video.equals(readFileSync(await download(cleo, row(cleo, 'The video')))))
+  assert.ok(video.equals(await playAndSave(cleo, row(cleo, 'The video'))))
+  await dan.command('file', 'save', (await dan.fileOf('The video')).id, '--output', copy)
+  assert.ok(video.equals(readFileSync(copy)))
   await setHidden(ben, false)
   await seesOnline(ben, 4, 4)
 }
 
-async function serverIsReplaced({ nodes, alice, ben, cleo, origin, step }) {
+async function serverIsReplaced({ nodes, server, alice, ben, cleo, step }) {
   step('webapp server: a new keeper at the same name links the browsers again')
-  await nodes.kill('box')
+  await server.kill()
   await Promise.all([awaitOnline(alice, 'Ben', false), awaitOnline(alice, 'Cleo', false)])
-  await startKeeper(nodes, 'spare', { origin, link: keeperLink(nodes) })
-  await acceptServer(alice, 'spare')
+  await nodes.startServer('spare', await alice.command('invite', '--keeper'))
+  await awaitOffer(alice, 'spare')
+  await alice.call('DELETE', `/members/${(await alice.memberNamed('box')).device}`)
   await Promise.all([awaitOnline(alice, 'Ben', true), awaitOnline(alice, 'Cleo', true)])
   await Promise.all([seesOnline(ben, 4, 4), seesOnline(cleo, 4, 4)])
 }
 
-async function removedGetsNothing({ nodes, alice, ben, cleo, step }) {
+async function removedGetsNothing({ alice, ben, cleo, step }) {
   step('webapp server: a removed browser gets nothing more')
-  nodes.command('alice', ['member', 'remove', 'Cleo'])
+  await alice.command('member', 'remove', 'Cleo')
   await composer(cleo).waitFor({ state: 'detached' })
   await alice.call('POST', '/messages', { text: 'Without Cleo' })
   await settled(ben, 'Without Cleo')
@@ -80,13 +141,20 @@ async function removedGetsNothing({ nodes, alice, ben, cleo, step }) {
   assert.equal(await row(cleo, 'Without Cleo').count(), 0)
 }
 
-export async function webappServer({ browser, nodes, step, watch }) {
-  const [ben, cleo] = await Promise.all(['Ben', 'Cleo'].map((name) => newVisitor(browser, name, watch)))
-  const scene = { nodes, step, ben, cleo, alice: await foundChat(nodes), origin: await freeOrigin() }
-  await keeperBecomesServer(scene)
-  await allJoin(scene)
-  await videoOutlastsItsAuthor(scene)
-  await serverIsReplaced(scene)
-  await removedGetsNothing(scene)
+export async function webappServer({ browser, kind, nodes, step, watch }) {
+  assert.equal(kind, 'chromium', 'only Chromium is set up to trust pebble')
+  const second = await nodes.startBrowser()
+  try {
+    const [ben, cleo, alice] = await Promise.all([newVisitor(browser, 'Ben', watch), newVisitor(second, 'Cleo', watch), foundChat(nodes)])
+    const scene = { nodes, step, ben, cleo, alice }
+    scene.server = await keeperBecomesServer(scene)
+    scene.dan = await allJoin(scene)
+    await allChat(scene)
+    await videoOutlastsItsAuthor(scene)
+    await serverIsReplaced(scene)
+    await removedGetsNothing(scene)
+  } finally {
+    await second.close()
+  }
 }
-Object.assign(webappServer, WEBAPP_TEST)
+Object.assign(webappServer, { setting: newHosting, missing: WEBAPP_TEST.missing ?? missingForHosting('ffmpeg') })
