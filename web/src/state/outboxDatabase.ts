@@ -8,6 +8,8 @@ import type { Queued } from './state'
 const ITEMS = 'items'
 /** The contents of files, by [the item's key, the upload's key]. Bytes, since WebKit does not always store a Blob. */
 const FILES = 'files'
+/** A larger file is stored in parts, each with its index added to the key: encrypting and storing make several copies in memory. */
+export const PART_BYTES = 4 * 1024 ** 2
 /** The record of a device that has not come back for so long is deleted. */
 const MAX_AGE_MS = 30 * 24 * 3_600_000
 
@@ -32,6 +34,10 @@ export interface Header {
 interface Sealed {
   iv: Uint8Array<ArrayBuffer>
   data: ArrayBuffer
+}
+
+interface Part extends Sealed {
+  isLast: boolean
 }
 
 type Described = Pick<Upload, 'key' | 'from' | 'sound' | 'original'> & Pick<File, 'name' | 'type'>
@@ -65,6 +71,9 @@ async function transact<T>(mode: IDBTransactionMode, work: (items: IDBObjectStor
   }
 }
 
+const isLarge = ({ file }: Upload) => file.size > PART_BYTES
+const contentsOf = (item: string) => IDBKeyRange.bound([item], [item, []])
+
 const describe = ({ key, from, sound, original, file: { name, type } }: Upload): Described => ({ key, from, sound, original, name, type })
 
 /** The records of one device. */
@@ -83,7 +92,7 @@ export class OutboxDatabase {
     return new OutboxDatabase(device, await crypto.subtle.importKey('raw', raw, 'AES-GCM', false, ['encrypt', 'decrypt']))
   }
 
-  /** Writes or replaces a record. The contents of `withContents` are written in the same transaction; earlier ones stay. */
+  /** Writes or replaces a record, with the contents of `withContents`; earlier ones stay. No content is ever there without its record. */
   async put(owner: string, { chat, order, item, uploads }: Persisted, withContents: readonly Upload[] = []): Promise<void> {
     const body: Body = { chat, item, uploads: uploads.map(describe) }
     const header: Header = { key: item.key, device: this.#device, owner, order }
@@ -91,16 +100,23 @@ export class OutboxDatabase {
     const contents = new Map<string, Sealed>()
     // One after the other, so that only one is in memory twice.
     // oxlint-disable-next-line no-await-in-loop
-    for (const { key, file } of withContents) contents.set(key, await this.#seal(await file.arrayBuffer()))
+    for (const { key, file } of withContents.filter((upload) => !isLarge(upload))) contents.set(key, await this.#seal(await file.arrayBuffer()))
     await transact('readwrite', (items, files) => {
       for (const [key, content] of contents) files.put(content, [item.key, key])
       return items.put({ ...header, ...sealed })
     })
+    try {
+      // oxlint-disable-next-line no-await-in-loop
+      for (const upload of withContents.filter(isLarge)) await this.#putParts(item.key, upload)
+    } catch (error) {
+      await transact('readwrite', (_, files) => files.delete(contentsOf(item.key))) // the node needs the room
+      throw error
+    }
   }
 
   delete(key: string): Promise<void> {
     return transact('readwrite', (items, files) => {
-      files.delete(IDBKeyRange.bound([key], [key, []]))
+      files.delete(contentsOf(key))
       return items.delete(key)
     })
   }
@@ -126,8 +142,31 @@ export class OutboxDatabase {
     const withContent = (...parts: BlobPart[]) => ({ ...newUpload(new File(parts, name, { type })), ...upload })
     if (upload.from !== undefined) return withContent()
     const sealed = await transact<Sealed | undefined>('readonly', (_, files) => files.get([item, upload.key]))
-    return sealed === undefined ? null : withContent(await this.#unseal(sealed))
+    const parts = sealed === undefined ? await this.#getParts(item, upload.key) : [await this.#unseal(sealed)]
+    return parts === null ? null : withContent(...parts)
   }
+
+  // oxlint-disable no-await-in-loop -- only one part is in memory
+  async #putParts(item: string, { key, file }: Upload): Promise<void> {
+    for (let index = 0; index * PART_BYTES < file.size; index++) {
+      const end = (index + 1) * PART_BYTES
+      const sealed = await this.#seal(await file.slice(end - PART_BYTES, end).arrayBuffer())
+      const part: Part = { ...sealed, isLast: end >= file.size }
+      await transact('readwrite', (_, files) => files.put(part, [item, key, index]))
+    }
+  }
+
+  /** Reads the parts of a file; null unless all are there. */
+  async #getParts(item: string, key: string): Promise<Blob[] | null> {
+    const parts: Blob[] = []
+    for (;;) {
+      const part = await transact<Part | undefined>('readonly', (_, files) => files.get([item, key, parts.length]))
+      if (part === undefined) return null
+      parts.push(new Blob([await this.#unseal(part)]))
+      if (part.isLast) return parts
+    }
+  }
+  // oxlint-enable no-await-in-loop
 
   async #seal(plain: BufferSource): Promise<Sealed> {
     const iv = crypto.getRandomValues(new Uint8Array(12))

@@ -4,7 +4,7 @@ import type { Api } from '../api/client'
 import type { ChatFile } from '../api/types'
 import { copyOf, detach, newUpload, type Upload, uploadsOf } from '../files/uploads'
 import { chat, live, node } from '../testing/samples'
-import { OutboxDatabase } from './outboxDatabase'
+import { OutboxDatabase, PART_BYTES } from './outboxDatabase'
 import { MAX_PERSISTED_BYTES, PersistedOutbox } from './persistedOutbox'
 import { storedOutbox } from './storage'
 import { Store } from './store'
@@ -86,6 +86,27 @@ it('shows a message only once it is persisted, and resumes it with its files in 
   const [lake, sound, far] = uploadsOf('z')
   expect(sound?.file).not.toBe(voice.file)
   expect([await lake?.file.text(), lake?.file.type, lake?.original, sound?.sound, far?.from]).toEqual(['bytes of lake.jpg', 'image/jpeg', true, voice.sound, forwarded.from])
+})
+
+it.each([1, PART_BYTES])('resumes a file with %i bytes in its second part, and never reads it whole', async (rest) => {
+  const content = 'a'.repeat(PART_BYTES) + 'b'.repeat(rest)
+  const film = new File([content], 'film.mp4')
+  const read = vi.spyOn(film, 'arrayBuffer')
+  await (await tab()).add('a', newUpload(film))
+  endTabs()
+  await tab()
+  expect(await uploadsOf('a')[0]?.file.text() === content).toBe(true)
+  expect(read).not.toHaveBeenCalled()
+})
+
+it('resumes only the text if the tab ends between two parts of a file', async () => {
+  const film = new File([new Uint8Array(PART_BYTES + 1)], 'film.mp4')
+  const stuck = Object.assign(new Blob(), { arrayBuffer: () => new Promise<never>(() => undefined) })
+  const slice = vi.spyOn(film, 'slice').mockReturnValueOnce(new Blob(['first'])).mockReturnValueOnce(stuck)
+  void (await tab()).add('a', newUpload(film))
+  await vi.waitFor(() => expect(slice).toHaveBeenCalledTimes(2), 10_000)
+  endTabs()
+  expect([(await tab()).keys(), uploadsOf('a')]).toEqual([['a'], []])
 })
 
 it('resumes neither what has left the room, nor a file that was taken out, and remembers a refusal', async () => {
