@@ -27,9 +27,9 @@ func (cs runningChats) Read(ctx context.Context, id demes.ChatID, read func(*cha
 }
 
 // submit changes and then queries a chat, on the chat's goroutine. It runs the first callback, waits until the
-// change is persisted, and then runs the second. The first callback may be nil. Errors are user-facing.
+// change is persisted, and then runs the second. Either callback may be nil. Errors are user-facing.
 func (cs runningChats) submit(ctx context.Context, id demes.ChatID, do func(*chat.Chat, demes.Now) error, answer func(*chat.Chat) error) error {
-	_, err := submitToChat(ctx, cs.chats, id, do, func(c *chat.Chat) (bool, error) { return true, answer(c) })
+	_, err := withRunner(cs.chats, id, func(r *runner) (bool, error) { return true, r.submit(ctx, do, answer) })
 	return err
 }
 
