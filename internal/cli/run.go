@@ -186,7 +186,7 @@ func (p *program) run(ctx context.Context, flags runFlags) error {
 			p.openFirst(cfg, page, flags.invite)
 		}
 	}
-	return p.explainInUse(ctx, p.runDaemon(ctx, cfg))
+	return p.explainInUse(ctx, p.runDaemon(ctx, cfg), "Use it, or start a second node with another profile: demes run --profile NAME")
 }
 
 // configure completes what the flags say about a node. It reads standard input in this order:
@@ -313,7 +313,7 @@ func (p *program) claimLinks(log *slog.Logger) {
 
 // explainInUse improves the error when a port or a profile is taken because a node of this
 // profile is already running.
-func (p *program) explainInUse(ctx context.Context, err error) error {
+func (p *program) explainInUse(ctx context.Context, err error, advice string) error {
 	var coded *demes.Error
 	if !errors.As(err, &coded) || coded.Code != demes.CodePortTaken && coded.Code != demes.CodeProfileInUse {
 		return err
@@ -328,8 +328,7 @@ func (p *program) explainInUse(ctx context.Context, err error) error {
 	if p.Data != "" {
 		title = "A node is already running in this data folder" + where
 	}
-	return &demes.Error{Code: demes.CodeProfileInUse, Title: title, Cause: err,
-		Detail: "Use it, or start a second node with another profile: demes run --profile NAME"}
+	return &demes.Error{Code: demes.CodeProfileInUse, Title: title, Cause: err, Detail: advice}
 }
 
 // enrolment is what --link asks for; nil without a link.

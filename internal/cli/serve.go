@@ -71,7 +71,7 @@ apart from your own chats.`,
 	command.Flags().BoolVar(&member, "member", false, "make a new profile a member, which can read and host, and not a keeper")
 	addRunFlags(command, &flags)
 	f := command.Flags()
-	f.Lookup("name").Usage = "its `NAME`, as members see it (default: server)"
+	f.Lookup("name").Usage = "its `NAME`, as members see it (default: that of its profile, or server)"
 	f.Lookup("port").Usage = fmt.Sprintf("the `PORT` of the page, on this machine only (default: %d, or a free one)", servePort)
 	f.Lookup("p2p-port").Usage = fmt.Sprintf("the `PORT` that members connect to (default: %d, or a free one)", serveP2PPort)
 	f.Lookup("keeper").Usage = "make a keeper in spite of --member, also of a profile that exists and has no chats"
@@ -117,6 +117,9 @@ func (p *program) serve(ctx context.Context, flags runFlags, web webFlags, keepe
 	defer stop()
 	cfg.Ready = func(page daemon.Page) {
 		p.printPage(page)
+		if cfg.Server.Origin != "" {
+			p.Warn("This server's address is "+cfg.Server.Origin, "A chat uses it once an admin has agreed, in the page or with: demes chat server on")
+		}
 		if err := notifySystemd(&p.Program.Profile); err != nil {
 			cfg.Log.Warn("systemd was not told that the node is ready", "error", err)
 		}
@@ -128,7 +131,8 @@ func (p *program) serve(ctx context.Context, flags runFlags, web webFlags, keepe
 			}
 		})
 	}
-	return p.explainInUse(ctx, p.runDaemon(ctx, cfg))
+	ifRunning := "To change its options, stop it first. To add a chat: demes join " + p.Place().Flag() + " LINK"
+	return p.explainInUse(ctx, p.runDaemon(ctx, cfg), ifRunning)
 }
 
 // freeOrAny returns a port for the page if it is free, and otherwise 0, for which the system chooses.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/longtest"
@@ -74,7 +75,7 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	longtest.Only(t)
 	ann := t.TempDir()
 	run := func(command string) string { return command1(t, ann, strings.Fields(command), "") }
-	startServer(t, ann, "run", "--port", "0", "--local-mailboxes")
+	member := startServer(t, ann, "run", "--port", "0", "--local-mailboxes")
 	run("new Garden")
 	containsAll(t, run("chat server on"), "This chat has no server", "demes invite --keeper", "exit 1")
 
@@ -84,9 +85,16 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	}
 	origin := fmt.Sprint("http://", free.Addr())
 	_ = free.Close()
-	startServer(t, t.TempDir(), "serve", "--web", origin, linkOf(t, ann, "--keeper"))
+	dir := t.TempDir()
+	lost := startServer(t, dir, "serve", "--web", origin, linkOf(t, ann, "--keeper"))
+	lost.says(t, "address is "+origin)
 	awaitOutput(t, ann, "chat server", origin+": not in use")
 	containsAll(t, run("invite"), "nobody has agreed to it yet")
+	containsAll(t, run("chat server dismiss"), "no longer asks")
+	containsAll(t, run("invite"), "demes chat server on")
+	containsAll(t, run("chat mailbox on"), "demes chat server on")
+	awaitOutput(t, dir, "chat server", "This node is a keeper")
+	awaitOutput(t, dir, "serve --web "+origin, "demes join --data")
 	containsAll(t, run("chat server on other.example"), "Name one of this chat's servers", "exit 1")
 	awaitOutput(t, ann, "chat server on", "The chat uses "+origin)
 	containsAll(t, run("member list"), "is the server at "+origin, "has no key")
@@ -97,4 +105,34 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	}
 	containsAll(t, run("chat server off"), "It stays a keeper")
 	containsAll(t, run("chat server"), origin+": not in use")
+	awaitOutput(t, ann, "chat server on", "The chat uses "+origin)
+
+	// The server stops, and starts without --web.
+	lost.stop()
+	containsAll(t, command1(t, dir, []string{"node", "doctor"}, ""), "demes serve --data", "A keeper has no key")
+	awaitOutput(t, ann, "node doctor", origin+" does not work")
+	plain := startServer(t, dir, "serve")
+	plain.says(t, "without --web its mailboxes are off")
+	plain.stop()
+
+	// A replacement has the same name and origin.
+	replacement := startServer(t, t.TempDir(), "serve", "--web", origin, linkOf(t, ann, "--keeper"))
+	awaitOutput(t, ann, "chat server --json", replacement.self.Device)
+	if list := run("member list"); strings.Count(list, "is the server at") != 1 {
+		t.Errorf("the list should name the server once:\n%s", list)
+	}
+	containsAll(t, run("member remove server"), "more than one", "exit 1")
+	if shown := run("member remove " + lost.self.Device[:8]); !strings.Contains(shown, "is being removed") || strings.Contains(shown, "mailbox is there") {
+		t.Errorf("removing the replaced server says:\n%s", shown)
+	}
+
+	// The last server is removed while it has the mailbox.
+	awaitOutput(t, ann, "member remove server", "mailbox is there")
+	awaitOutput(t, ann, "chat server", "not among its servers")
+	containsAll(t, run("chat server off"), "demes chat mailbox off", "exit 1")
+	run("chat mailbox off")
+	awaitOutput(t, ann, "chat server", "This chat has no server")
+	if log := member.err.String(); strings.Contains(log, demes.ServerMailPath) {
+		t.Errorf("the log has the mailbox's path:\n%s", log)
+	}
 }

@@ -14,6 +14,7 @@ import (
 	"strconv"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/feature/linkpreview"
 	"github.com/demes-chat/demes/internal/feature/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
@@ -105,6 +106,12 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 	})
 	if err != nil {
 		return nil, errors.Join(err, web.close(), files.Close(), kept.Close())
+	}
+	if err := client.MarkKeeper(cfg.Dir, n.IsKeeper()); err != nil {
+		cfg.Log.Debug("the data folder does not show the node's role", "error", err)
+	}
+	if n.IsKeeper() {
+		warnOfStoppedServer(cfg)
 	}
 	if first {
 		// The new device's keys must not be in the write-ahead log alone: people who clean up

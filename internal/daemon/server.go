@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"errors"
+	"path/filepath"
 
 	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/node"
@@ -25,6 +26,14 @@ func openWebServer(cfg Config) (webServer, error) {
 	}
 	opened, err := server.Open(cfg.Dir, cfg.Server, cfg.Log)
 	return webServer{opened, pipes}, err
+}
+
+// warnOfStoppedServer warns if a keeper that has been a server runs without its web server.
+func warnOfStoppedServer(cfg Config) {
+	if cfg.Server.Origin == "" && server.HasRunIn(cfg.Dir) {
+		cfg.Log.Warn("this keeper was a server, and without --web its mailboxes are off and browsers cannot connect; "+
+			"start it with demes serve --web NAME, or delete this folder if it is to stay a plain keeper", "folder", filepath.Join(cfg.Dir, server.Folder))
+	}
 }
 
 // forNode returns the server as the node takes it.

@@ -53,3 +53,6 @@ func (n *Node) openKeeper(wanted bool) (bool, error) {
 	}
 	return true, n.store.SetValue(valueKeeper, []byte{1})
 }
+
+// IsKeeper reports whether this node stores its chats without their keys.
+func (n *Node) IsKeeper() bool { return n.keeper }

@@ -109,7 +109,18 @@ func (p Profile) NotRunning() error {
 	case p.Name != DefaultProfile:
 		title = "No node of the profile " + p.Name + " is running"
 	}
+	if dir, err := p.Folder(); err == nil && IsKeeperFolder(dir) {
+		return demes.Problem(demes.CodeUnreachable, title, "Start it, with the same options as before: demes serve "+p.Flag())
+	}
 	return demes.Problem(demes.CodeUnreachable, title, "Start it: "+p.StartCommand())
+}
+
+// Flag returns the option that names the profile in a command.
+func (p Profile) Flag() string {
+	if p.Data != "" {
+		return "--data " + p.Data
+	}
+	return "--profile " + p.Name
 }
 
 // StartCommand is the command that starts the node of the profile.

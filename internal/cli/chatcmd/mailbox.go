@@ -59,6 +59,9 @@ to the spares by themselves when no other relay works.`,
 }
 
 func openMailbox(ctx context.Context, t *task.Task, relays, spares []string) error {
+	if len(relays) == 0 {
+		t.SuggestServer()
+	}
 	if task.IsUnasked(t.NetworkSettings(ctx)) && t.IsInteractive() { // without a yes, the node refuses and says how to agree
 		if _, err := t.AskAboutMailboxes(ctx, ""); err != nil {
 			return err

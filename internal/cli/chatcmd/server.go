@@ -8,6 +8,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
@@ -38,11 +40,18 @@ Nobody has to agree to public relays for this.`,
 		},
 	}
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		absent, err := explainAbsentServer(ctx, t)
+		if err != nil {
+			return err
+		}
 		if len(t.Args) == 0 {
-			listServers(t)
+			listServers(t, absent)
 			return nil
 		}
 		server, err := chooseServer(t.Chat, strings.Join(t.Args[1:], ""))
+		if err != nil && absent != nil {
+			return absent
+		}
 		if err != nil {
 			return err
 		}
@@ -50,25 +59,38 @@ Nobody has to agree to public relays for this.`,
 	})
 }
 
-// serversOf returns one server for each origin. A lost server and its replacement have the same, so one that is online
-// is preferred.
+// serversOf returns one server for each origin.
 func serversOf(chat demes.ChatView) []demes.ServerView {
 	all := []demes.ServerView{}
-	for _, m := range chat.Members {
-		if m.Server == nil {
-			continue
-		}
-		at := slices.IndexFunc(all, func(s demes.ServerView) bool { return s.Origin == m.Server.Origin })
-		if at < 0 {
-			all = append(all, *m.Server)
-		} else if m.Online {
-			all[at] = *m.Server
-		}
+	for _, keeper := range choose.Servers(chat) {
+		all = append(all, *keeper.Server)
 	}
 	return all
 }
 
-func listServers(t *task.Task) {
+// explainAbsentServer says why a server is not listed: this device is a keeper, which gets no offers, or the mailbox is
+// at a server that is not in the chat. Otherwise it returns nil.
+func explainAbsentServer(ctx context.Context, t *task.Task) (*demes.Error, error) {
+	if task.IsKeeper(ctx, t.Node) {
+		return demes.Problem(demes.CodeNotAllowed, "This node is a keeper, and only members see and choose a chat's server",
+			"An admin agrees on their own device: demes chat server on. For this node's name and state, use demes node doctor."), nil
+	}
+	if !t.Chat.OwnMailbox {
+		return nil, nil
+	}
+	mailbox, err := client.Get[demes.MailboxView](ctx, t.Node, t.InChat("mailbox"))
+	for _, relay := range mailbox.Relays {
+		origin := wording.RelayName(relay.URL)
+		isListed := slices.ContainsFunc(serversOf(t.Chat), func(s demes.ServerView) bool { return s.Origin == origin })
+		if demes.IsServerRelay(relay.URL) && !isListed {
+			return demes.Problem(demes.CodeBadInput, "This chat's mailbox is at "+origin+", which is not among its servers",
+				"If that was removed, add a new one at the same name, or run: "+wording.LeaveServer(t.Chat, origin)), nil
+		}
+	}
+	return nil, err
+}
+
+func listServers(t *task.Task, absent *demes.Error) {
 	all := serversOf(t.Chat)
 	if t.JSON {
 		t.PrintJSON(map[string]any{"servers": all})
@@ -81,7 +103,9 @@ func listServers(t *task.Task) {
 		}
 		t.Printf("%s: %s\n  %s\n", console.Plain(s.Origin), state, wording.ServerTrust(s))
 	}
-	if len(all) == 0 {
+	if absent != nil {
+		t.Printf("%s.\n%s\n", console.Plain(absent.Title), console.Plain(absent.Detail))
+	} else if len(all) == 0 {
 		t.Printf("This chat has no server.\n%s\n", serverSteps)
 	}
 }

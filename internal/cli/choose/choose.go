@@ -61,6 +61,36 @@ func Person(chat demes.ChatView, wanted string) (demes.MemberView, error) {
 	return PersonAmong(people, wanted, "other member")
 }
 
+// PersonOrKeeper is like Person, and also finds keepers.
+func PersonOrKeeper(chat demes.ChatView, wanted string) (demes.MemberView, error) {
+	me := OwnAccount(chat)
+	others := Only(chat.Members, func(m demes.MemberView) bool { return m.Account != me })
+	if len(others) == 0 {
+		return Person(chat, wanted)
+	}
+	return PersonAmong(others, wanted, "other member")
+}
+
+// Servers returns one keeper for each origin. A lost server and its replacement have the same, so one that is online
+// is preferred. It counts as serving the browser app if either does.
+func Servers(chat demes.ChatView) (keepers []demes.MemberView) {
+	for _, m := range Only(chat.Members, func(m demes.MemberView) bool { return m.Server != nil }) {
+		at := slices.IndexFunc(keepers, func(k demes.MemberView) bool { return k.Server.Origin == m.Server.Origin })
+		if at < 0 {
+			keepers = append(keepers, m)
+			continue
+		}
+		servesApp := m.Server.ServesApp || keepers[at].Server.ServesApp
+		if m.Online {
+			keepers[at] = m
+		}
+		merged := *keepers[at].Server
+		merged.ServesApp = servesApp
+		keepers[at].Server = &merged
+	}
+	return keepers
+}
+
 // PersonAmong finds a person by the name or id of any of their devices, or by the id of their account.
 func PersonAmong(members []demes.MemberView, word, what string) (demes.MemberView, error) {
 	found := Only(members, func(m demes.MemberView) bool { return m.Account == word || m.Device == word })
@@ -78,11 +108,15 @@ func PersonAmong(members []demes.MemberView, word, what string) (demes.MemberVie
 	return found[0], nil
 }
 
-// accountsOf lists each person once, with the account as the id.
+// accountsOf lists each person once, with the account as the id. A keeper has its device, as in the member list.
 func accountsOf(members []demes.MemberView) (people []demes.Peer) {
 	for _, m := range members {
-		if !slices.ContainsFunc(people, func(p demes.Peer) bool { return p.Device == m.Account }) {
-			people = append(people, demes.Peer{Device: m.Account, Name: m.Name})
+		id := m.Account
+		if m.Keeper {
+			id = m.Device
+		}
+		if !slices.ContainsFunc(people, func(p demes.Peer) bool { return p.Device == id }) {
+			people = append(people, demes.Peer{Device: id, Name: m.Name})
 		}
 	}
 	return people

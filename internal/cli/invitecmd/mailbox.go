@@ -23,6 +23,7 @@ func prepareMailbox(ctx context.Context, t *task.Task) (byMail bool, err error) 
 		}
 		return false, nil
 	}
+	t.SuggestServer()
 	if t.Chat.Phase != demes.PhaseLive || !settings.Mailboxes && !task.IsUnasked(settings) {
 		return false, nil
 	}

@@ -58,8 +58,8 @@ a server is named, with what it can learn.`,
 
 // describeServers says which keepers are servers, and what those can learn.
 func describeServers(t *task.Task) {
-	for _, m := range t.Chat.Members {
-		if m.Server != nil && !t.JSON {
+	for _, m := range choose.Servers(t.Chat) {
+		if !t.JSON {
 			t.Say(fmt.Sprintf("%s is the server at %s. %s", console.Plain(m.Name), console.Plain(m.Server.Origin), wording.ServerTrust(*m.Server)))
 		}
 	}
@@ -238,9 +238,12 @@ you are asked first.`,
 	}
 	p.AddYesFlag(command)
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		who, err := choose.Person(t.Chat, t.Args[0])
+		who, err := choose.PersonOrKeeper(t.Chat, t.Args[0])
 		if err != nil {
 			return err
+		}
+		if who.Keeper {
+			return removeKeeper(ctx, t, who)
 		}
 		if sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove %s, and cancel all open invite links?", console.Plain(who.Name))); err != nil || !sure {
 			return err
@@ -255,4 +258,31 @@ you are asked first.`,
 		t.WarnOfWaiting()
 		return nil
 	})
+}
+
+// removeKeeper removes a keeper. It warns first if the chat would lose its mailbox.
+func removeKeeper(ctx context.Context, t *task.Task, keeper demes.MemberView) error {
+	if hasOnlyMailbox(t.Chat, keeper) && !t.JSON {
+		t.Warn("This chat's mailbox is there. Without another one, this cuts off members who use a browser",
+			"Unless a new server takes its name, also run: "+wording.LeaveServer(t.Chat, keeper.Server.Origin))
+	}
+	sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove the keeper %s?", console.Plain(keeper.Name)))
+	if err != nil || !sure {
+		return err
+	}
+	if err := t.Node.Call(ctx, "DELETE", t.InChat("members", keeper.Device), nil, nil); err != nil {
+		return err
+	}
+	t.PrintResult(keeper, "%s is being removed.\n", console.Plain(keeper.Name))
+	t.WarnOfWaiting()
+	return nil
+}
+
+// hasOnlyMailbox reports whether the chat's mailbox is at a keeper, and no replacement is online at its origin.
+func hasOnlyMailbox(chat demes.ChatView, keeper demes.MemberView) bool {
+	replaces := func(m demes.MemberView) bool {
+		hasSameOrigin := m.Server != nil && m.Server.Origin == keeper.Server.Origin
+		return hasSameOrigin && m.Online && m.Device != keeper.Device
+	}
+	return keeper.Server != nil && keeper.Server.InUse && !slices.ContainsFunc(chat.Members, replaces)
 }

@@ -96,7 +96,8 @@ On a server (demes serve --web), it also checks name, port and certificate.`,
 			if node != nil {
 				checks = append(checks, checkBackups(cmd.Context(), node)...)
 			}
-			if node != nil && task.IsKeeper(cmd.Context(), node) {
+			isStoppedKeeper := node == nil && client.IsKeeperFolder(dir)
+			if isStoppedKeeper || node != nil && task.IsKeeper(cmd.Context(), node) {
 				for i, c := range checks {
 					checks[i].Detail, checks[i].Advice = forKeeper.Replace(c.Detail), forKeeper.Replace(c.Advice)
 				}

@@ -66,14 +66,21 @@ func checkRelays(relays []demes.RelayView, dispensable ...string) (checks []chec
 			Advice: "To get messages that were sent while you were offline: demes node network --mailboxes on"}}
 	}
 	for _, relay := range relays {
-		c := check{Name: "mailbox", OK: true, Detail: relay.URL + " takes and returns messages"}
+		name := wording.RelayName(relay.URL)
+		c := check{Name: "mailbox", OK: true, Detail: name + " takes and returns messages"}
 		switch relay.State {
 		case demes.RelayReady, demes.RelayIdle:
 		case demes.RelayLimited:
-			c.Detail, c.Advice = relay.URL+" works. "+relay.Detail, "DeMes sends less often there for a while."
+			c.Detail, c.Advice = name+" works. "+relay.Detail, "DeMes sends less often there for a while."
 		default:
-			c.OK, c.Detail = false, relay.URL+" does not work. "+relay.Detail
+			c.OK, c.Detail = false, name+" does not work. "+relay.Detail
 			c.Advice = "A chat needs one relay that works. If this lasts, choose others: demes chat mailbox on [RELAY...]"
+			if demes.IsServerRelay(relay.URL) {
+				c.Advice = "This is a chat's own server. Check that it runs with --web, and run demes node doctor there. If it is gone for good, an admin runs: demes chat server off"
+			}
+			if strings.Contains(relay.Detail, "--local-mailboxes") { // the detail has the advice
+				c.Advice = ""
+			}
 			if strings.HasPrefix(relay.Detail, "The proxy") {
 				c.Advice = "Check HTTPS_PROXY and ALL_PROXY where the node starts: http://HOST:PORT or socks5h://HOST:PORT."
 			}

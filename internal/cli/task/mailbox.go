@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/platform/timing"
@@ -102,6 +103,14 @@ func (t *Task) WarnOfWaits(files ...demes.FileView) {
 	isCutOff := func(f demes.FileView) bool { return wording.IsCutOff(t.Chat, f) }
 	if !t.JSON && slices.ContainsFunc(files, isCutOff) {
 		t.Warn("Your networks cannot connect", wording.ConnectionAdvice)
+	}
+}
+
+// SuggestServer names a server of the chat as an alternative to public relays, if the chat has no mailbox.
+func (t *Task) SuggestServer() {
+	servers := choose.Servers(t.Chat)
+	if len(servers) > 0 && !t.Chat.Mailbox && !t.JSON {
+		t.Warn("This chat's server at "+servers[0].Server.Origin+" can be its mailbox, without public relays", "To use it, an admin runs: demes chat server on")
 	}
 }
 

@@ -1,6 +1,28 @@
 package wording
 
-import "github.com/demes-chat/demes"
+import (
+	"strings"
+
+	"github.com/demes-chat/demes"
+)
+
+// RelayName returns a public relay's URL, or the origin of a server, whose path is a secret.
+func RelayName(url string) string {
+	if !demes.IsServerRelay(url) {
+		return url
+	}
+	address, _, _ := strings.Cut(url, demes.ServerMailPath)
+	return "http" + strings.TrimPrefix(address, "ws")
+}
+
+// LeaveServer returns the commands that take a chat away from a server that is no longer in it.
+func LeaveServer(chat demes.ChatView, origin string) string {
+	in := " -c " + Short(chat.ID)
+	if chat.WebApp == origin+"/" {
+		return "demes chat mailbox off" + in + ", and: demes chat settings --web-app off" + in
+	}
+	return "demes chat mailbox off" + in
+}
 
 // ServerTrust says what a server can learn.
 func ServerTrust(s demes.ServerView) string {

@@ -79,6 +79,8 @@ func (s *Server) explainListen(address string, err error) error {
 		advice = `Run DeMes as the package's service, or allow it once: sudo setcap cap_net_bind_service=+ep "$(command -v demes)"`
 	case s.opts.Listen != "":
 		advice = "Choose another address with --web-listen."
+	case s.origin.Scheme == "http":
+		advice = "Choose another port in --web."
 	}
 	return &demes.Error{Code: demes.CodePortTaken, Cause: err, Title: "The server cannot open port " + port, Detail: fmt.Sprintf("The system says: %v. %s", errors.Unwrap(err), advice)}
 }

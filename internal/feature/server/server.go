@@ -36,6 +36,8 @@ const (
 	// Folder is the part of the data folder that has the notes and certificates.
 	Folder = "server"
 
+	notesFile = "notes.db"
+
 	// minFree is the disk space that notes leave to the keeper's chats.
 	minFree = 64 << 20
 
@@ -81,7 +83,7 @@ func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error)
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open the server: %w", err)
 	}
-	file := filepath.Join(s.dir, "notes.db")
+	file := filepath.Join(s.dir, notesFile)
 	// Any page may connect: the browser app can be at another origin, and the path is the credential.
 	s.relay, err = relay.Open(relay.Config{File: file, Grant: s.grant, HasRoom: s.hasRoom, Origins: []string{"*"}, Log: log})
 	if err != nil {
@@ -90,6 +92,12 @@ func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error)
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s, nil
+}
+
+// HasRunIn reports whether a data folder has the mailboxes of a server.
+func HasRunIn(dataDir string) bool {
+	_, err := os.Stat(filepath.Join(dataDir, Folder, notesFile))
+	return err == nil
 }
 
 // Offer returns what the members are told of this server.

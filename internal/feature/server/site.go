@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"io"
 	"io/fs"
+	"maps"
 	"net/http"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -35,12 +37,17 @@ func FindSite(named string) (string, error) {
 		beside := filepath.Dir(program)
 		candidates = []string{filepath.Join(beside, "share", "demes", "site"), filepath.Join(beside, "..", "share", "demes", "site"), "/usr/share/demes/site"}
 	}
+	var missing string
 	for _, dir := range candidates {
-		if (site{os.DirFS(dir)}).isComplete() {
+		name := site{os.DirFS(dir)}.missingFile()
+		if name == "" {
 			return filepath.Abs(dir)
 		}
+		if missing == "" || filepath.Base(missing) == sumsFile { // a damaged site says more than an absent one
+			missing = filepath.Join(dir, name)
+		}
 	}
-	return "", demes.Problem(demes.CodeBadInput, "The files of the browser app are missing in "+candidates[len(candidates)-1],
+	return "", demes.Problem(demes.CodeBadInput, "The files of the browser app are missing, such as "+missing,
 		"Build them in the source folder with: go run ./release -web site. Then add: --site-dir site")
 }
 
@@ -62,15 +69,15 @@ func (s site) hashes() map[string]string {
 	return hashes
 }
 
-// isComplete reports whether the folder has a site, with every listed file.
-func (s site) isComplete() bool {
+// missingFile returns the first required or listed file that the site lacks, or "".
+func (s site) missingFile() string {
 	hashes := s.hashes()
-	for name := range hashes {
-		if _, err := fs.Stat(s.files, name); err != nil {
-			return false
+	for _, name := range append([]string{sumsFile, "index.html", "site.json"}, slices.Sorted(maps.Keys(hashes))...) {
+		if _, err := fs.Stat(s.files, name); err != nil || hashes[name] == "" {
+			return name
 		}
 	}
-	return hashes["index.html"] != "" && hashes["site.json"] != ""
+	return ""
 }
 
 func (s site) ServeHTTP(w http.ResponseWriter, r *http.Request) {

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/net/idna"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/publicnet"
 )
 
@@ -19,12 +20,13 @@ import (
 const maxAddress = 200
 
 var (
-	errNoAddress = errors.New("this is not a relay's address: it should look like wss://relay.example.com")
-	errNoTLS     = errors.New("the relay's address has no TLS: it must begin with wss://")
-	errPrivate   = errors.New("the relay has a private address: name one on the Internet")
-	errUserInfo  = errors.New("the relay's address has a user name or password: leave them out")
-	errQuery     = errors.New(`the relay's address has a part after "?": leave it out`)
-	errLong      = errors.New("the relay's address is too long")
+	errNoAddress   = errors.New("this is not a relay's address: it should look like wss://relay.example.com")
+	errNoTLS       = errors.New("the relay's address has no TLS: it must begin with wss://")
+	errPrivate     = errors.New("the relay has a private address: name one on the Internet")
+	errLocalServer = errors.New("the chat's server has no TLS or a private address: to use it, start with demes run --local-mailboxes")
+	errUserInfo    = errors.New("the relay's address has a user name or password: leave them out")
+	errQuery       = errors.New(`the relay's address has a part after "?": leave it out`)
+	errLong        = errors.New("the relay's address is too long")
 
 	hostNames = idna.New(idna.MapForLookup(), idna.BidiRule(), idna.VerifyDNSLength(true))
 	// localName matches names that mean something only in one's own network.
@@ -54,7 +56,7 @@ func (c *Client) NormalizeURL(address string) (string, error) {
 	case scheme != "wss" && scheme != "ws":
 		return "", errNoAddress
 	case scheme == "ws" && !c.local:
-		return "", errNoTLS
+		return "", explainLocal(address, errNoTLS)
 	case u.User != nil:
 		return "", errUserInfo
 	case u.RawQuery != "":
@@ -65,7 +67,7 @@ func (c *Client) NormalizeURL(address string) (string, error) {
 		return "", err
 	}
 	if !public && !c.local {
-		return "", errPrivate
+		return "", explainLocal(address, errPrivate)
 	}
 	if c.browser && !c.local && isIPAddress(u.Hostname()) {
 		return "", errNoAddress
@@ -79,6 +81,20 @@ func (c *Client) NormalizeURL(address string) (string, error) {
 		return "", errLong
 	}
 	return address, nil
+}
+
+// explainLocal replaces the advice to correct an address if it is a server's, which the user has not typed.
+func explainLocal(address string, err error) error {
+	if demes.IsServerRelay(address) {
+		return errLocalServer
+	}
+	return err
+}
+
+// logName returns a relay's URL without the secret path of a mailbox at a server.
+func logName(address string) string {
+	name, _, _ := strings.Cut(address, demes.ServerMailPath)
+	return name
 }
 
 func isIPAddress(host string) bool {
