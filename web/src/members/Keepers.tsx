@@ -23,6 +23,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
   if (keepers.length === 0) return null
   const mayRead = mayBeReadByServer(chat)
   const nameOf = (keeper: Member) => names.get(keeper.device) ?? ''
+  const isReplaced = (keeper: Member) => keepers.some((other) => other.device !== keeper.device && other.online && other.server?.origin === keeper.server?.origin)
   return (
     <section className="panel-part" aria-labelledby="keepers">
       <h2 id="keepers">{t('Always-on computers')}</h2>
@@ -45,7 +46,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
       <ConfirmDialog
         open={removing !== null}
         title={t('Remove {name}?', { name: names.get(shown?.device ?? '') ?? '' })}
-        description={shown?.server?.in_use === true ? t('This chat’s mailbox is there. Without another one, this cuts off members who use a browser.') : t('It gets no more messages. Nothing is lost.')}
+        description={shown?.server?.in_use === true && !isReplaced(shown) ? t('This chat’s mailbox is there. Without another one, this cuts off members who use a browser.') : t('It gets no more messages. Nothing is lost.')}
         action={t('Remove')}
         icon="leave"
         onConfirm={async () => removing !== null && session.attempt(session.api.removeMember(chat.id, removing.device))}

@@ -19,7 +19,7 @@ export function ServerChoice({ chat, server, onChange }: { chat: Chat; server: S
     <div className="server-choice server-words" role="group" aria-labelledby={id}>
       <strong id={id}>{tRich('Server at {host}', { host: <bdi>{hostOf(server)}</bdi> })}</strong>
       <p id={`${id}-trust`} className="hint">{serverTrust(server)}</p>
-      {!server.in_use && <p className="hint">{t('Messages then wait there for members who are offline. It replaces any public servers in this chat, and you don’t agree to those by using it.')}</p>}
+      {!server.in_use && <p className="hint">{t('Messages then wait there for members who are offline. It replaces any public servers in this chat. Your setting for public servers stays as it is.')}</p>}
       {server.in_use
         ? canStop && <Button aria-haspopup="dialog" onClick={() => setAsking(true)}>{t('Stop using this server')}</Button>
         : <Button aria-disabled={busy} aria-describedby={`${id}-trust`} onClick={() => answer('on')}>{t('Use this server')}</Button>}

@@ -17,7 +17,7 @@ export function ServerQuestion({ chat, server }: { chat: Chat; server: Server })
       <Icon name="system" />
       <div className="mailbox-question server-words">
         <strong id={id}>{tRich('Use {host} as this chat’s server?', { host: <bdi>{hostOf(server)}</bdi> })}</strong>
-        <p>{t('Messages then wait there for members who are offline. It replaces any public servers in this chat, and you don’t agree to those by using it.')}</p>
+        <p>{t('Messages then wait there for members who are offline. It replaces any public servers in this chat. Your setting for public servers stays as it is.')}</p>
         <p id={`${id}-trust`}>{serverTrust(server)}</p>
         <div className="banner-actions">
           <Button look="primary" aria-disabled={busy} aria-describedby={`${id}-trust`} onClick={() => answer('on')}>{t('Use this server')}</Button>

@@ -1,7 +1,7 @@
 import { useId } from 'react'
 import { NetworkNotice } from '../account/NetworkPart'
 import { useRequest } from '../account/useRequest'
-import type { Chat } from '../api/types'
+import type { Chat, Server } from '../api/types'
 import { startServer } from '../keeper/commands'
 import { OpenLinks } from '../keeper/OpenLinks'
 import { Command } from '../keeper/Steps'
@@ -10,10 +10,33 @@ import { useSession, useStore } from '../shell/context'
 import { canManage } from '../state/rights'
 import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'
-import { t } from '../words/words'
+import { t, tRich } from '../words/words'
+import { hostOf } from './trust'
 
 /** The steps to a server of the chat's own, through which guests join in a browser. */
 export function ServerSteps({ chat }: { chat: Chat }) {
+  const keepers = chat.members.filter((member) => member.server !== undefined)
+  const server = (keepers.find((keeper) => keeper.online) ?? keepers[0])?.server
+  return (
+    <>
+      {server === undefined ? <NewServer chat={chat} /> : <ExistingServer server={server} />}
+      <p className="hint">{t('With --site it provides the browser app. Whoever controls it could then take the keys of members who use a browser, and so read the chat.')}</p>
+    </>
+  )
+}
+
+function ExistingServer({ server }: { server: Server }) {
+  const host = <bdi>{hostOf(server)}</bdi>
+  return (
+    <ol className="server-steps">
+      {!server.serves_app && <li>{tRich('Restart the server at {host}, with {option} added to its command.', { host, option: <code dir="ltr">--site</code> })}</li>}
+      <li>{tRich('An admin chooses “Use this server”, or enters {address} under “Browser app” in the chat’s details.', { address: <bdi>{server.origin}</bdi> })}</li>
+      <li>{t('Create a new invite link, and send it to your friend.')}</li>
+    </ol>
+  )
+}
+
+function NewServer({ chat }: { chat: Chat }) {
   const session = useSession()
   const notice = useId()
   const { problem, busy, run } = useRequest()
@@ -25,7 +48,7 @@ export function ServerSteps({ chat }: { chat: Chat }) {
     <>
       <p className="hint">{t('They can join in a browser, once this chat has a server of its own.')}</p>
       <ol className="server-steps">
-        <li>{t('Install DeMes on a computer that is always on. It needs a name on the internet, and ports 443 and 4001 open.')}</li>
+        <li>{t('Install DeMes on a computer that is always on. It needs a name on the internet, and open ports: 443 for TCP, and 4001 for UDP and TCP.')}</li>
         <li>
           <p>{t('Create a link that lets it into this chat.')}</p>
           {!isOpen && (

@@ -52,8 +52,22 @@ it.each([
   ['is no server', served(undefined), true],
 ])('says only what is true of a keeper that %s', async (_, shown, cannotRead) => {
   const { container } = await show(<><Keepers chat={shown} names={names} me={shown.me} /><Encryption chat={shown} /></>, [shown])
+  expect(container.textContent.includes('could take the keys')).toBe(shown.members.some(({ server }) => server?.serves_app))
   expect(container.textContent.includes('can’t read')).toBe(cannotRead)
   expect(container.textContent.includes('Only members can read')).toBe(cannotRead)
+})
+
+it.each([['lost', false], ['new', true]])('warns of losing the mailbox only without a replacement: the %s server', async (name, warns) => {
+  const keepers = ['lost', 'new'].map((one) => member(one, { keeper: true, server: SERVER, online: one === 'new' }))
+  const shown = chat({ members: [alice, ...keepers] })
+  await show(<Keepers chat={shown} names={new Map(keepers.map((keeper) => [keeper.device, keeper.name]))} me={shown.me} />, [shown])
+  await act(async () => void fireEvent.click(screen.getByRole('button', { name: new RegExp(`Remove.*${name}`, 'iu') })))
+  expect(document.body.textContent).toContain(warns ? 'mailbox is there' : 'Nothing is lost')
+})
+
+it('asks for a restart of a server without the browser app, and warns of the keys', async () => {
+  const { container } = await show(<ServerSteps chat={served({ ...SERVER, serves_app: false })} />, [])
+  expect(container.textContent).toMatch(/^Restart the server at chat\.example\.org, with --site.*take the keys/u)
 })
 
 it('uses an own mailbox without consent, unless mailboxes are disabled', () => {
