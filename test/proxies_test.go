@@ -46,7 +46,7 @@ http {
 		%[1]s
 	}
 }`},
-	{"caddy", "chat.example.org", []string{"run", "--adapter", "caddyfile", "--config"}, `{
+	{"caddy", "page.example.org", []string{"run", "--adapter", "caddyfile", "--config"}, `{
 	admin off
 	local_certs
 	skip_install_trust
@@ -158,7 +158,7 @@ func noisyJPEG(t *testing.T, width, height int) []byte {
 	return out.Bytes()
 }
 
-// browser sends what the page does, to chat.example.org on a port of this machine.
+// browser sends what the page does, to page.example.org on a port of this machine.
 type browser struct {
 	t      *testing.T
 	client *http.Client
@@ -174,7 +174,7 @@ func newBrowser(t *testing.T, port int) *browser {
 		},
 	}
 	t.Cleanup(transport.CloseIdleConnections)
-	return &browser{t: t, client: &http.Client{Transport: transport}, origin: fmt.Sprint("https://chat.example.org:", port)}
+	return &browser{t: t, client: &http.Client{Transport: transport}, origin: fmt.Sprint("https://page.example.org:", port)}
 }
 
 func (b *browser) header() http.Header {
