@@ -126,7 +126,7 @@ async function serverIsReplaced({ nodes, server, alice, ben, cleo, step }) {
   await Promise.all([awaitOnline(alice, 'Ben', false), awaitOnline(alice, 'Cleo', false)])
   await nodes.startServer('spare', await alice.command('invite', '--keeper'))
   await awaitOffer(alice, 'spare')
-  await alice.call('DELETE', `/members/${(await alice.memberNamed('box')).device}`)
+  await alice.command('member', 'remove', 'box')
   await Promise.all([awaitOnline(alice, 'Ben', true), awaitOnline(alice, 'Cleo', true)])
   await Promise.all([seesOnline(ben, 4, 4), seesOnline(cleo, 4, 4)])
 }
