@@ -294,8 +294,24 @@ type ImportView struct {
 	Problem  *ProblemView   `json:"problem,omitempty" doc:"Why it cannot be read."`
 	Place    Place          `json:"place,omitempty" doc:"Only in the answer that shares it: what became of the place where its photos and videos were taken. With unsure, some were sent as they are: warn the user."`
 
-	LastMessage string `json:"last_message,omitempty" doc:"The id of its last message. The others have the same first part, and their numbers as the second."`
+	LastMessage string `json:"last_message,omitempty" doc:"The id of its last message. The others have the same first part, and their numbers as the second. A message that another import had first is listed under that one's id, and both work."`
+
+	Whole     *ImportExtent `json:"whole,omitempty" doc:"The whole export. The other fields describe what it has added to earlier imports. Missing if it cannot be read."`
+	Elsewhere int           `json:"elsewhere,omitempty" doc:"Only in the list: how many messages of the whole export other imports have too, with their files. They stay on this device if it is deleted."`
+	KeepsIDs  []string      `json:"keeps_ids,omitempty" doc:"The first parts of the ids that its messages have kept from earlier imports."`
 }
+
+// ImportExtent describes all messages of an export.
+type ImportExtent struct {
+	Messages int            `json:"messages"`
+	Files    int            `json:"files"`
+	First    time.Time      `json:"first,omitzero"`
+	Last     time.Time      `json:"last,omitzero"`
+	Authors  []ImportAuthor `json:"authors"`
+}
+
+// MaxPastName limits the name of somebody in an import, in characters.
+const MaxPastName = 100
 
 // LeftOutReason says why a part of an export is not imported.
 type LeftOutReason string
@@ -388,6 +404,7 @@ type PastPage struct {
 	Messages []MessageView `json:"messages" doc:"Oldest first. They have the field imported, and no position."`
 	HasOlder bool          `json:"has_older"`
 	HasNewer bool          `json:"has_newer"`
+	Total    int           `json:"total,omitempty" doc:"How many imported messages the chat has."`
 }
 
 // AsImported returns a hit that has the field Imported in the form of the search of imports.

@@ -49,7 +49,7 @@ var fates = map[string]string{
 	"web app": ofDevice, "wake": ofDevice, "words-saved": ofDevice, "join: valuePrefix + id": ofDevice, "join: valuePrefix + j.id": ofDevice, "node: m.name(chat)": ofDevice,
 	"join: failurePrefix + id": ofDevice, "join: failurePrefix + j.id": ofDevice,
 	"device link": ofDevice, "enrolment key": ofDevice, "join: returnKeysPrefix + chat": ofDevice, "join: returnKeysPrefix + j.chat.String()": ofDevice,
-	"mailed file bytes": ofDevice, "mailbox: filesValue(chat)": ofDevice, "mailbox: filesValue(m.chat)": ofDevice,
+	"imports: tombstonesValue(chat)": ofDevice, "mailed file bytes": ofDevice, "mailbox: filesValue(chat)": ofDevice, "mailbox: filesValue(m.chat)": ofDevice,
 
 	"backup: name": passedOn, "reserve: name": passedOn, "profile: name": passedOn, "profile: record": passedOn, "profile: value": passedOn,
 }

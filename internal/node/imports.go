@@ -52,12 +52,21 @@ func (n *Node) FindAnyMessage(ctx context.Context, id demes.ChatID, message deme
 }
 
 // markStarred sets the field Starred of imported messages.
-func (cs *chats) markStarred(ctx context.Context, id demes.ChatID, messages []demes.MessageView) error {
-	stars, err := cs.starredIDs(ctx, id)
+func (n *Node) markStarred(ctx context.Context, id demes.ChatID, messages []demes.MessageView) error {
+	stars, err := n.importedStars(ctx, id)
 	for i, v := range messages {
-		messages[i].Starred = slices.ContainsFunc(stars, func(star demes.EventID) bool { return star.String() == v.ID })
+		messages[i].Starred = len(stars[v.ID]) > 0
 	}
 	return err
+}
+
+// importedStars returns the ids under which each imported message is starred, by the id that it is shown with.
+func (n *Node) importedStars(ctx context.Context, id demes.ChatID) (map[string][]demes.EventID, error) {
+	stars, err := n.starredIDs(ctx, id)
+	if err != nil || len(stars) == 0 {
+		return nil, err
+	}
+	return n.GroupImportedIDs(ctx, id, stars)
 }
 
 // starredIDs returns the ids of a chat's starred messages, including imported ones.
@@ -74,7 +83,19 @@ func (n *Node) StarAnyMessage(ctx context.Context, id demes.ChatID, message deme
 	if v.Imported == nil {
 		return n.Star(ctx, id, message, on)
 	}
-	_, err = readChat(ctx, n.chats, id, func(r *runner, c *chat.Chat) (bool, error) { return true, r.feed.SetStar(c, v.ID, on) })
+	stars, err := n.importedStars(ctx, id)
+	if err != nil {
+		return err
+	}
+	_, err = readChat(ctx, n.chats, id, func(r *runner, c *chat.Chat) (_ bool, err error) {
+		if len(stars[v.ID]) == 0 {
+			return true, r.feed.SetStar(c, v.ID, on)
+		}
+		for _, starred := range stars[v.ID] {
+			err = cmp.Or(err, r.feed.SetStar(c, starred.String(), on))
+		}
+		return true, err
+	})
 	return err
 }
 

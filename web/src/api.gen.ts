@@ -2570,6 +2570,8 @@ export interface components {
             muted_until?: string;
             /** @enum {string} */
             notify: "all" | "mentions" | "none";
+            /** @description What the user is called in the chat's imported messages. Missing: as their importers say. */
+            past_name?: string;
             pinned?: boolean;
             /** Format: int64 */
             read_position: number;
@@ -2619,6 +2621,8 @@ export interface components {
             muted_until?: string;
             /** @enum {string} */
             notify?: "all" | "mentions" | "none";
+            /** @description A name in the imported messages, exactly as they have it. They are then shown as the user's own, on the user's devices. Empty: as their importers say. */
+            past_name?: string;
             /** @description Whether the chat is at the top of the list. Pinning a chat takes it out of the archive. */
             pinned?: boolean;
         };
@@ -2903,6 +2907,11 @@ export interface components {
             chats?: components["schemas"]["ExportedChat"][];
             /** @description Only after a dry run of a file whose dates can be read in several ways: choose one. */
             dates?: components["schemas"]["DateReading"][];
+            /**
+             * Format: int64
+             * @description Only in the list: how many messages of the whole export other imports have too, with their files. They stay on this device if it is deleted.
+             */
+            elsewhere?: number;
             /** @description The chat had this import already, so nothing was added. */
             existing?: boolean;
             /**
@@ -2914,6 +2923,8 @@ export interface components {
             first?: string;
             /** @description Empty after a dry run. */
             id: string;
+            /** @description The first parts of the ids that its messages have kept from earlier imports. */
+            keeps_ids?: string[];
             /**
              * Format: int64
              * @description Only in the answer to an import: messages of the file that the user's earlier imports have. They are not added again.
@@ -2921,7 +2932,7 @@ export interface components {
             known?: number;
             /** Format: date-time */
             last?: string;
-            /** @description The id of its last message. The others have the same first part, and their numbers as the second. */
+            /** @description The id of its last message. The others have the same first part, and their numbers as the second. A message that another import had first is listed under that one's id, and both work. */
             last_message?: string;
             /** @description Only in the answer to an import: what skipped counts, by reason. */
             left_out?: components["schemas"]["LeftOut"][];
@@ -2959,6 +2970,8 @@ export interface components {
              * @enum {string}
              */
             source: "whatsapp" | "telegram" | "";
+            /** @description The whole export. The other fields describe what it has added to earlier imports. Missing if it cannot be read. */
+            whole?: components["schemas"]["ImportExtent"];
         };
         ImportAuthor: {
             /** @description The member whom the importer takes this person for. */
@@ -2966,6 +2979,17 @@ export interface components {
             /** Format: int64 */
             messages: number;
             name: string;
+        };
+        ImportExtent: {
+            authors: components["schemas"]["ImportAuthor"][];
+            /** Format: int64 */
+            files: number;
+            /** Format: date-time */
+            first?: string;
+            /** Format: date-time */
+            last?: string;
+            /** Format: int64 */
+            messages: number;
         };
         ImportMark: {
             /** @description The member whom the importer takes its author for. */
@@ -3657,6 +3681,11 @@ export interface components {
             has_older: boolean;
             /** @description Oldest first. They have the field imported, and no position. */
             messages: components["schemas"]["Message"][];
+            /**
+             * Format: int64
+             * @description How many imported messages the chat has.
+             */
+            total?: number;
         };
         PastedInputBody: {
             /** @description The text as it was pasted. */

@@ -66,9 +66,10 @@ func TestAnotherMembersLaterExportAddsOnlyWhatIsNew(t *testing.T) {
 func TestSharingALaterExportSharesNothingThatItLacks(t *testing.T) {
 	inImportWorld(t, func(w *importWorld) {
 		w.imports(w.ann, "13/01/2024, 08:00 - Mum: private\n"+january, demes.NewImport{})
-		if v := w.imports(w.ann, january+february, demes.NewImport{Share: true}); !v.Overlaps {
-			t.Errorf("Ann is not warned: %+v", v)
+		if v := w.imports(w.ann, january+february, demes.NewImport{Share: true}); v.Overlaps {
+			t.Errorf("Ann is warned: %+v", v)
 		}
+		w.wantPast(w.ann, "private hi ok ok ok later")
 		if got := w.texts(w.bo, 1, 0); got != "[[hi ok ok ok later]]" {
 			t.Errorf("Bo has %s", got)
 		}

@@ -13,14 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 )
 
-// addition is what an export adds to a chat.
-type addition struct {
-	*parse.Export        // only its new messages
-	earlier       []item // the imports that have the others
-	overlaps      bool   // some messages may show twice
-}
-
-// storeExport saves the messages of an export that the chat's earlier imports lack, and returns their summary. If
+// storeExport saves an export unless the chat's imports have all of it, and returns the summary of what it adds. If
 // how.Share is set, it also sends the export's messages to the members. If how.DryRun is set, it saves and sends nothing.
 func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *parse.Export, how demes.NewImport) (v demes.ImportView, err error) {
 	if len(export.Summary.Dates) > 0 && !how.DryRun {
@@ -31,10 +24,6 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 		return v, err
 	}
 	add, err := im.additionOf(ctx, chat, export, all, how.Share)
-	if err != nil && ctx.Err() == nil { // another member's import may be out of reach
-		add, err = im.additionOf(ctx, chat, export, slices.DeleteFunc(slices.Clone(all), func(one item) bool { return !one.Mine }), how.Share)
-		add.overlaps = true
-	}
 	if err != nil {
 		return v, err
 	}
@@ -53,6 +42,9 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 	default:
 		v, err = im.storeAddition(ctx, chat, add, how.Share)
 	}
+	if how.DryRun {
+		v.Whole = new(export.Extent())
+	}
 	v.Existing, v.Overlaps = isKnown, add.overlaps
 	return v, err
 }
@@ -66,50 +58,6 @@ func sizeOf(export *parse.Export) int64 {
 	_ = from.Close()
 	writer.Wait()
 	return size
-}
-
-// additionOf compares an export with the chat's imports. The result has no Export if nothing is new.
-func (im *Imports) additionOf(ctx context.Context, chat demes.ChatID, export *parse.Export, all []item, share bool) (addition, error) {
-	overlapping := slices.DeleteFunc(slices.Clone(all), func(one item) bool { return !parse.Overlap(export.Summary, one.ImportView) })
-	if len(export.Summary.Dates) > 0 { // the times are not known yet
-		return addition{Export: export, overlaps: len(overlapping) > 0}, nil
-	}
-	if same := slices.IndexFunc(all, func(one item) bool { return one.Mine && one.digest == export.Digest }); same >= 0 {
-		return addition{earlier: all[same : same+1]}, nil
-	}
-	add := addition{Export: export}
-	var bundles []*parse.Bundle
-	for _, one := range overlapping {
-		b, err := im.open(ctx, chat, one)
-		if err != nil {
-			return add, err
-		}
-		defer func() { _ = b.Close() }()
-		// The members get this export's messages with the earlier import, so that must have no others.
-		if share && one.Message == "" && !isPartOf(b.Bundle, export) {
-			continue
-		}
-		bundles, add.earlier = append(bundles, b.Bundle), append(add.earlier, one)
-	}
-	if len(bundles) > 0 {
-		rest, err := export.Without(bundles...)
-		if err != nil || rest.Summary.Messages == 0 {
-			return addition{earlier: add.earlier}, err
-		}
-		add.Export = rest
-	}
-	add.overlaps = slices.ContainsFunc(overlapping, func(one item) bool {
-		isCompared := slices.ContainsFunc(add.earlier, func(other item) bool { return other.ID == one.ID })
-		isWithin := add.Summary.First.Before(one.Last) && !one.First.After(add.Summary.Last)
-		return !isCompared || add.Summary.Known == 0 || isWithin
-	})
-	return add, nil
-}
-
-// isPartOf reports whether an export has all messages of an import, and as many files.
-func isPartOf(earlier *parse.Bundle, export *parse.Export) bool {
-	rest, err := export.Without(earlier)
-	return err == nil && rest.Summary.Known >= earlier.Summary.Messages && export.Summary.Files-rest.Summary.Files >= earlier.Summary.Files
 }
 
 // shareAll sends the members the imports that have the messages of an export, if share is true. It returns the last.
@@ -131,7 +79,7 @@ func (im *Imports) shareAll(ctx context.Context, chat demes.ChatID, imports []it
 	return last, nil
 }
 
-// storeAddition saves the new messages of an export as an import, and shares it if share is true. After an error, that
+// storeAddition saves an export as an import, and shares it if share is true. After an error, that
 // import does not exist.
 func (im *Imports) storeAddition(ctx context.Context, chat demes.ChatID, add addition, share bool) (v demes.ImportView, err error) {
 	from, to := io.Pipe()

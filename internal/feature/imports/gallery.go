@@ -29,12 +29,12 @@ func (im *Imports) PastGallery(ctx context.Context, chat demes.ChatID, kind deme
 	}
 	type found struct {
 		journal.ImportRow
-		viewer *viewer
+		source int
 	}
 	var all []found
 	isIndexing := false
 	deadline := time.Now().Add(shortIndexWait)
-	for _, one := range p {
+	for source, one := range p.sources {
 		// Other errors leave out the older messages of that import. The search reports them.
 		incomplete := im.awaitIndex(ctx, chat, one, deadline)
 		isIndexing = isIndexing || errors.Is(incomplete, &demes.Error{Code: demes.CodeIndexing})
@@ -42,18 +42,23 @@ func (im *Imports) PastGallery(ctx context.Context, chat demes.ChatID, kind deme
 		if err != nil {
 			return demes.GalleryPage{}, err
 		}
-		v := im.viewerOf(chat, one)
 		for _, row := range rows {
-			all = append(all, found{row, &v})
+			all = append(all, found{row, source})
 		}
 	}
 	slices.SortFunc(all, func(a, b found) int { return newestFirst(a.ImportRow, b.ImportRow) })
 	page := demes.GalleryPage{Items: []demes.GalleryItem{}}
-	for _, row := range all[:min(len(all), limit)] {
-		page.Items = append(page.Items, view.GalleryItems(row.viewer.viewRow(row.ImportRow), kind)...)
+	taken := min(len(all), limit)
+	for taken > 0 && taken < len(all) && all[taken].Key == all[taken-1].Key { // a cursor cannot part equal keys
+		taken++
+	}
+	for _, row := range all[:taken] {
+		if v, isShown := p.viewRow(row.source, row.ImportRow); isShown {
+			page.Items = append(page.Items, view.GalleryItems(v, kind)...)
+		}
 		cursor = PastCursor + uint64(row.Key)
 	}
-	if len(all) > limit || isIndexing {
+	if len(all) > taken || isIndexing {
 		page.Next = cursor
 	}
 	return page, ctx.Err()

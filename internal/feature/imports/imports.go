@@ -1,5 +1,5 @@
 // Package imports stores the chats that the user has imported from other messengers, and reads the imports that
-// members have shared. Package parse has the file formats.
+// members have shared. Package parse has the file formats, and package merge joins several imports into one past.
 //
 // A local import is an encrypted file whose key is stored in a profile value. A shared import is an ordinary file
 // in a message.
@@ -58,6 +58,7 @@ type Imports struct {
 	store     Store
 	indexer   *indexer
 	summaries summaries
+	layouts   layouts
 }
 
 // Open returns the manager for chat histories imported from other messengers. It deletes files left by an
@@ -224,8 +225,12 @@ func (im *Imports) ReconcileImports(chat demes.ChatID, sentWithKey func(string) 
 func (im *Imports) ListImports(ctx context.Context, chat demes.ChatID) ([]demes.ImportView, error) {
 	all, err := im.list(ctx, chat)
 	out := []demes.ImportView{}
+	p, mergeErr := im.pastFrom(ctx, chat, all)
+	if mergeErr != nil {
+		return out, mergeErr
+	}
 	for _, one := range all {
-		out = append(out, one.ImportView)
+		out = append(out, p.describe(one.ImportView))
 		_, _ = im.startIndexing(chat, one) // a search retries, and reports the error
 	}
 	slices.SortStableFunc(out, func(a, b demes.ImportView) int { return a.First.Compare(b.First) })
@@ -243,6 +248,9 @@ func (im *Imports) GetImport(ctx context.Context, chat demes.ChatID, id string) 
 // requires the right to delete the message that shared it.
 func (im *Imports) DeleteImport(ctx context.Context, chat demes.ChatID, id string, localOnly bool) error {
 	one, err := im.find(ctx, chat, id)
+	if err == nil {
+		_ = im.addTombstone(ctx, chat, one) // a damaged import or a full disk must not prevent the deletion
+	}
 	if message, none := demes.ParseEventID(one.Message); err == nil && none == nil {
 		if localOnly {
 			err = im.node.DeleteHere(ctx, chat, message)
@@ -268,7 +276,7 @@ func (im *Imports) ForgetImports(chat demes.ChatID) error {
 	if err := im.local.remove(chat, func(file) bool { return true }); err != nil {
 		return err
 	}
-	return im.deleteIndexes(chat, func(string) bool { return true })
+	return errors.Join(im.deleteTombstones(chat), im.deleteIndexes(chat, func(string) bool { return true }))
 }
 
 // ImportedMessages returns one page of a chat history imported from another messenger: up to limit messages whose

@@ -69,6 +69,15 @@ func (x *indexer) close() {
 	x.running.Wait()
 }
 
+// spawn runs work in the background, unless the indexer is closed.
+func (x *indexer) spawn(work func(context.Context)) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.ctx.Err() == nil {
+		x.running.Go(func() { work(x.ctx) })
+	}
+}
+
 // start runs work in the background, unless a job for the import is running. It returns the job.
 func (x *indexer) start(key importKey, work func(context.Context) error) *job {
 	x.mu.Lock()
@@ -105,7 +114,7 @@ func (im *Imports) indexState(chat demes.ChatID, id string) (journal.ImportIndex
 // startIndexing starts or resumes the indexing of a readable import. It returns nil if the index is complete.
 func (im *Imports) startIndexing(chat demes.ChatID, one item) (*job, error) {
 	state, err := im.indexState(chat, one.ID)
-	if err != nil || state.Pages >= one.pages {
+	if err != nil || state.Pages >= one.manifest.PageCount() {
 		return nil, err
 	}
 	return im.indexer.start(importKey{chat, one.ID}, func(ctx context.Context) error { return im.buildIndex(ctx, chat, one) }), nil
@@ -134,7 +143,7 @@ func (im *Imports) awaitIndex(ctx context.Context, chat demes.ChatID, one item, 
 	if err != nil {
 		return err
 	}
-	return demes.Problem(demes.CodeIndexing, "Its older messages are still being read", fmt.Sprintf("%d%% are done.", 100*state.Pages/one.pages))
+	return demes.Problem(demes.CodeIndexing, "Its older messages are still being read", fmt.Sprintf("%d%% are done.", 100*state.Pages/one.manifest.PageCount()))
 }
 
 // buildIndex adds the pages of an import that its index lacks.
@@ -156,12 +165,12 @@ func (im *Imports) buildIndex(ctx context.Context, chat demes.ChatID, one item) 
 	for {
 		state, err := im.indexState(chat, one.ID)
 		switch {
-		case err != nil || state.Pages >= len(b.Pages):
+		case err != nil || state.Pages >= b.PageCount():
 			return err
-		case one.own == nil && state.Bytes > min(maxExpansion*one.size, 2*parse.MaxText):
+		case one.own == nil && state.Bytes > one.textBudget():
 			return errIndexLimit
 		}
-		messages, err := b.Page(len(b.Pages) - 1 - state.Pages)
+		messages, err := b.Page(nextPage(b.Manifest, state.Pages))
 		if err == nil {
 			err = im.indexPage(ctx, chat, one, messages)
 		}
@@ -169,6 +178,18 @@ func (im *Imports) buildIndex(ctx context.Context, chat demes.ChatID, one item) 
 			return err
 		}
 	}
+}
+
+// textBudget returns how many bytes the pages of a shared import may unpack to.
+func (one item) textBudget() int64 { return min(maxExpansion*one.size, 2*parse.MaxText) }
+
+// nextPage returns the page to index after some are done. The repeats come last, because an earlier release may have
+// begun the index.
+func nextPage(m parse.Manifest, done int) int {
+	if done < len(m.Pages) {
+		return len(m.Pages) - 1 - done
+	}
+	return m.PageCount() - 1 - (done - len(m.Pages))
 }
 
 // indexPage adds one page of an import to its index.
@@ -231,6 +252,7 @@ func (im *Imports) DeleteStaleIndexes(chat demes.ChatID, hasFile func(demes.Hash
 // deleteIndexes erases the search indexes and cached summaries of those imports of a chat whose id satisfies isGone.
 func (im *Imports) deleteIndexes(chat demes.ChatID, isGone func(id string) bool) error {
 	im.summaries.evict(chat, isGone)
+	im.layouts.evict(chat, isGone)
 	all, err := im.store.ImportIndexes(chat)
 	all = slices.DeleteFunc(all, func(x journal.ImportIndex) bool { return !isGone(x.Import) })
 	if len(all) == 0 {

@@ -19,12 +19,12 @@ const fetchTimeout = 3 * time.Second
 // item is a chat history that was imported from another messenger, on this device or by another member.
 type item struct {
 	demes.ImportView
-	digest string
-	own    *file // the local file; nil: the import exists only in a message
-	isHere bool
-	byMail bool  // it is on its way through the mailbox
-	size   int64 // of a shared import's file
-	pages  int   // 0 if it cannot be read
+	manifest parse.Manifest // empty if it cannot be read
+	own      *file          // the local file; nil: the import exists only in a message
+	isHere   bool
+	byMail   bool  // it is on its way through the mailbox
+	size     int64 // of a shared import's file
+	age      int   // 1 for the newest shared import, 2 for the one before; 0 if it is not shared
 }
 
 var errUnknown = journal.ErrUnknownImport
@@ -48,12 +48,12 @@ func (im *Imports) sources(ctx context.Context, chat demes.ChatID) (all []item, 
 	if err != nil {
 		return nil, err
 	}
-	for _, sent := range shared {
+	for i, sent := range shared {
 		f := sent.Files[0]
 		hasRoom := len(all) < len(own)+MaxImports
 		if hasRoom && !slices.ContainsFunc(all, func(one item) bool { return one.ID == f.ID }) {
 			summary := demes.ImportView{ID: f.ID, Mine: sent.Author.Account == me.Account, By: &sent.Author, Message: sent.ID}
-			all = append(all, item{ImportView: summary, isHere: f.Here, byMail: f.Waits == demes.WaitsForMailbox, size: f.Size})
+			all = append(all, item{ImportView: summary, isHere: f.Here, byMail: f.Waits == demes.WaitsForMailbox, size: f.Size, age: i + 1})
 		}
 	}
 	return all, nil
@@ -72,12 +72,12 @@ func (im *Imports) list(ctx context.Context, chat demes.ChatID) (all []item, err
 			im.describe(fetching, chat, &one)
 		}
 		same := slices.IndexFunc(all, func(other item) bool {
-			return one.Problem == nil && other.Problem == nil && other.device() == one.device()
+			return one.Problem == nil && other.Problem == nil && other.origin() == one.origin()
 		})
 		if same < 0 {
 			all = append(all, one)
 		} else if all[same].Message == "" {
-			all[same].Message = one.Message
+			all[same].Message, all[same].age = one.Message, one.age
 		}
 	}
 	return all, errors.Join(err, im.saveMessageIDs(all), ctx.Err())
@@ -97,7 +97,7 @@ func (im *Imports) saveMessageIDs(all []item) error {
 	return nil
 }
 
-// describe opens an imported chat history and fills in the item's summary and digest. If the history cannot be
+// describe opens an imported chat history and fills in the item's summary and manifest. If the history cannot be
 // read, it sets the item's Problem field instead.
 func (im *Imports) describe(ctx context.Context, chat demes.ChatID, one *item) {
 	said := demes.ImportView{People: []string{}, Authors: []demes.ImportAuthor{}}
@@ -105,8 +105,12 @@ func (im *Imports) describe(ctx context.Context, chat demes.ChatID, one *item) {
 	var known *demes.Error
 	switch {
 	case err == nil:
-		said, one.digest, one.pages = m.Summary, m.Digest, len(m.Pages)
-		said.LastMessage = one.messageID(said.Messages).String()
+		said, one.manifest = m.Summary, m
+		said.Whole = new(m.Extent())
+		for _, origin := range m.Later.Origins {
+			said.KeepsIDs = append(said.KeepsIDs, origin.Device().String())
+		}
+		said.LastMessage = demes.EventID{Device: one.origin().Device(), Seq: uint64(said.Messages)}.String()
 	case errors.As(err, &known) && (one.isHere || known.Code != demes.CodeUnreachable):
 		said.Problem = &demes.ProblemView{Code: known.Code, Title: known.Title, Detail: known.Detail}
 	case one.byMail:

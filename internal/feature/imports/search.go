@@ -67,10 +67,15 @@ func (im *Imports) search(ctx context.Context, q demes.SearchQuery, wait time.Du
 		case !q.Chat.IsZero(): // otherwise it was deleted meanwhile
 			return nil, nil, err
 		}
+		p, err := im.pastFrom(ctx, chat, all)
+		if err != nil {
+			skipped = appendSkipped(skipped, chat, "", err)
+			continue
+		}
 		author := im.authorFilter(ctx, chat, q.From)
 		for _, one := range all {
 			incomplete := im.awaitIndex(ctx, chat, one, deadline)
-			found, err := im.searchOne(chat, one, q, words, author)
+			found, err := im.searchOne(p, p.sourceOf(one.ID), q, words, author)
 			hits = append(hits, found...)
 			skipped = appendSkipped(skipped, chat, one.ID, cmp.Or(err, incomplete))
 		}
@@ -106,19 +111,23 @@ func (im *Imports) authorFilter(ctx context.Context, chat demes.ChatID, from str
 }
 
 // searchOne returns the hits in the index of one import, newest first.
-func (im *Imports) searchOne(chat demes.ChatID, one item, q demes.SearchQuery, words, author tokenize.Query) (hits []demes.HitView, err error) {
-	ask, canMatch := indexQuery(one, q, words, author)
+func (im *Imports) searchOne(p *past, source int, q demes.SearchQuery, words, author tokenize.Query) (hits []demes.HitView, err error) {
+	if source < 0 {
+		return nil, nil
+	}
+	one := p.sources[source]
+	ask, canMatch := p.indexQuery(one, q, words, author)
 	if !canMatch {
 		return nil, nil
 	}
-	v := im.viewerOf(chat, one)
 	for range searchDepth {
-		rows, err := im.store.SearchImport(chat, one.ID, ask)
+		rows, err := im.store.SearchImport(p.chat, one.ID, ask)
 		if err != nil {
 			return hits, err
 		}
 		for _, row := range rows {
-			if hit, matches := view.Match(v.viewRow(row), words); matches {
+			v, isShown := p.viewRow(source, row)
+			if hit, matches := view.Match(v, words); isShown && matches {
 				hits = append(hits, hit)
 			}
 			ask.To = row.Key - 1
@@ -131,7 +140,7 @@ func (im *Imports) searchOne(chat demes.ChatID, one item, q demes.SearchQuery, w
 }
 
 // indexQuery translates a search for the index of an import. canMatch is false if nothing in the import can match.
-func indexQuery(one item, q demes.SearchQuery, words, name tokenize.Query) (ask journal.ImportQuery, canMatch bool) {
+func (p *past) indexQuery(one item, q demes.SearchQuery, words, name tokenize.Query) (ask journal.ImportQuery, canMatch bool) {
 	ask = journal.ImportQuery{Terms: words.Terms(), From: firstKeyAt(q.Since), To: math.MaxInt64, Limit: q.Limit}
 	if !q.Before.IsZero() {
 		ask.To = firstKeyAt(q.Before) - 1
@@ -140,11 +149,15 @@ func indexQuery(one item, q demes.SearchQuery, words, name tokenize.Query) (ask 
 		ask.Tags = append(ask.Tags, []string{galleryTag(demes.GalleryMedia), galleryTag(demes.GalleryVoice), galleryTag(demes.GalleryFiles)})
 	}
 	if q.From == "" {
-		return ask, one.Problem == nil
+		return ask, true
 	}
 	var authors []string
-	for _, author := range one.Authors {
-		if author.Account == q.From || len(name.Find(author.Name)) > 0 {
+	for _, author := range one.Whole.Authors {
+		isMember := p.members[author.Name] == q.From
+		if q.From == p.me {
+			isMember = p.isMine(author.Name)
+		}
+		if isMember || len(name.Find(author.Name)) > 0 {
 			authors = append(authors, authorTag(author.Name))
 		}
 	}
@@ -152,11 +165,15 @@ func indexQuery(one item, q demes.SearchQuery, words, name tokenize.Query) (ask 
 	return ask, len(authors) > 0
 }
 
-// viewRow returns the message in a row of the import's index.
-func (v viewer) viewRow(row journal.ImportRow) demes.MessageView {
+// viewRow returns the message in a row of an import's index, unless another import's copy is shown in its place.
+func (p *past) viewRow(source int, indexed journal.ImportRow) (_ demes.MessageView, isShown bool) {
+	at, isShown := p.shown(source, int(indexed.Key&(1<<numberBits-1)))
+	if !isShown {
+		return demes.MessageView{}, false
+	}
 	var m demes.ImportedMessage
-	_ = json.Unmarshal(row.Data, &m) // indexPage wrote it
-	return v.view(m)
+	_ = json.Unmarshal(indexed.Data, &m) // indexPage wrote it
+	return p.view(at, m), true
 }
 
 func newestFirst(a, b journal.ImportRow) int { return cmp.Compare(b.Key, a.Key) }

@@ -4,27 +4,17 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/imports/parse"
 )
 
 // An imported message is shown as a MessageView with the field Imported. Its id has the form of an event's, so
 // that replies and stars can refer to it (spec/formats.md#imported-chats).
 
-// device returns the first part of the ids of an import's messages. It is the same on all devices. It includes the
-// importer's account, because a digest is only the importer's claim.
-func (one item) device() demes.DeviceID {
-	return sha256.Sum256([]byte("DeMes imported chat\x00" + one.By.Account + "\x00" + one.digest))
-}
-
-// messageID returns the id of the import's message with the given number.
-func (one item) messageID(number int) demes.EventID {
-	return demes.EventID{Device: one.device(), Seq: uint64(number)}
-}
-
-// has reports whether id names a message of the import.
-func (one item) has(id demes.EventID) bool {
-	return id.Device == one.device() && id.Seq >= 1 && id.Seq <= uint64(one.Messages)
+func (one item) origin() parse.Origin {
+	return parse.Origin{Account: one.By.Account, Digest: one.manifest.Digest}
 }
 
 // authorID returns a placeholder for the device of somebody whom an import names. No real device has it.
@@ -32,31 +22,21 @@ func authorID(name string) demes.DeviceID {
 	return sha256.Sum256([]byte("DeMes imported author\x00" + name))
 }
 
-// viewer converts the messages of one import to views.
-type viewer struct {
-	item
-	chat     demes.ChatID
-	me       string            // the user's account
-	accounts map[string]string // by name: the member whom the importer takes that person for
-}
-
-func (im *Imports) viewerOf(chat demes.ChatID, one item) viewer {
-	v := viewer{item: one, chat: chat, me: im.node.Describe().Account, accounts: map[string]string{}}
-	for _, author := range one.Authors {
-		if author.Account != "" {
-			v.accounts[author.Name] = author.Account
-		}
+// isMine reports whether a name is the user's.
+func (p *past) isMine(name string) bool {
+	if p.myName != "" {
+		return name == p.myName
 	}
-	return v
+	return p.members[name] == p.me
 }
 
 // view returns an imported message in the form of the chat's own. Its author has no account, since nothing is signed.
-func (v viewer) view(m demes.ImportedMessage) demes.MessageView {
-	account := v.accounts[m.Name]
+func (p *past) view(at row, m demes.ImportedMessage) demes.MessageView {
+	v := &p.sources[at.source]
 	out := demes.MessageView{
-		ID: v.messageID(m.Number).String(), Chat: v.chat.String(), Author: demes.Peer{Device: authorID(m.Name).String(), Name: m.Name},
-		Text: shownText(v.Source, m.Text), SentAt: m.SentAt, State: demes.StateSettled, Mine: account == v.me,
-		Imported: &demes.ImportMark{Import: v.ID, Number: m.Number, Source: v.Source, By: *v.By, Account: account, Edited: m.Edited, Missing: m.Missing},
+		ID: p.idOf(at).String(), Chat: p.chat.String(), Author: demes.Peer{Device: authorID(m.Name).String(), Name: m.Name},
+		Text: shownText(v.Source, m.Text), SentAt: m.SentAt.Add(time.Duration(at.shift) * time.Minute), State: demes.StateSettled, Mine: p.isMine(m.Name),
+		Imported: &demes.ImportMark{Import: v.ID, Number: m.Number, Source: v.Source, By: *v.By, Account: p.members[m.Name], Edited: m.Edited, Missing: m.Missing},
 	}
 	if m.File != nil {
 		file := fileView(*m.File)

@@ -39,6 +39,7 @@ type Preferences struct {
 	Stars        map[string]Star   `json:"stars,omitempty"` // by message
 	Folder       string            `json:"folder,omitempty"`
 	Later        map[string]Later  `json:"later,omitempty"` // by id
+	PastName     string            `json:"past_name,omitempty"`
 }
 
 // stamps hold the time of the last change of each field.
@@ -49,6 +50,8 @@ type stamps struct {
 	Place  Stamp `json:"place,omitempty"` // pinned and archived
 	Unread Stamp `json:"unread,omitempty"`
 	Folder Stamp `json:"folder,omitempty"`
+
+	PastName Stamp `json:"past_name,omitempty"`
 }
 
 // Star is the latest starring or unstarring of a message.
@@ -87,6 +90,7 @@ func (d Preferences) With(change demes.DeskChange, now Stamp) Preferences {
 	put(&d.Notify, change.Notify, &d.At.Notify, now)
 	put(&d.MarkedUnread, change.MarkedUnread, &d.At.Unread, now)
 	put(&d.Folder, change.Folder, &d.At.Folder, now)
+	put(&d.PastName, change.PastName, &d.At.PastName, now)
 	if change.MutedUntil != nil {
 		put(&d.MutedUntil, new(change.MutedUntil.UTC()), &d.At.Muted, now)
 	}
@@ -134,6 +138,9 @@ func (d Preferences) Merged(other Preferences) Preferences {
 	}
 	if other.At.Folder > d.At.Folder {
 		d.Folder, d.At.Folder = other.Folder, other.At.Folder
+	}
+	if other.At.PastName > d.At.PastName {
+		d.PastName, d.At.PastName = other.PastName, other.At.PastName
 	}
 	return d.WithStars(other.Stars).WithLater(other.Later)
 }
@@ -203,6 +210,9 @@ func (d Preferences) Version() Version {
 	for _, id := range slices.Sorted(maps.Keys(d.Later)) {
 		all = append(all, d.Later[id].precedence())
 	}
+	if d.At.PastName != 0 {
+		all = append(all, d.At.PastName)
+	}
 	var raw []byte
 	for _, at := range all {
 		raw = binary.BigEndian.AppendUint64(raw, uint64(at))
@@ -219,11 +229,11 @@ func Read(raw []byte) (d Preferences, err error) {
 	switch {
 	case len(d.Draft) > MaxDraft || len(d.Stars) > MaxStars:
 		return d, errors.New("the draft is too long, or there are too many stars")
-	case len(d.Folder) > 4*demes.MaxFolder || !validScheduled(d.Later):
-		return d, errors.New("the folder's name or a scheduled message is beyond the limits")
+	case len(d.Folder) > 4*demes.MaxFolder || len(d.PastName) > 4*demes.MaxPastName || !validScheduled(d.Later):
+		return d, errors.New("a name or a scheduled message is beyond the limits")
 	case !slices.Contains(levels, d.Notify) || d.Pinned && d.Archived:
 		return d, errors.New("an unknown level or place")
-	case max(d.At.Draft, d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread, d.At.Folder) > maxStamp:
+	case max(d.At.Draft, d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread, d.At.Folder, d.At.PastName) > maxStamp:
 		return d, errors.New("a stamp is out of range")
 	}
 	for text, s := range d.Stars {

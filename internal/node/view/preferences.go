@@ -117,6 +117,7 @@ func (d *chatPrefs) addToView(c *chat.Chat, v *demes.ChatView) (changed bool, er
 	v.Desk = demes.DeskView{
 		Unread: unread, UnreadUnsettled: unsettled, Mentioned: mentioned, Read: c.Outbox().ReadMarks().Read(), Draft: d.stored.Draft, Notify: d.stored.Notify,
 		Pinned: d.stored.Pinned, Archived: d.stored.Archived, MarkedUnread: d.stored.MarkedUnread, Stars: d.stars, Folder: d.stored.Folder,
+		PastName: d.stored.PastName,
 	}
 	var stamps []byte
 	for _, id := range d.stored.Scheduled() {

@@ -154,7 +154,7 @@ func (d *dialect) reasonToLeaveOut(r record, name, body string) demes.LeftOutRea
 	switch {
 	case trim(body) == "" || body == null && d.writesNull():
 		return demes.LeftOutEmpty
-	case mayBeGreeting && d.isGreeting(body):
+	case mayBeGreeting && d.isGreeting(body), d.isIPhone && d.language == unknownLanguage && opensChat(r, body):
 		return demes.LeftOutNotice
 	case d.isIPhone && !isMarked:
 		return ""
@@ -166,24 +166,6 @@ func (d *dialect) reasonToLeaveOut(r record, name, body string) demes.LeftOutRea
 		return demes.LeftOutNotice
 	}
 	return ""
-}
-
-// isIPhoneNotice reports whether a body that begins with a direction mark is about the chat or a call. Dictated text
-// can begin with the mark too.
-func (d *dialect) isIPhoneNotice(name, body string) bool {
-	text := withoutMarks(body)
-	if strings.Contains(text, "\n") || strings.Contains(text, "://") {
-		return false
-	}
-	first, _, hasSentences := strings.Cut(trim(body), d.mark)
-	first = strings.TrimRight(first, ", ")
-	isCall := isPhrase(d.calls, first) || isPhrase(d.missedCalls, first)
-	// As in "Your security code has changed. Tap to learn more."
-	hasTwoParts := hasSentences && strings.HasPrefix(body, d.mark+d.mark) && strings.Contains(text, cleanName(name))
-	kind := noticeIn(text)
-	isAboutAuthor := kind == likelyNotice && strings.Contains(text, cleanName(name))
-	hasWords := kind == certainNotice || isAboutAuthor || isCall
-	return name == d.group || hasTwoParts || hasWords
 }
 
 // null is what Android writes for a message that can be viewed once.

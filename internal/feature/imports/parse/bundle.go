@@ -10,9 +10,7 @@ import (
 	"io"
 	"path"
 	"slices"
-	"sort"
 	"strconv"
-	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/filetype"
@@ -29,7 +27,7 @@ const (
 	// maxPartSize bounds a page or the manifest as JSON, in which a byte can become six.
 	maxPartSize = 4 << 20
 	// maxPages is what MaxText can fill, and as many again that are full by their count.
-	maxPages = MaxText/pageBytes + MaxMessages/pageMessages + 1
+	maxPages = MaxText/pageBytes + MaxMessages/pageMessages + 2
 	// sniffed is how much of a file is looked at for its type.
 	sniffed = 64 << 10
 )
@@ -40,12 +38,17 @@ type Manifest struct {
 	Digest  string           `json:"digest"`
 	Summary demes.ImportView `json:"summary"`
 	Pages   []int            `json:"pages"` // the number of the last message of each
+	// IsWhole is false in the bundles of earlier releases, which left out what other imports had.
+	IsWhole bool  `json:"whole,omitempty"`
+	Later   Later `json:"later,omitzero"`
 }
 
 // stored is a message in a page.
 type stored struct {
 	demes.ImportedMessage
 	Entry int `json:"entry,omitempty"` // its file is files/ENTRY
+	Place int `json:"place,omitempty"` // in the export, from 1; 0: its number
+	Was   Ref `json:"was,omitzero"`    // the id that it keeps
 }
 
 // Write writes the export as a bundle, which is a ZIP archive.
@@ -53,12 +56,14 @@ func (e *Export) Write(to io.Writer) error {
 	w := &writer{Writer: zip.NewWriter(to), files: map[*zip.File]stored{}}
 	summary := e.Summary
 	summary.LeftOut, summary.Known = nil, 0 // they are for the importer alone
-	err := e.messages(w.add, func(entry) {})
-	if err == nil {
-		err = w.endPage()
+	err := e.writeMessages(w, true)
+	m := Manifest{Format: format, Digest: e.Digest, Summary: summary, Pages: w.pages, IsWhole: true, Later: Later{Origins: e.origins}}
+	if err == nil && e.Summary.Known > 0 {
+		err = e.writeMessages(w, false)
+		m.Later.Extent, m.Later.Repeats = e.Extent(), w.pages[len(m.Pages):]
 	}
 	if err == nil {
-		err = w.putJSON(manifestName, Manifest{format, e.Digest, summary, w.pages})
+		err = w.putJSON(manifestName, m)
 	}
 	return explain(cmp.Or(err, w.Close()))
 }
@@ -69,16 +74,22 @@ type writer struct {
 	page  []stored
 	size  int
 	pages []int
+	count int
 }
 
-func (w *writer) add(m demes.ImportedMessage, file *zip.File) error {
+// add writes a message under the next number. m.Number is its place in the export.
+func (w *writer) add(m stored, file *zip.File) error {
 	if _, has := w.files[file]; file != nil && !has {
 		if err := w.putFile(file); err != nil {
 			return err
 		}
 	}
-	m.SentAt, m.File = m.SentAt.UTC(), w.files[file].File
-	w.page, w.size = append(w.page, stored{m, w.files[file].Entry}), w.size+len(m.Text)
+	w.count++
+	if m.Number != w.count {
+		m.Place, m.Number = m.Number, w.count
+	}
+	m.SentAt, m.File, m.Entry = m.SentAt.UTC(), w.files[file].File, w.files[file].Entry
+	w.page, w.size = append(w.page, m), w.size+len(m.Text)
 	if len(w.page) < pageMessages && w.size < pageBytes {
 		return nil
 	}
@@ -91,7 +102,7 @@ func (w *writer) endPage() error {
 	}
 	page := w.page
 	w.pages, w.page, w.size = append(w.pages, page[len(page)-1].Number), w.page[:0], 0
-	return w.putJSON(fmt.Sprintf("pages/%d.json", len(w.pages)), page)
+	return w.putJSON(pageName(len(w.pages)-1), page)
 }
 
 func (w *writer) putJSON(name string, value any) error {
@@ -101,6 +112,9 @@ func (w *writer) putJSON(name string, value any) error {
 	}
 	return json.NewEncoder(part).Encode(value)
 }
+
+// pageName returns the name of a page's part. Pages are counted from 0.
+func pageName(at int) string { return fmt.Sprintf("pages/%d.json", at+1) }
 
 // fileName returns the name of a file's part.
 func fileName(entry int) string { return "files/" + strconv.Itoa(entry) }
@@ -128,18 +142,20 @@ func (w *writer) putFile(file *zip.File) error {
 	size, err := io.Copy(part, io.MultiReader(bytes.NewReader(head), content))
 	name := filename.Line(withoutMarks(file.Name), demes.MaxFileName)
 	media := filetype.Of(bytes.NewReader(head), int64(len(head)), cmp.Or(typeByEnding[path.Ext(fileKey(name))], "application/octet-stream"))
-	w.files[file] = stored{demes.ImportedMessage{File: &demes.ImportedFile{Name: name, Type: media, Size: size}}, number}
+	w.files[file] = stored{ImportedMessage: demes.ImportedMessage{File: &demes.ImportedFile{Name: name, Type: media, Size: size}}, Entry: number}
 	return err
 }
 
 // typeByEnding has the formats that may tell their type only at their end.
 var typeByEnding = map[string]string{".mp4": "video/mp4", ".mov": "video/quicktime", ".m4a": "audio/mp4"}
 
-// Bundle is an import. It may come from another member, so nothing in it is trusted.
+// Bundle is an import. It may come from another member, so nothing in it is trusted. It is not safe for concurrent use.
 type Bundle struct {
 	Manifest
 	file  io.ReaderAt
 	parts map[string]*zip.File
+	ends  []int            // Pages, and then Later.Repeats
+	cache map[int][]stored // some pages that were read for single messages
 }
 
 var errDamaged = demes.Problem(demes.CodeBadInput, "This import cannot be read", "It is damaged. Delete it, and import the chat again.")
@@ -163,7 +179,7 @@ func Open(file io.ReaderAt, size int64) (*Bundle, error) {
 	if err != nil {
 		return nil, damaged(err)
 	}
-	b := &Bundle{file: file, parts: map[string]*zip.File{}}
+	b := &Bundle{file: file, parts: map[string]*zip.File{}, cache: map[int][]stored{}}
 	for _, f := range archive.File {
 		b.parts[f.Name] = f
 	}
@@ -174,12 +190,20 @@ func Open(file io.ReaderAt, size int64) (*Bundle, error) {
 	if m.Format > format {
 		return nil, demes.Problem(demes.CodeNeedsUpdate, "This import needs a newer version of DeMes", "It is kept, and you can read it after the update.")
 	}
-	validCount := len(m.Pages) > 0 && len(m.Pages) <= maxPages
-	validRange := validCount && m.Pages[0] >= 1 && m.Pages[len(m.Pages)-1] <= MaxMessages
-	if !validRange || !slices.IsSorted(m.Pages) || len(m.Summary.Authors) > MaxPeople {
+	b.ends = slices.Concat(m.Pages, m.Later.Repeats)
+	validCount := len(m.Pages) > 0 && len(b.ends) <= maxPages
+	validRange := validCount && b.ends[0] >= 1 && b.ends[len(b.ends)-1] <= MaxMessages
+	validPeople := max(len(m.Summary.Authors), len(m.Later.Extent.Authors)) <= MaxPeople
+	validOrigins := len(m.Later.Origins) <= MaxOrigins && !slices.ContainsFunc(m.Later.Origins, func(o Origin) bool { return !o.IsValid() })
+	if !validRange || !slices.IsSorted(b.ends) || !validPeople || !validOrigins {
 		return nil, errDamaged
 	}
-	b.Manifest = Manifest{m.Format, m.Digest, cleanSummary(m), m.Pages}
+	m.Summary = cleanSummary(m)
+	if len(m.Later.Repeats) > 0 {
+		m.Later.Extent.Messages = b.ends[len(b.ends)-1]
+		m.Later.Extent.Authors = cleanAuthors(m.Later.Extent.Authors)
+	}
+	b.Manifest = m
 	return b, nil
 }
 
@@ -190,12 +214,21 @@ func cleanSummary(m Manifest) demes.ImportView {
 	if s.Source == "telegram" {
 		out.Source = s.Source
 	}
-	for _, a := range s.Authors {
+	out.Authors = cleanAuthors(s.Authors)
+	for _, a := range out.Authors {
+		out.People = append(out.People, a.Name)
+	}
+	return out
+}
+
+func cleanAuthors(authors []demes.ImportAuthor) []demes.ImportAuthor {
+	out := []demes.ImportAuthor{}
+	for _, a := range authors {
 		if _, err := demes.ParseAccountID(a.Account); err != nil {
 			a.Account = ""
 		}
 		a.Name = cleanName(a.Name)
-		out.People, out.Authors = append(out.People, a.Name), append(out.Authors, a)
+		out = append(out, a)
 	}
 	return out
 }
@@ -220,12 +253,12 @@ func (b *Bundle) readJSON(name string, into any) error {
 func (b *Bundle) page(at int) (page []stored, err error) {
 	first := 1
 	if at > 0 {
-		first = b.Pages[at-1] + 1
+		first = b.ends[at-1] + 1
 	}
-	if err := b.readJSON(fmt.Sprintf("pages/%d.json", at+1), &page); err != nil {
+	if err := b.readJSON(pageName(at), &page); err != nil {
 		return nil, err
 	}
-	if len(page) != b.Pages[at]-first+1 || len(page) > pageMessages {
+	if len(page) != b.ends[at]-first+1 || len(page) > pageMessages {
 		return nil, errDamaged
 	}
 	for i := range page {
@@ -238,7 +271,7 @@ func (b *Bundle) page(at int) (page []stored, err error) {
 	return page, nil
 }
 
-// Messages returns up to limit messages that follow a number. It returns fewer if they are very long.
+// Messages returns up to limit added messages that follow a number. It returns fewer if they are very long.
 func (b *Bundle) Messages(after, limit int) (demes.ImportedPage, error) {
 	out, size := demes.ImportedPage{Messages: []demes.ImportedMessage{}}, 0
 	for at, _ := slices.BinarySearch(b.Pages, after+1); at < len(b.Pages); at++ {
@@ -263,15 +296,13 @@ func (b *Bundle) Messages(after, limit int) (demes.ImportedPage, error) {
 // File returns the file of a message.
 func (b *Bundle) File(number int) (demes.ImportedFile, *io.SectionReader, error) {
 	none := demes.Problem(demes.CodeUnknownFile, "This imported message has no file", "The export may have been made without media.")
-	at, _ := slices.BinarySearch(b.Pages, number)
-	if number < 1 || at == len(b.Pages) {
+	if number < 1 || number > b.Extent().Messages {
 		return demes.ImportedFile{}, nil, none
 	}
-	page, err := b.page(at)
+	m, err := b.find(number)
 	if err != nil {
 		return demes.ImportedFile{}, nil, err
 	}
-	m := page[number-page[0].Number]
 	if !b.hasFile(m) {
 		return demes.ImportedFile{}, nil, none
 	}
@@ -301,18 +332,26 @@ func (b *Bundle) Page(at int) ([]demes.ImportedMessage, error) {
 	return messages, err
 }
 
-// CountBefore returns how many messages precede the first one that was sent at or after t. It uses a binary
-// search, so it is approximate where an export's times are out of order.
-func (b *Bundle) CountBefore(t time.Time) (count int, err error) {
-	count = b.Summary.Messages
-	sort.Search(len(b.Pages), func(at int) bool {
-		page, pageErr := b.page(at)
-		err = cmp.Or(err, pageErr)
-		first := slices.IndexFunc(page, func(m stored) bool { return !m.SentAt.Before(t) })
-		if first >= 0 {
-			count = page[first].Number - 1
+// Message returns the message with a number, which must exist.
+func (b *Bundle) Message(number int) (demes.ImportedMessage, error) {
+	m, err := b.find(number)
+	return m.ImportedMessage, err
+}
+
+// maxCachedPages suffices for a reader who alternates between added messages and repeats.
+const maxCachedPages = 4
+
+func (b *Bundle) find(number int) (stored, error) {
+	at, _ := slices.BinarySearch(b.ends, number)
+	if b.cache[at] == nil {
+		page, err := b.page(at)
+		if err != nil {
+			return stored{}, err
 		}
-		return first >= 0
-	})
-	return count, err
+		if len(b.cache) == maxCachedPages {
+			clear(b.cache)
+		}
+		b.cache[at] = page
+	}
+	return b.cache[at][number-b.cache[at][0].Number], nil
 }

@@ -22,6 +22,7 @@ type dialect struct {
 	group    string // the name under which an iPhone writes its own lines; empty: none
 	// These are learned from the file, and stand in for phrases that its language lacks. Empty: none was found.
 	omittedTag, attachedLabel string
+	probableNotices           map[markedLine]bool
 }
 
 // mediaWords occur in Android's words for a file that is left out.
@@ -40,12 +41,14 @@ type habits struct {
 	marks        map[string]int
 	tags, labels map[string]int
 	others       map[string]bool // up to two authors besides the group
+	notices      noticeEvidence
 }
 
 func newHabits(l *language, isIPhone bool, has func(file string) bool) *habits {
 	return &habits{
 		learned: dialect{language: l, isIPhone: isIPhone, has: has},
 		marks:   map[string]int{}, tags: map[string]int{}, labels: map[string]int{}, others: map[string]bool{},
+		notices: noticeEvidence{map[markedLine]bool{}, map[string]bool{}},
 	}
 }
 
@@ -60,6 +63,7 @@ func leadingMark(text string) string {
 // add records the evidence in a message.
 func (h *habits) add(r record, name, body string) {
 	h.addMarks(r, name, body)
+	h.notices.add(r, name, body)
 	if len(h.tags)+len(h.labels) >= maxLabels {
 		return
 	}
@@ -79,7 +83,7 @@ func (h *habits) addMarks(r record, name, body string) {
 		h.marks[strings.Clone(mark)]++
 	}
 	switch {
-	case r.isFirst && mark != "" && d.isGreeting(body):
+	case r.isFirst && mark != "" && d.isGreeting(body), opensChat(r, body):
 		d.group = strings.Clone(name)
 	case name != d.group && len(h.others) < 2:
 		h.others[strings.Clone(name)] = true
@@ -101,6 +105,7 @@ func (h *habits) dialect() *dialect {
 	if len(h.others) < 2 { // in a chat of two, that name is a person's
 		d.group = ""
 	}
+	d.probableNotices = h.notices.probableNotices(d)
 	isListed := func(list []string, seen map[string]int) bool {
 		return slices.ContainsFunc(list, func(phrase string) bool { return seen[phrase] > 0 })
 	}

@@ -41,7 +41,7 @@ var english = &language{
 var german = &language{
 	encrypted: "ende-zu-ende", omitted: phrases("medien ausgeschlossen"), attached: phrases("datei angehängt|angehängt"), edited: phrases("diese nachricht wurde bearbeitet"),
 	deleted: phrases("diese nachricht wurde gelöscht|du hast diese nachricht gelöscht"), missedCalls: phrases("verpasster sprachanruf|verpasster videoanruf"),
-	calls: phrases("sprachanruf|videoanruf"),
+	calls: phrases("sprachanruf|videoanruf"), waiting: phrases("warte auf diese nachricht. das kann einen moment dauern"),
 }
 
 var unknownLanguage = &language{}

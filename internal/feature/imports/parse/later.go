@@ -1,134 +1,162 @@
 package parse
 
 import (
+	"archive/zip"
 	"cmp"
-	"hash/fnv"
-	"io"
-	"maps"
-	"strconv"
+	"crypto/sha256"
+	"fmt"
+	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/imports/merge"
 )
 
-// An export has no ids, so a message is recognised by its minute, author and text. Equal messages count as often as
-// they occur.
+// A later export is stored whole, so that it outlasts the earlier ones. What it adds to them is numbered first, and is
+// all that earlier releases read. Its other messages, the repeats, follow.
 
-// knownMessages is the multiset of the messages that earlier imports have.
-type knownMessages struct {
-	counts map[uint64]int32
-	// names are those of the later export. An earlier message by another name matches any, because contacts get renamed.
-	names map[string]bool
+// MaxOrigins limits the imports whose ids a bundle can keep.
+const MaxOrigins = 1000
+
+// Origin identifies an import on all devices. It includes the importer, because a digest is only that person's claim.
+type Origin struct {
+	Account string `json:"account"`
+	Digest  string `json:"digest"`
 }
 
-// What a message has besides its text.
-const (
-	onlyText    = "text"
-	withFile    = "file"
-	withMissing = "missing"
-	withAnyFile = "any" // whatever its caption, which an export without media lacks
-)
-
-// key identifies a message. Spaces, direction marks and formatting do not count, since releases differ in them.
-func (k *knownMessages) key(m demes.ImportedMessage, kind string) uint64 {
-	if !k.names[m.Name] {
-		m.Name = ""
-	}
-	text := strings.Map(func(r rune) rune {
-		if unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) || strings.ContainsRune("*_~|`>", r) {
-			return -1
-		}
-		return r
-	}, m.Text)
-	if kind == withAnyFile {
-		text = ""
-	}
-	hash := fnv.New64a()
-	_, _ = io.WriteString(hash, strconv.FormatInt(m.SentAt.Unix()/60, 10)+kind+m.Name+"\n"+text) // never fails
-	return hash.Sum64()
+// Device returns the first part of the ids of an import's messages.
+func (o Origin) Device() demes.DeviceID {
+	return sha256.Sum256([]byte("DeMes imported chat\x00" + o.Account + "\x00" + o.Digest))
 }
 
-// add counts the messages of an earlier import.
-func (k *knownMessages) add(b *Bundle) error {
-	for at := range b.Pages {
+// IsValid reports whether an origin is short, and the only one with its Device.
+func (o Origin) IsValid() bool {
+	return len(o.Account)+len(o.Digest) <= 256 && !strings.Contains(o.Account, "\x00")
+}
+
+// Ref is the id of an imported message, with its origin as an index into a list. The zero value is no id.
+type Ref struct {
+	Origin int32 `json:"origin"`
+	Number int32 `json:"number"`
+}
+
+// Later is the part of a manifest that relates an export to earlier ones.
+type Later struct {
+	Extent  demes.ImportExtent `json:"extent"`
+	Repeats []int              `json:"repeats"` // continues Manifest.Pages
+	Origins []Origin           `json:"origins"`
+}
+
+// Outline is what merging needs of an export. Its slices are in the export's order.
+type Outline struct {
+	Fingerprints []merge.Fingerprint
+	Was          []Ref // the id that each message had before this export
+	Origins      []Origin
+}
+
+// Outline returns the outline of an export, without ids.
+func (e *Export) Outline() (Outline, error) {
+	o := Outline{Fingerprints: make([]merge.Fingerprint, 0, e.Summary.Messages), Was: make([]Ref, e.Summary.Messages)}
+	err := e.messages(func(m demes.ImportedMessage, file *zip.File) error {
+		o.Fingerprints = append(o.Fingerprints, merge.FingerprintOf(m, file != nil))
+		return nil
+	}, func(entry) {})
+	return o, explain(err)
+}
+
+// Outline reads all pages of a bundle, and calls progress after each.
+func (b *Bundle) Outline(progress func()) (Outline, error) {
+	count := b.Extent().Messages
+	o := Outline{Fingerprints: make([]merge.Fingerprint, count), Was: make([]Ref, count), Origins: b.Later.Origins}
+	for at := range b.ends {
 		page, err := b.page(at)
 		if err != nil {
-			return err
+			return Outline{}, err
 		}
 		for _, m := range page {
-			switch {
-			case m.File != nil:
-				k.counts[k.key(m.ImportedMessage, withFile)]++
-				k.counts[k.key(m.ImportedMessage, withAnyFile)]++
-			case m.Missing:
-				k.counts[k.key(m.ImportedMessage, withMissing)]++
-			default:
-				k.counts[k.key(m.ImportedMessage, onlyText)]++
+			i := cmp.Or(m.Place, m.Number) - 1
+			isFree := i >= 0 && i < count && o.Fingerprints[i].Number == 0
+			hasValidID := m.Was == Ref{} || m.Was.Number > 0 && m.Was.Origin >= 0 && int(m.Was.Origin) < len(o.Origins)
+			if !isFree || !hasValidID {
+				return Outline{}, errDamaged
 			}
+			o.Fingerprints[i], o.Was[i] = merge.FingerprintOf(m.ImportedMessage, m.File != nil), m.Was
 		}
+		progress()
 	}
-	return nil
+	return o, nil
 }
 
-// matcher returns a copy for one pass over an export. It returns nil if k is nil.
-func (k *knownMessages) matcher() *knownMessages {
-	if k == nil {
-		return nil
+// TextSize returns how many bytes Outline would unpack.
+func (b *Bundle) TextSize() (size int64) {
+	for at := range b.ends {
+		if part := b.parts[pageName(at)]; part != nil {
+			size += int64(min(part.UncompressedSize64, maxPartSize))
+		}
 	}
-	return &knownMessages{maps.Clone(k.counts), k.names}
+	return size
 }
 
-// consume removes one occurrence of a message from the set, and reports whether there was one. A message with its file
-// is new if it was imported only without.
-func (k *knownMessages) consume(m demes.ImportedMessage, hasFile bool) bool {
-	if k == nil {
-		return false
+// IsLater reports whether a bundle has repeats, or the ids of another import.
+func (m Manifest) IsLater() bool { return len(m.Later.Repeats) > 0 || len(m.Later.Origins) > 0 }
+
+// PageCount returns the number of pages, with those of the repeats.
+func (m Manifest) PageCount() int { return len(m.Pages) + len(m.Later.Repeats) }
+
+// Extent describes all messages of a bundle, with its repeats.
+func (m Manifest) Extent() demes.ImportExtent {
+	if len(m.Later.Repeats) > 0 {
+		return m.Later.Extent
 	}
-	kinds := []string{onlyText}
-	switch {
-	case hasFile:
-		kinds = []string{withFile}
-	case m.Missing && m.Text == "":
-		kinds = []string{withMissing, withAnyFile}
-	case m.Missing:
-		kinds = []string{withMissing, withFile}
-	}
-	renamed := m
-	renamed.Name = ""
-	for _, kind := range kinds {
-		for _, key := range []uint64{k.key(m, kind), k.key(renamed, kind)} {
-			if k.counts[key] > 0 {
-				k.counts[key]--
-				return true
-			}
-		}
-	}
-	return false
+	return extentOf(m.Summary)
 }
 
-// Without returns the export without the messages that the given imports have. Summary.Known counts those. Its authors
-// keep their accounts, or else get those of the imports.
-func (e *Export) Without(earlier ...*Bundle) (*Export, error) {
-	known := &knownMessages{counts: map[uint64]int32{}, names: map[string]bool{}}
-	accounts := map[string]string{}
-	for _, a := range e.Summary.Authors {
-		known.names[a.Name], accounts[a.Name] = true, a.Account
+// Extent describes all messages of an export, with its repeats.
+func (e *Export) Extent() demes.ImportExtent { return extentOf(cmp.Or(e.whole, e).Summary) }
+
+func extentOf(s demes.ImportView) demes.ImportExtent {
+	return demes.ImportExtent{Messages: s.Messages, Files: s.Files, First: s.First, Last: s.Last, Authors: s.Authors}
+}
+
+// After returns the export as a later one. Its summary describes the messages for which isAdded is true, and
+// Summary.Known counts the others. They keep the ids of the outline.
+func (e *Export) After(isAdded []bool, outline Outline) (*Export, error) {
+	later := *e
+	later.whole, later.isIncluded, later.was, later.origins = e, isAdded, outline.Was, outline.Origins
+	if !slices.Contains(isAdded, false) {
+		return &later, nil
 	}
-	for _, b := range earlier {
-		for _, a := range b.Summary.Authors {
-			accounts[a.Name] = cmp.Or(accounts[a.Name], a.Account)
-		}
-		if err := known.add(b); err != nil {
-			return nil, err
-		}
-	}
-	rest := &Export{Summary: e.Summary, source: e.source, files: e.files, known: known}
-	if err := rest.count(); err != nil {
+	if err := later.count(); err != nil {
 		return nil, explain(err)
 	}
-	for i, a := range rest.Summary.Authors {
-		rest.Summary.Authors[i].Account = accounts[a.Name]
+	later.Digest = fmt.Sprintf("%x", sha256.Sum256([]byte(later.Digest+e.Digest)))
+	later.InheritAccounts(e.Summary.Authors)
+	return &later, nil
+}
+
+// InheritAccounts gives the authors who have no account that of their namesake in another export.
+func (e *Export) InheritAccounts(from []demes.ImportAuthor) {
+	accounts := map[string]string{}
+	for _, a := range from {
+		accounts[a.Name] = a.Account
 	}
-	return rest, nil
+	for i, a := range e.Summary.Authors {
+		e.Summary.Authors[i].Account = cmp.Or(a.Account, accounts[a.Name])
+	}
+}
+
+// writeMessages writes the pages of the added messages, or of the repeats.
+func (e *Export) writeMessages(w *writer, added bool) error {
+	err := cmp.Or(e.whole, e).messages(func(m demes.ImportedMessage, file *zip.File) error {
+		one := stored{ImportedMessage: m}
+		if e.whole == nil {
+			return w.add(one, file)
+		}
+		if e.isIncluded[m.Number-1] != added {
+			return nil
+		}
+		one.Was = e.was[m.Number-1]
+		return w.add(one, file)
+	}, func(entry) {})
+	return cmp.Or(err, w.endPage())
 }

@@ -7,9 +7,9 @@
 //	parse.go     reads the user's file, and summarises it; archive.go finds the chat in a ZIP
 //	survey.go    where WhatsApp's records begin; stamp.go has their times, and dates.go the order of day and month
 //	whatsapp.go  its records; names.go has their authors, and body.go their texts
-//	dialect.go   how a file words WhatsApp's own parts; language.go has the phrases
+//	dialect.go   how a file words WhatsApp's own parts; language.go has the phrases, and notices.go an iPhone's notices
 //	telegram.go  Telegram's JSON; telegram_message.go has one message of it
-//	later.go     what a later export adds to earlier ones
+//	later.go     how a later export relates to earlier ones
 //	bundle.go    writes and reads the file
 //
 // Where a reader is unsure, it keeps the text, and it lists all that it leaves out. An export is read as a stream,
@@ -48,12 +48,13 @@ const (
 )
 
 // maxName is how many characters of a name are kept.
-const maxName = 100
+const maxName = demes.MaxPastName
 
 // entry is a message, or a line of the other messenger.
 type entry struct {
 	demes.ImportedMessage
 	attached string // the path of its file, from the folder of the chat's text
+	document string // the name to show if that file is missing
 	// leftOut says why it is not imported; empty: it is a message.
 	leftOut  demes.LeftOutReason
 	number   int    // of its line or message in the export
@@ -76,7 +77,12 @@ type Export struct {
 	source source
 	files  map[string]*zip.File // by fileKey
 	used   map[*zip.File]bool   // those that messages name
-	known  *knownMessages       // nil: all messages are new
+
+	// These are set by After.
+	whole      *Export
+	isIncluded []bool // for each message of whole
+	was        []Ref
+	origins    []Origin
 }
 
 // Reading is how an export is read.
@@ -240,16 +246,22 @@ var errHTML = refuse("It is a web page. In Telegram Desktop, export the chat aga
 
 // messages calls do for each new message, with its file if the export has that. It passes all other entries to skip.
 func (e *Export) messages(do func(demes.ImportedMessage, *zip.File) error, skip func(entry)) error {
-	number, known := 0, e.known.matcher()
+	number, place := 0, 0
 	return e.source.each(func(one entry) error {
 		m, file := one.ImportedMessage, e.files[fileKey(one.attached)]
 		m.Name, m.Missing = cleanName(m.Name), m.Missing || one.attached != "" && file == nil
+		if m.Missing && one.document != "" {
+			m.Text = trim(one.document + "\n" + m.Text)
+		}
 		isEmpty := m.Text == "" && file == nil && !m.Missing
 		if isEmpty && one.leftOut == "" {
 			one.leftOut = demes.LeftOutEmpty
 		}
+		if one.leftOut == "" {
+			place++
+		}
 		switch {
-		case one.leftOut != "" || known.consume(m, file != nil):
+		case one.leftOut != "" || e.whole != nil && !e.isIncluded[place-1]:
 			skip(one)
 			return nil
 		case number == MaxMessages:
@@ -317,9 +329,6 @@ func (e *Export) count() error {
 	s.People = slices.SortedFunc(maps.Keys(written), func(a, b string) int { return cmp.Or(cmp.Compare(written[b], written[a]), cmp.Compare(a, b)) })
 	for _, name := range s.People {
 		s.Authors = append(s.Authors, demes.ImportAuthor{Name: name, Messages: written[name]})
-	}
-	if s.Known > 0 { // it differs from an import of the same messages that stands alone
-		_, _ = fmt.Fprintf(digest, "after %d\n", s.Known)
 	}
 	e.Digest = hex.EncodeToString(digest.Sum(nil))
 	return err

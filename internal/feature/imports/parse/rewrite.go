@@ -10,7 +10,7 @@ import (
 // EachFile calls visit once for each file of the bundle, until it returns an error.
 func (b *Bundle) EachFile(visit func(demes.ImportedFile, *io.SectionReader) error) error {
 	seen := map[int]bool{}
-	for at := range b.Pages {
+	for at := range b.ends {
 		page, err := b.page(at)
 		if err != nil {
 			return err
@@ -37,7 +37,7 @@ func (b *Bundle) EachFile(visit func(demes.ImportedFile, *io.SectionReader) erro
 func (b *Bundle) Rewrite(to io.Writer, replace func(demes.ImportedFile, *io.SectionReader) (io.Reader, error)) error {
 	w := &writer{Writer: zip.NewWriter(to)}
 	sizes := map[int]int64{} // of the files that are written, by entry
-	for at := range b.Pages {
+	for at := range b.ends {
 		page, err := b.page(at)
 		if err != nil {
 			return err

@@ -313,6 +313,10 @@ func (s *survey) rejectMisfits() {
 			after = s.candidates[series[0]].at
 		}
 		fits := isUnordered || c.at+maxDisorder >= before && c.at-maxDisorder <= after
+		isBetweenMessages := len(series) > 0 && before <= c.at && c.at <= after
+		if isBetweenMessages { // then a line without a name needs no known words
+			c.notice = max(c.notice, likelyNotice)
+		}
 		if followsMessage && !c.isText {
 			c.isText = !s.beginsRecord(*c, fits, c.author != noAuthor && writes[c.author])
 		}

@@ -30,16 +30,20 @@ func (e *Export) readTelegram(t text, how Reading) error {
 	var chats []demes.ExportedChat
 	var places []int // of those in the file
 	titles, place := namesakes{}, -1
-	err := eachChat(t, func(title string, v *values) error {
+	var count int
+	skip := func(v *values) (err error) {
 		place++
-		count, err := v.skipList()
+		count, err = v.skipList()
+		return err
+	}
+	err := eachChat(t, skip, func(title string) error {
 		if count > 0 {
 			chats, places = append(chats, demes.ExportedChat{Title: titles.name(title, strconv.Itoa(place)), Messages: count}), append(places, place)
 		}
 		if len(chats) > maxChats {
 			return tooLarge("It has more than 100,000 chats. Export only the one chat.")
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return err
@@ -148,12 +152,13 @@ func (v *values) object(field func(key any) error) error {
 	return v.expect('}')
 }
 
-// eachChat calls visit for each chat of an export. visit must read the list of its messages from v.
-func eachChat(t text, visit func(title string, v *values) error) error {
+// eachChat calls visit for each chat of an export. visit must read the list of its messages from v. Then it calls
+// end, because the title may follow the messages.
+func eachChat(t text, visit func(v *values) error, end func(title string) error) error {
 	err := t.read(func(r *bufio.Reader) error {
 		v := &values{bounded: io.LimitedReader{R: r, N: maxValueSize}}
 		v.Decoder = json.NewDecoder(&v.bounded)
-		w := &chatWalker{v: v, visit: visit}
+		w := &chatWalker{v: v, visit: visit, end: end}
 		if err := w.chat(true); err != nil || w.isExport {
 			return err
 		}
@@ -173,28 +178,34 @@ func eachChat(t text, visit func(title string, v *values) error) error {
 // chatWalker finds the chats in an export.
 type chatWalker struct {
 	v        *values
-	visit    func(title string, v *values) error
+	visit    func(v *values) error
+	end      func(title string) error
 	isExport bool
 }
 
 // chat reads the object of a chat. The outermost one may instead be an account, with lists of chats.
 func (w *chatWalker) chat(isOutermost bool) error {
 	var name, kind string
-	return w.v.object(func(key any) error {
+	hasMessages := false
+	err := w.v.object(func(key any) error {
 		switch {
 		case key == "name":
 			return w.v.next(&name)
 		case key == "type":
 			return w.v.next(&kind)
 		case key == "messages":
-			w.isExport = true
-			return w.visit(cmp.Or(name, untitled[kind], deletedAccount), w.v)
+			w.isExport, hasMessages = true, true
+			return w.visit(w.v)
 		case isOutermost && (key == "chats" || key == "left_chats"):
 			w.isExport = true
 			return w.v.object(w.listOfChats)
 		}
 		return w.v.skip()
 	})
+	if err != nil || !hasMessages {
+		return err
+	}
+	return w.end(cmp.Or(name, untitled[kind], deletedAccount))
 }
 
 func (w *chatWalker) listOfChats(key any) error {
@@ -212,14 +223,14 @@ var errChatRead = errors.New("the chat has been read")
 
 func (t *telegram) each(do func(entry) error) error {
 	place := -1
-	err := eachChat(t.text, func(_ string, v *values) error {
+	err := eachChat(t.text, func(v *values) error {
 		place++
 		if place < t.chat {
 			_, err := v.skipList()
 			return err
 		}
 		return cmp.Or(t.messages(v, do), errChatRead)
-	})
+	}, func(string) error { return nil })
 	if errors.Is(err, errChatRead) {
 		return nil
 	}
@@ -237,8 +248,8 @@ func (t *telegram) messages(v *values, do func(entry) error) error {
 		}
 		e, hasDate := m.entry(t.zone)
 		e.number = number
-		if name, id := m.author(); name != "" && e.leftOut == "" {
-			e.Name = people.name(name, id)
+		if _, id := m.author(); e.leftOut == "" {
+			e.Name = people.name(e.Name, id)
 		}
 		if !hasDate && e.leftOut == "" {
 			return refuse("Its message number %d has no date that can be read.", number)

@@ -25,21 +25,24 @@ type telegramMessage struct {
 
 // telegramFields are the fields of a message that are understood.
 type telegramFields struct {
-	Type    string
-	Date    string
-	Unix    json.Number `json:"date_unixtime"` // older exports lack it
-	Edited  string
-	From    string          // null for a deleted account
-	FromID  json.RawMessage `json:"from_id"` // a number in older exports
-	Actor   string          // of a service message
-	ActorID json.RawMessage `json:"actor_id"`
-	Action  string
-	Source  json.RawMessage `json:"forwarded_from"` // a name, or null
-	Text    telegramText
-	Photo   string
-	File    string
-	Emoji   string `json:"sticker_emoji"`
-	Poll    *struct {
+	Type      string
+	Date      string
+	Unix      json.Number `json:"date_unixtime"` // older exports lack it
+	Edited    string
+	From      string          // null for a deleted account
+	FromID    json.RawMessage `json:"from_id"` // a number in older exports
+	Actor     string          // of a service message
+	ActorID   json.RawMessage `json:"actor_id"`
+	Action    string
+	Source    json.RawMessage `json:"forwarded_from"` // a name, or null
+	Text      telegramText
+	Photo     string
+	File      string
+	FileName  string `json:"file_name"`
+	MediaType string `json:"media_type"` // empty for a document
+	Reactions json.RawMessage
+	Emoji     string `json:"sticker_emoji"`
+	Poll      *struct {
 		Question telegramText
 		Answers  []struct {
 			Text   telegramText
@@ -99,11 +102,14 @@ func (m *telegramMessage) author() (name, id string) {
 // entry converts a message. zone is for a date without one.
 func (m *telegramMessage) entry(zone *time.Location) (e entry, hasDate bool) {
 	name, _ := m.author()
-	e.Name, e.Edited = cmp.Or(name, deletedAccount), m.Edited != "" && !strings.HasPrefix(m.Edited, "1970")
+	e.Name, e.Edited = cmp.Or(name, deletedAccount), m.isEdited()
 	lines := m.understoodLines()
 	if m.Type != "service" {
 		e.attached = cmp.Or(m.Photo, m.File) // a file that is left out has a sentence for a path
 		lines = append(lines, m.otherLines(len(lines) == 0 && e.attached == "")...)
+	}
+	if m.MediaType == "" {
+		e.document = m.FileName
 	}
 	if source := deletedAccount; m.Source != nil && json.Unmarshal(m.Source, &source) == nil {
 		lines = slices.Insert(lines, 0, "↪ "+cleanName(source)) // a sign needs no translation
@@ -123,6 +129,12 @@ func (m *telegramMessage) entry(zone *time.Location) (e entry, hasDate bool) {
 		e.SentAt, err = time.ParseInLocation("2006-01-02T15:04:05", m.Date, zone)
 	}
 	return e, err == nil && e.SentAt.Year() >= 1970 && e.SentAt.Year() < 2100
+}
+
+// isEdited reports whether a message was edited. Telegram also sets that time when somebody reacts.
+func (m *telegramMessage) isEdited() bool {
+	isReaction := bytes.Contains(m.Reactions, []byte(strconv.Quote(m.Edited)))
+	return m.Edited != "" && !strings.HasPrefix(m.Edited, "1970") && !isReaction
 }
 
 // understoodLines returns the text of a message, followed by its poll, checklist, place, contact and buttons as text.

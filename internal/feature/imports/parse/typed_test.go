@@ -12,18 +12,23 @@ import (
 type phone struct {
 	stamp    string // a layout of package time
 	greeting string
-	notice   string // about Cy
+	notices  string // with | between them; ^ is the direction mark
 	omitted  string
 	mark     string // before the stamp of a message with a file
 }
 
 var phones = []phone{
 	{"1/2/06, 3:04 PM - ", "Messages and calls are end-to-end encrypted.", "Ana added Cy", "<Media omitted>", ""},
-	{"02/01/2006, 15:04 - ", "Messages and calls are end-to-end encrypted.", "Cy left", "<Media omitted>", ""},
+	{"02/01/2006, 15:04 - ", "Messages and calls are end-to-end encrypted.", "Cy left|Ana made up a new kind of notice", "<Media omitted>", ""},
 	{"02.01.06, 15:04 - ", "Nachrichten und Anrufe sind Ende-zu-Ende-verschlüsselt.", "Ana hat Cy hinzugefügt.", "<Medien ausgeschlossen>", ""},
 	{"2006-01-02 15:04 - ", "Meddelanden och samtal är komplett krypterade.", "Ana lade till Cy", "<Media har utelämnats>", ""},
-	{"[02.01.06, 15:04:05] ", "Ana: \u200eMessages and calls are end-to-end encrypted.", "Cy: \u200eAna added Cy", "\u200eimage omitted", leftToRight},
+	{"[02.01.06, 15:04:05] ", "Ana: \u200eMessages and calls are end-to-end encrypted.", "Cy: ^Ana added Cy|~\u202fDi: ^~\u202fDi left|\u202a+1\u00a0555\u202c: ^\u202a+1\u00a0555\u202c was added", "\u200eimage omitted", leftToRight},
 	{"[2/1/2006، 15:04:05] ", "Ana: \u200fالرسائل والمكالمات مشفرة تمامًا", "Cy: \u200f\u200fتغيّر رمز أمانك مع Cy. \u200fانقر هنا", "\u200fلم يتم إدراج الصورة", rightToLeft},
+	{"[02.01.06, 15:04:05] ", "Club: \u200eNachrichten sind Ende-zu-Ende-verschlüsselt.", "Ben: ^Ben hat die Gruppe verlassen.|Cy: ^Du hast Cy entfernt.|Club: ^Du bist jetzt Admin.", "\u200eBild weggelassen", leftToRight},
+	{
+		"[2.1.2006, 15.04.05] ", "Kerho: \u200eViestit ja puhelut ovat salattuja. Kukaan keskustelun ulkopuolinen ei voi lukea niitä.",
+		"Cy: ^Cy poistui|Kerho: ^Vaihdoit kuvakkeen|Ben: ^Äänipuhelu. ^Ei vastausta|小明: ^你添加了小明", "\u200ekuva jätetty pois", leftToRight,
+	},
 	{"02/01/06 15:04:05: ", "Messages are secured with end-to-end encryption.", "Cy left", "<\u200eimage omitted>", ""},
 }
 
@@ -32,7 +37,7 @@ var typedLines = []string{
 	"hello", "Done - see you", "- milk", "Reminder: rent", "Reminder: bins", `he said "no: never"`, "at 10:30 - ok", "12:30: lunch", "Null", "NULL",
 	"I paid 12.50 (joint account)", "see example.com (attached below)", "notes.txt (read it)", "IMG-20240113-WA0001.jpg (the best one)",
 	"<absent tomorrow>", "<insert joke here>", "<social media is bad>", "ok <edited by me>", "see <link: example.com>", "the image omitted",
-	"I left the keys under the mat", "Ben added salt", "that call was deleted", "Was this message deleted?", "voice call", "Tento text byl smazán",
+	"I left the keys under the mat", "Ben left", "Ben hat die Gruppe verlassen.", "Ben added salt", "that call was deleted", "Was this message deleted?", "voice call", "Tento text byl smazán",
 	"4/6/24 9:00 - home", "4/20/24 2:30pm - finals", "25/4/24 18:00 - Berlin", "21/03/2024 18:00 - Dinner: pizza", "31.12.24 20:00 Uhr - Ben: party",
 	"[13/01, 08:00] Ben: pasted", "[13/01/2024, 08:00] Ben: pasted too",
 }
@@ -50,6 +55,7 @@ func (p phone) typedText(r *rand.Rand, now time.Time) string {
 	return strings.Join(lines, "\n")
 }
 
+// The converse holds too: no notice becomes a message, a part of one, or a person.
 func TestEveryTypedLineSurvives(t *testing.T) {
 	names := []string{"Ana", "Ben", `Ben 6'2"`, "+49 151 000", `Bo "B" Ek`}
 	for seed := range uint64(10 * len(phones)) {
@@ -65,7 +71,8 @@ func TestEveryTypedLineSurvives(t *testing.T) {
 			at = at.Add(time.Duration(r.IntN(600)) * time.Minute)
 			switch name := names[r.IntN(len(names))]; r.IntN(8) {
 			case 0:
-				file, notices = file+at.Format(p.stamp)+p.notice+"\n", notices+1
+				all := strings.Split(strings.ReplaceAll(p.notices, "^", leftToRight), "|")
+				file, notices = file+at.Format(p.stamp)+all[r.IntN(len(all))]+"\n", notices+1
 			case 1:
 				write(p.mark, name, p.omitted, "|missing")
 			default:
@@ -82,8 +89,8 @@ func TestEveryTypedLineSurvives(t *testing.T) {
 				t.Fatalf("seed %d: message %d is\n%q, want\n%q, in\n%s", seed, i+1, got[min(i, len(got)-1)], want[i], file)
 			}
 		}
-		if s := bundleOf(t, file).Summary; s.Messages != len(want) || s.Skipped != notices {
-			t.Fatalf("seed %d: %d messages and %d left out, want %d and %d", seed, s.Messages, s.Skipped, len(want), notices)
+		if s := bundleOf(t, file).Summary; s.Messages != len(want) || s.Skipped != notices || len(s.People) != len(names) {
+			t.Fatalf("seed %d: %d messages of %q and %d left out, want %d and %d", seed, s.Messages, s.People, s.Skipped, len(want), notices)
 		}
 	}
 }
@@ -116,5 +123,33 @@ func TestTheSummaryShowsAllThatIsLeftOut(t *testing.T) {
 		`{deleted 2 [{4 @Ben: This message was deleted} {5 @Ana: You deleted this message}]} {empty 1 [{6 @Ben: null}]}]`
 	if got := strings.ReplaceAll(fmt.Sprint(e.Summary.Skipped, e.Summary.LeftOut), at, "@"); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestAMarkedLineIsJudgedByTheOtherNotices(t *testing.T) {
+	const notices = "Cy: ^Cy ändrade gruppens beskrivning\nAna: ^Detta meddelande raderades\nBen: ^Detta meddelande raderades\n"
+	for lines, want := range map[string]string{
+		"Ana: ^Du ändrade gruppens beskrivning":                   "",
+		"Ana: ^Banana och Ananas till Ben":                        "\nAna|Banana och Ananas till Ben",
+		"Di: ^a\nDi: ^b\nDi: ^c\nDi: ^d\nDi: ^e\nDi: ^Ja, ^gärna": "\nDi|a\nDi|b\nDi|c\nDi|d\nDi|e\nDi|Ja, gärna",
+	} {
+		file := strings.NewReplacer("\n", "\n[20.03.24, 10:00:00] ", "^", leftToRight).Replace("\nAna: hej\n" + notices + lines)
+		if got := shown(t, file, false); got != "Ana|hej"+want {
+			t.Errorf("%q: got %q", lines, got)
+		}
+	}
+}
+
+func TestTelegramsReactionsDeletedAccountsAndMissingDocuments(t *testing.T) {
+	const date, reacted = `"date": "2024-01-13T09:00:00"`, `"reactions": [{"recent": [{"date": "2024-01-13T09:05:00"}]}]`
+	chat := `{"messages": [{` + date + `, "from_id": "user1", "text": "a", "edited": "2024-01-13T09:05:00", ` + reacted + `},
+		{` + date + `, "from_id": "user2", "text": "b", "edited": "2024-01-13T09:06:00", ` + reacted + `},
+		{` + date + `, "from": "Ana", "file": "(File not included.)", "file_name": "plan.pdf"}], "name": "Trip"}`
+	if got := shown(t, chat, false); got != "Deleted Account|a\nDeleted Account #2|b|edited\nAna|plan.pdf|missing" {
+		t.Error(got)
+	}
+	e, err := read(`{"chats": {"list": [`+chat+","+chat+"]}}", "")
+	if err != nil || e.Summary.Chats[0].Title != "Trip" {
+		t.Errorf("with the title after the messages: %+v, %v", e, err)
 	}
 }

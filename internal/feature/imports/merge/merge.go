@@ -1,0 +1,104 @@
+// Package merge joins several exports of a chat into one list, in which each message stands once
+// (spec/formats.md#the-past). It is pure, and works on fingerprints, so it holds no text.
+//
+//	merge.go        the list, and where a new message goes
+//	fingerprint.go  what is compared of a message
+//	match.go        which messages of an export the list has already
+//	zones.go        how far the times of an export are off
+package merge
+
+// List is the union of some exports. The zero value is empty.
+type List struct {
+	Entries []Entry // in the order of their addition, so an index stays valid
+	Order   []int32 // indexes of Entries, the oldest message first
+}
+
+// Entry is a message of a list. It describes the first of its most complete copies.
+type Entry struct {
+	Fingerprint       // with its time shifted
+	Source      int16 // the export that has this copy
+	Shift       int16 // minutes that were added to its time
+	IsUnique    bool  // no other export has a copy that is as complete
+}
+
+// Result says what an export has done to a list. Its slices have one element for each of the export's messages.
+type Result struct {
+	Entries []int32 // indexes of List.Entries
+	IsAdded []bool  // the list lacked the message, or its file
+	Added   int
+	Matched int
+	// HasConflict is true if the list and the export have different texts of one person in one minute, as after an edit.
+	HasConflict bool
+}
+
+// Add merges an export into the list. isWhole is false if it may hold only what earlier exports lack.
+func (l *List) Add(source int, export []Fingerprint, isWhole bool) Result {
+	m := l.match(export, isWhole)
+	result := Result{Entries: m.entries, IsAdded: make([]bool, len(export)), Matched: m.matched, HasConflict: m.hasConflict()}
+	for i, one := range export {
+		one.At += 60 * int64(m.shifts[i])
+		entry := Entry{Fingerprint: one, Source: int16(source), Shift: m.shifts[i], IsUnique: true}
+		if m.entries[i] == unmatched {
+			result.Entries[i] = int32(len(l.Entries))
+			result.IsAdded[i] = true
+			l.Entries = append(l.Entries, entry)
+		} else {
+			result.IsAdded[i] = l.Entries[m.entries[i]].upgrade(entry)
+		}
+		if result.IsAdded[i] {
+			result.Added++
+		}
+	}
+	l.Order = l.interleave(result.Entries)
+	return result
+}
+
+// upgrade replaces an entry by another copy of its message if that is more complete, and reports whether it is.
+func (e *Entry) upgrade(other Entry) bool {
+	if other.kind > e.kind {
+		*e = other
+		return true
+	}
+	e.IsUnique = e.IsUnique && other.kind < e.kind
+	return false
+}
+
+// interleave returns l.Order with the new entries of an export. Both keep their own order, which says more than times
+// in minutes do. Between two messages that both have, the time decides.
+func (l *List) interleave(export []int32) []int32 {
+	positions := l.Positions()
+	isOld := func(entry int32) bool { return int(entry) < len(positions) }
+	limits := make([]int32, len(export)+1) // the position of the next message that both have
+	limits[len(export)] = int32(len(l.Order))
+	for i := len(export) - 1; i >= 0; i-- {
+		limits[i] = limits[i+1]
+		if isOld(export[i]) {
+			limits[i] = positions[export[i]]
+		}
+	}
+	order := make([]int32, 0, len(l.Entries))
+	var next int32
+	for i, entry := range export {
+		from := next
+		if isOld(entry) {
+			next = max(next, positions[entry]+1)
+		}
+		for next < limits[i] && l.Entries[l.Order[next]].At <= l.Entries[entry].At {
+			next++
+		}
+		order = append(order, l.Order[from:next]...)
+		if !isOld(entry) {
+			order = append(order, entry)
+		}
+	}
+	return append(order, l.Order[next:]...)
+}
+
+// Positions returns the inverse of Order.
+func (l *List) Positions() []int32 {
+	positions := make([]int32, len(l.Order))
+	for position, entry := range l.Order {
+		positions[entry] = int32(position)
+	}
+	return positions
+}

@@ -1,0 +1,97 @@
+package merge
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes"
+)
+
+// merged joins exports whose messages are written as "MINUTE NAME TEXT". A text that begins with ? lacks its file, and
+// one with ! has it. An export that begins with + is not known to be whole.
+func merged(exports ...string) string {
+	var list List
+	texts := make([][]string, len(exports))
+	for source, export := range exports {
+		export, isAddition := strings.CutPrefix(export, "+")
+		var prints []Fingerprint
+		for number, line := range strings.Split(export, ", ") {
+			var minute int64
+			var name, text string
+			_, _ = fmt.Sscan(line, &minute, &name, &text)
+			m := demes.ImportedMessage{Number: number, Name: name, SentAt: time.Unix(1_700_000_040+60*minute, 0), Text: strings.TrimLeft(text, "?!"), Missing: text[0] == '?'}
+			prints = append(prints, FingerprintOf(m, text[0] == '!'))
+			texts[source] = append(texts[source], text)
+		}
+		list.Add(source, prints, !isAddition)
+	}
+	var out []string
+	for _, at := range list.Order {
+		out = append(out, texts[list.Entries[at].Source][list.Entries[at].Number])
+	}
+	return strings.Join(out, " ")
+}
+
+func TestTwoExportsGiveOneListInEitherOrder(t *testing.T) {
+	for name, c := range map[string]struct{ a, b, want string }{
+		"media fill in":           {"0 A look, 1 A ?, 2 B hat", "0 A look, 1 A !, 2 B hat", "look ! hat"},
+		"an album has a caption":  {"1 A ?, 1 A ?", "1 A !cat, 1 A !", "!cat !"},
+		"a missing document":      {"1 A ?plan.pdf", "1 A !", "!"},
+		"other captions":          {"1 A !cat, 1 A !dog", "1 A !dog", "!cat !dog"},
+		"equal messages count":    {"0 A ok, 0 A ok", "0 A ok, 0 A ok, 0 A ok", "ok ok ok"},
+		"a gap within a minute":   {"0 A a, 0 A c", "0 A a, 0 B b, 0 A c", "a b c"},
+		"other names":             {"0 Mum a, 1 Dad b", "0 Ann a, 1 Bo b, 2 Bo c", "a b c"},
+		"another zone":            {"0 A a, 1 B b, 9 A d", "345 A a, 346 B b, 350 B c", "a b c d"},
+		"summer time":             {"0 A a, 200000 B b, 400000 A c", "60 A a, 200120 B b, 400060 A c", "a b c"},
+		"clocks differ":           {"0 A a, 3 B b, 9 A c", "0 A a, 4 B b, 9 A c", "a b c"},
+		"the word a minute later": {"0 A a, 1 A ok", "2 A ok, 3 A b", "a ok ok b"},
+		"the word an hour later":  {"0 A ok", "60 A ok", "ok ok"},
+		"the next morning":        {"0 A morning, 1 B hi", "1440 A morning, 1441 B hi", "morning hi morning hi"},
+		"another chat":            {"0 A a, 2 B yay, 4 A c", "1 A b, 2 C yay, 3 C x, 5 A d", "a b yay yay x c d"},
+		"an old addition's photo": {"+0 A look, 1 A ?, 2 B hat", "+1 A !, 3 B bye", "look ! hat bye"},
+		"an old addition's word":  {"+0 A a, 1 A ok", "+1 A ok, 2 A b", "a ok ok b"},
+		"two old whole exports":   {"+0 A a, 1 B b", "+60 A a, 61 B b", "a b"},
+	} {
+		if ab, ba := merged(c.a, c.b), merged(c.b, c.a); ab != c.want || ba != c.want {
+			t.Errorf("%s: %q and %q, want %q", name, ab, ba, c.want)
+		}
+	}
+}
+
+// Each export is a part of one chat around its middle, from a phone with its own zone and names, with or without media.
+func TestOverlappingExportsGiveTheirUnion(t *testing.T) {
+	const size = 120
+	for seed := range uint64(100) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		minutes, texts := make([]int, size), make([]string, size)
+		for i := range size {
+			minutes[i] = minutes[max(i-1, 0)] + []int{0, 0, 1, 2, 60, 1440}[r.IntN(6)]
+			texts[i] = []string{"ok", fmt.Sprint("!p", i), fmt.Sprint("t", i), fmt.Sprint("t", i)}[r.IntN(4)]
+		}
+		want := make([]string, size)
+		var exports []string
+		for phone := range 4 {
+			from, to, zone, hasMedia := r.IntN(50), size-r.IntN(50), 30*r.IntN(20), r.IntN(2) == 0
+			from = slices.Index(minutes, minutes[from]) // the start of a minute
+			var lines []string
+			for i := from; i < to; i++ {
+				text := texts[i]
+				if text[0] == '!' && !hasMedia {
+					text = "?"
+				}
+				if want[i] == "" || want[i] == "?" {
+					want[i] = text
+				}
+				lines = append(lines, fmt.Sprintf("%d n%d-%d %s", minutes[i]+zone, phone/2, i%3, text))
+			}
+			exports = append(exports, strings.Join(lines, ", "))
+		}
+		if got, want := merged(exports...), strings.TrimSpace(strings.Join(want, " ")); got != want {
+			t.Errorf("seed %d:\n got %s\nwant %s", seed, got, want)
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package imports
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/imports/merge"
+	"github.com/demes-chat/demes/internal/feature/imports/parse"
+)
+
+// People delete an import to replace it by a later export. Its tombstone gives that export the same ids, so that stars
+// and replies find their messages again. Like those ids, it has only a hash of the whole.
+
+// maxTombstoneRuns limits the size of a tombstone. The ids beyond it are not kept.
+const maxTombstoneRuns = 200
+
+type tombstone struct {
+	Messages int
+	Digest   demes.Hash
+	IDs      []idRun // in the order of the export
+}
+
+// idRun is a series of consecutive ids.
+type idRun struct {
+	Origin       parse.Origin
+	First, Count int32
+}
+
+func tombstonesValue(chat demes.ChatID) string { return "deleted imports " + chat.String() }
+
+// tombstones returns those of a chat, the oldest first. If they cannot be read, a later export gets new ids.
+func (im *Imports) tombstones(chat demes.ChatID) (all []tombstone) {
+	raw, _ := im.store.Value(tombstonesValue(chat))
+	_ = json.Unmarshal(raw, &all)
+	return all
+}
+
+// addTombstone persists the ids of an import that is about to be deleted.
+func (im *Imports) addTombstone(ctx context.Context, chat demes.ChatID, one item) error {
+	if one.Problem != nil || !one.isHere {
+		return nil
+	}
+	outline, err := im.outlineOf(ctx, chat, one)
+	if err != nil {
+		return err
+	}
+	added := tombstone{Messages: len(outline.Fingerprints), Digest: merge.Digest(outline.Fingerprints)}
+	for i := 0; i < added.Messages && len(added.IDs) < maxTombstoneRuns; i++ {
+		if was := outline.Was[i]; was.Number > 0 {
+			added.appendID(outline.Origins[was.Origin], was.Number)
+		} else {
+			added.appendID(one.origin(), outline.Fingerprints[i].Number)
+		}
+	}
+	all := append(im.tombstones(chat), added)
+	raw, _ := json.Marshal(all[max(0, len(all)-MaxImports):]) // never fails
+	return im.store.SetValue(tombstonesValue(chat), raw)
+}
+
+func (t *tombstone) appendID(origin parse.Origin, number int32) {
+	last := len(t.IDs) - 1
+	if last >= 0 && t.IDs[last].Origin == origin && t.IDs[last].First+t.IDs[last].Count == number {
+		t.IDs[last].Count++
+		return
+	}
+	t.IDs = append(t.IDs, idRun{origin, number, 1})
+}
+
+// reviveIDs passes on the ids of each deleted import with whose messages an export begins, the latest first.
+func (im *Imports) reviveIDs(chat demes.ChatID, ids *keptIDs) {
+	export := ids.outline.Fingerprints
+	for _, t := range slices.Backward(im.tombstones(chat)) {
+		if t.Messages > len(export) || merge.Digest(export[:t.Messages]) != t.Digest {
+			continue
+		}
+		i := 0
+		for _, run := range t.IDs {
+			for n := range run.Count {
+				ids.set(i, run.Origin, run.First+n)
+				i++
+			}
+		}
+	}
+}
+
+func (im *Imports) deleteTombstones(chat demes.ChatID) error {
+	raw, err := im.store.Value(tombstonesValue(chat))
+	if len(raw) == 0 {
+		return err
+	}
+	return im.store.SetValue(tombstonesValue(chat), nil)
+}
