@@ -41,6 +41,34 @@ func TestAChatIsImportedFromTheShell(t *testing.T) {
 	})
 }
 
+func TestTheShellNamesHowManyMessagesItErasesOrHandsOver(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inScene(t, func(_ *testing.T, s *scene) {
+		s.Group("Ducks", s.ann, s.Add("Bo"))
+		const first = "20/03/2024, 10:00 - Mum: one\n20/03/2024, 10:01 - Dad: two\n"
+		s.must(os.WriteFile("first.txt", []byte(first), 0o600))
+		s.must(os.WriteFile("later.txt", []byte(first+"20/03/2024, 10:02 - Dad: three\n"), 0o600))
+		s.run("chat", "import", "first.txt")
+		s.run("chat", "settings", "--disappear", "1h")
+		s.wantShown("chat imports share", "all 2 imported messages disappear")
+		s.run("chat", "import", "later.txt")
+		s.rest()
+		s.wantShown("invite", "This link shares 2 imported messages")
+		s.wantShown("chat clear", "3 of them imported")
+		s.wantShown("chat delete", "3 of them imported")
+
+		carrier := regexp.MustCompile(`"message":"([^"]+)"`).FindStringSubmatch(s.run("chat", "imports", "--json"))[1]
+		containsAll(t, s.tell("y\n", "message", "delete", carrier), "Delete all 2 imported messages for everybody? 2 of them stay here")
+		s.wantShown("chat imports show", "Mum: one", "Dad: three")
+		s.run("message", "star", regexp.MustCompile(`imported (\w+/1)`).FindStringSubmatch(s.run("search", "one"))[1])
+		s.wantShown("message stars", "Mum: one")
+
+		s.wantShown("chat imports me Gran", "Nobody in the imports", "exit 1")
+		s.run("chat", "imports", "me", "dad")
+		s.wantShown("chats --json", `"past_name":"Dad"`)
+	})
+}
+
 func TestPlacesFoldersAndLaterMessagesFromTheShell(t *testing.T) {
 	inScene(t, func(_ *testing.T, s *scene) {
 		s.Group("Ducks", s.ann, s.Add("Bo"))

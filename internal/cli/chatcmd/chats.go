@@ -209,7 +209,8 @@ messages of yours that are not sent yet are still sent. This cannot be undone.`,
 	}
 	p.AddYesFlag(command)
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		if sure, err := t.Confirm(ctx, fmt.Sprintf("Delete the history of %s from this device? This cannot be undone.", console.InQuotes(t.Chat.Title))); err != nil || !sure {
+		imported, _ := t.CountImported(ctx)
+		if sure, err := t.Confirm(ctx, fmt.Sprintf("Delete the history of %s from this device?%s This cannot be undone.", console.InQuotes(t.Chat.Title), t.Extent(imported))); err != nil || !sure {
 			return err
 		}
 		return t.Node.Call(ctx, "DELETE", t.InChat("history"), nil, nil)
@@ -234,7 +235,8 @@ This cannot be undone. To keep a copy, run demes chat export first.`,
 		if t.Chat.Phase == demes.PhaseLive || t.Chat.Phase == demes.PhaseLobby {
 			question = "Leave %q on all your devices, and delete all its messages and files from this one?"
 		}
-		if sure, err := t.Confirm(ctx, fmt.Sprintf(question, console.Plain(t.Chat.Title))); err != nil || !sure {
+		imported, _ := t.CountImported(ctx)
+		if sure, err := t.Confirm(ctx, fmt.Sprintf(question, console.Plain(t.Chat.Title))+t.Extent(imported)); err != nil || !sure {
 			return err
 		}
 		return t.Node.Call(ctx, "DELETE", t.InChat(), nil, nil)

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -46,9 +47,9 @@ imported by you. FILE is WhatsApp's export (a text, or a ZIP with media), or the
 result.json of Telegram Desktop. For Telegram's media, make a ZIP of its folder.
 
 A terminal first shows what was found, and asks. Only this device has the import,
-unless you share it. A later export of the same chat adds only what is new. Times
-without a zone are taken to be in that of the node. To read or delete an import:
-demes chat imports.`,
+unless you share it. A later export of the same chat adds what is new, and fills in
+missing files. Times without a zone are taken to be in that of the node, or of an
+earlier export. To read or delete an import: demes chat imports.`,
 		Example: `  demes chat import "WhatsApp Chat with Family.zip" --share
   demes chat import chat.txt --dates dmy --as "Mum=Ann"
   demes chat import result.json --from Family --dry-run --left-out`,
@@ -86,8 +87,9 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 	asks = asks && len(found.Chats) == 0
 	if err == nil && f.share {
 		warnOfSize(t, found)
+		warnOfTimer(t, found)
 	}
-	if err == nil && asks && !found.Existing {
+	if err == nil && asks && (!found.Existing || f.share) {
 		t.Printf("%s", summary(found, f.leftOut))
 		if yes, err := confirm(ctx, t, found, query); err != nil || !yes {
 			return err
@@ -125,6 +127,15 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 func warnOfSize(t *task.Task, found demes.ImportView) {
 	if who, _ := wording.LeftOut(t.Chat, found.Size); who != "" && !t.JSON {
 		t.Warn("This import is too large for the mailbox", console.Plain(who)+" An export without media is smaller.")
+	}
+}
+
+// warnOfTimer says when an import that is shared now disappears.
+func warnOfTimer(t *task.Task, v demes.ImportView) {
+	if seconds := t.Chat.Settings.DisappearAfterS; seconds > 0 {
+		at := time.Now().Add(time.Duration(seconds) * time.Second)
+		t.Warn(fmt.Sprintf("Shared now, all %d imported messages disappear at about %s, also for you", task.WholeOf(v).Messages, wording.Minute(at)),
+			"Keep the export. For a past that stays, turn off the timer before you share: demes chat settings --disappear off")
 	}
 }
 
@@ -228,7 +239,7 @@ func summary(v demes.ImportView, withLines bool) string {
 		line("", "to see them, add --dry-run --left-out")
 	}
 	if v.Overlaps {
-		line("Twice?", "the chat has another import of these people and days. Delete one of them: demes chat imports")
+		line("Twice?", "another import has these people and days, with other texts or dates. Messages that differ are both shown")
 	}
 	return out.String()
 }

@@ -3,12 +3,12 @@ package importcmd
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
@@ -25,27 +25,31 @@ type importList struct {
 func Imports(p *task.Program) *cobra.Command {
 	var here bool
 	command := &cobra.Command{
-		Use:   "imports [show|share|delete [ID] | file ID NUMBER]",
+		Use:   "imports [show|share|delete [ID] | file ID NUMBER | me [NAME]]",
 		Short: "List, read, share or delete what was imported",
 		Long: `List the imports of a chat. With a verb, read one, send it to the members, or delete
 it. ID is the beginning of its id, and not needed if there is only one. "file"
-writes the file of a message to standard output.
+writes the file of a message to standard output. "show" without an ID reads all
+imports as one list, and with one what that import has added.
+
+"me" says which name in the imports is yours. Your devices then show its messages
+as your own. Without a name, the importer's choice counts again.
 
 Nothing in an import is signed by the people whom it names: it is the word of
 whoever imported it. A shared one is deleted for everybody, unless you add --here.`,
 		Example: `  demes chat imports show | less
   demes chat imports file 4f2a 120 > photo.jpg`,
-		ValidArgs: []string{"show", "share", "delete", "file"},
+		ValidArgs: []string{"show", "share", "delete", "me", "file"},
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return nil
 			}
-			verbAndID := len(args) <= 2 && slices.Contains(cmd.ValidArgs[:3], args[0])
+			verbAndID := len(args) <= 2 && slices.Contains(cmd.ValidArgs[:4], args[0])
 			fileAndNumber := len(args) == 3 && args[0] == "file"
 			if verbAndID || fileAndNumber {
 				return nil
 			}
-			return console.Usagef("%q takes show, share or delete and an id, or file, an id and a number", cmd.CommandPath())
+			return console.Usagef("%q takes show, share or delete and an id, or file, an id and a number, or me and a name", cmd.CommandPath())
 		},
 	}
 	command.Flags().BoolVar(&here, "here", false, "delete a shared import only from this device")
@@ -59,34 +63,79 @@ whoever imported it. A shared one is deleted for everybody, unless you add --her
 			list(t, all)
 			return nil
 		}
-		one, err := find(all.Imports, slices.Concat(t.Args, []string{""})[1])
-		if err != nil {
-			return err
-		}
-		switch t.Args[0] {
-		case "show":
-			return show(ctx, t, one)
-		case "file":
-			return writeFile(ctx, t, one, t.Args[2])
-		case "share":
-			if yes, err := t.ConfirmSize(ctx, "This import", one.Size); err != nil || !yes {
-				return err
-			}
-			shared, err := client.Post[demes.ImportView](ctx, t.Node, t.InChat("imports", one.ID, "share"), nil)
-			warnOfPlace(t, shared)
-			return err
-		}
-		if yes, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Delete all %d imported messages?", one.Messages)); err != nil || !yes {
-			return err
-		}
-		return t.Node.Call(ctx, "DELETE", t.InChat("imports", one.ID)+"?here="+strconv.FormatBool(here), nil, nil)
+		return runVerb(ctx, t, all.Imports, here)
 	})
+}
+
+func runVerb(ctx context.Context, t *task.Task, all []demes.ImportView, here bool) error {
+	verb, argument := t.Args[0], slices.Concat(t.Args, []string{""})[1]
+	isMerged := len(all) > 1 || len(all) == 1 && task.WholeOf(all[0]).Messages > all[0].Messages
+	switch {
+	case verb == "me":
+		return claimName(ctx, t, all, argument)
+	case verb == "show" && argument == "" && isMerged:
+		return showPast(ctx, t, all)
+	}
+	one, err := find(all, argument)
+	if err != nil {
+		return err
+	}
+	switch verb {
+	case "show":
+		return show(ctx, t, one)
+	case "file":
+		return writeFile(ctx, t, one, t.Args[2])
+	case "share":
+		return share(ctx, t, one)
+	}
+	if yes, err := t.ConfirmImportDeletion(ctx, one, here); err != nil || !yes {
+		return err
+	}
+	return t.Node.Call(ctx, "DELETE", t.InChat("imports", one.ID)+"?here="+strconv.FormatBool(here), nil, nil)
+}
+
+func share(ctx context.Context, t *task.Task, one demes.ImportView) error {
+	if yes, err := t.ConfirmSize(ctx, "This import", one.Size); err != nil || !yes {
+		return err
+	}
+	if one.Message == "" {
+		warnOfTimer(t, one)
+	}
+	if one.Message == "" && t.IsInteractive() {
+		if yes, err := t.Confirm(ctx, fmt.Sprintf("Send all %d imported messages to the members?", task.WholeOf(one).Messages)); err != nil || !yes {
+			return err
+		}
+	}
+	shared, err := client.Post[demes.ImportView](ctx, t.Node, t.InChat("imports", one.ID, "share"), nil)
+	warnOfPlace(t, shared)
+	return err
+}
+
+// claimName sets what the user is called in the imports. An empty name takes that back.
+func claimName(ctx context.Context, t *task.Task, all []demes.ImportView, typed string) error {
+	fold := func(name string) string {
+		return strings.ToLower(norm.NFC.String(strings.Join(strings.Fields(strings.TrimPrefix(name, "~")), " ")))
+	}
+	var name string
+	for _, one := range all {
+		for _, author := range task.WholeOf(one).Authors {
+			isAlike := typed != "" && fold(author.Name) == fold(typed)
+			if author.Name == typed || isAlike && name == "" {
+				name = author.Name
+			}
+		}
+	}
+	if name == "" && typed != "" {
+		return demes.Problem(demes.CodeBadInput, "Nobody in the imports is called "+console.InQuotes(typed), "To see their names: demes chat imports show")
+	}
+	return t.Node.Call(ctx, "PATCH", t.InChat("desk"), demes.DeskChange{PastName: &name}, nil)
 }
 
 func list(t *task.Task, all importList) {
 	rows := [][]string{{"ID", "IMPORTED BY", "WHO HAS IT", "MESSAGES"}}
 	for _, v := range all.Imports {
-		who, what := "this device", fmt.Sprintf("%d from %s, %s to %s", v.Messages, messenger(v), wording.Minute(v.First), wording.Minute(v.Last))
+		whole := task.WholeOf(v)
+		who, what := "this device", fmt.Sprintf("%d from %s, %s to %s", whole.Messages, messenger(v), wording.Minute(whole.First), wording.Minute(whole.Last))
 		if v.Message != "" {
 			who = "the members"
 		}
@@ -111,51 +160,4 @@ func find(all []demes.ImportView, id string) (demes.ImportView, error) {
 		return fit[0], nil
 	}
 	return demes.ImportView{}, demes.Problem(demes.CodeBadInput, "The chat has several imports", "Name one by its id: see demes chat imports.")
-}
-
-// show prints all messages; with --json, one on each line.
-func show(ctx context.Context, t *task.Task, v demes.ImportView) error {
-	if why := v.Problem; why != nil {
-		return demes.Problem(why.Code, why.Title, why.Detail)
-	}
-	t.PrintResult(nil, "Imported from %s by %s. The people in it have not signed it.\n\n", messenger(v), console.Plain(wording.NameOf(v.By)))
-	for after := 0; ; {
-		page, err := client.Get[demes.ImportedPage](ctx, t.Node, t.InChat("imports", v.ID, "messages")+"?limit=1000&after="+strconv.Itoa(after))
-		if err != nil {
-			return err
-		}
-		for _, m := range page.Messages {
-			text := m.Text
-			if m.File != nil {
-				text = "[" + m.File.Name + "] " + text
-			} else if m.Missing {
-				text = "[a file that the export lacks] " + text
-			}
-			var lines []string
-			for line := range strings.SplitSeq(strings.TrimSpace(text), "\n") {
-				lines = append(lines, console.Plain(line))
-			}
-			t.PrintResult(m, "%6d  %s  %s: %s\n", m.Number, wording.Minute(m.SentAt), console.Plain(m.Name), strings.Join(lines, "\n        | "))
-		}
-		after = page.Next
-		if after == 0 {
-			return nil
-		}
-	}
-}
-
-func writeFile(ctx context.Context, t *task.Task, v demes.ImportView, number string) error {
-	if n, err := strconv.Atoi(number); err != nil || n < 1 {
-		return console.Usagef("%s is not the number of a message", console.InQuotes(number))
-	}
-	if console.IsTerminal(t.Stdout) {
-		return console.Usagef("a file is not for the terminal: add > and a name")
-	}
-	content, err := t.Node.ReadImportedFile(ctx, t.Chat.ID, v.ID, number)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = content.Close() }()
-	_, err = io.Copy(t.Stdout, content)
-	return err
 }

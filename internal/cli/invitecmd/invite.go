@@ -158,8 +158,8 @@ func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
 	if t.Chat.Settings.WithoutPast && t.Chat.NextSeesAll && !f.keeper {
 		t.Warn("The first guest of a chat always sees all of it", "Delete what they should not see.")
 	}
-	if !f.history {
-		warnOfHistory(ctx, t, made)
+	if !f.keeper {
+		warnOfHistory(ctx, t, made, f.history)
 	}
 	if made.OnlyHere && !f.keeper && !byMail {
 		t.Warn("This link names only this device", "While it is offline, guests wait, unless they find another member in their local network. Once others have joined, demes invite --again LINK adds them.")
@@ -167,12 +167,20 @@ func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
 	return nil
 }
 
-// warnOfHistory reminds of a choice that was made earlier, with the link or in the chat's settings.
-func warnOfHistory(ctx context.Context, t *task.Task, link demes.InviteView) {
+// warnOfHistory says how many messages a link hands over. Unless isAsked, it also reminds of a choice that was made
+// earlier, with the link or in the chat's settings.
+func warnOfHistory(ctx context.Context, t *task.Task, link demes.InviteView, isAsked bool) {
+	const advice = "For one that does not, run: demes invite --without-past"
+	_, imported := t.CountImported(ctx)
+	extent := t.Extent(imported)
 	open, _ := client.Get[inviteList](ctx, t.Node, t.InChat("invites")) // the link is printed already
 	for _, one := range open.Invites {
-		if one.ID == link.ID && one.History {
-			t.Warn("This link shares everybody's earlier messages", "For one that does not, run: demes invite --without-past")
+		switch {
+		case one.ID != link.ID:
+		case one.History && (!isAsked || extent != ""):
+			t.Warn("This link shares everybody's earlier messages", strings.TrimSpace(extent+" "+advice))
+		case one.Past && imported > 0:
+			t.Warn(fmt.Sprintf("This link shares %d imported messages", imported), advice)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
@@ -115,11 +116,29 @@ members and your other devices keep it. This cannot be undone.` + aboutMessage,
 	}
 	command.Flags().BoolVar(&here, "for-me", false, "delete it only from this device")
 	return messageCommand(p, command, func(ctx context.Context, t *task.Task, message string) error {
+		if yes, err := confirmIfImport(ctx, t, message, here); err != nil || !yes {
+			return err
+		}
 		if here {
 			message += client.Path("here")
 		}
 		return t.Node.Call(ctx, "DELETE", message, nil, nil)
 	})
+}
+
+// confirmIfImport asks before the message that has shared an import is deleted, because the import goes with it.
+func confirmIfImport(ctx context.Context, t *task.Task, path string, here bool) (bool, error) {
+	m, _ := client.Get[demes.MessageView](ctx, t.Node, path) // the deletion reports any error
+	if len(m.Files) != 1 || m.Files[0].Type != demes.ImportType {
+		return true, nil
+	}
+	all, err := t.Imports(ctx)
+	for _, one := range all {
+		if one.Message == m.ID {
+			return t.ConfirmImportDeletion(ctx, one, here)
+		}
+	}
+	return true, err
 }
 
 // React makes "demes message react".

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/text/humanparse"
@@ -100,10 +99,10 @@ func authors(ctx context.Context, t *task.Task) (devices []string, _ error) {
 	for _, m := range t.Chat.Members {
 		devices = append(devices, m.Device)
 	}
-	imports, _ := client.Get[struct{ Imports []demes.ImportView }](ctx, t.Node, t.InChat("imports")) // an older node has none
-	for _, one := range imports.Imports {
+	imports, _ := t.Imports(ctx) // an older node has none
+	for _, one := range imports {
 		device, _, _ := strings.Cut(one.LastMessage, "/")
-		devices = append(devices, device)
+		devices = slices.Concat(devices, one.KeepsIDs, []string{device})
 	}
 	slices.Sort(devices)
 	return slices.Compact(devices), err
