@@ -91,6 +91,14 @@ export async function movingIn({ browser, nodes, watch, step }) {
   await late.getByRole('dialog').locator('input[type=date]').fill('2021-04-01')
   await late.keyboard.press('Enter')
   await log(late).locator('article:focus', { hasText: 'flowerpot' }).waitFor()
+
+  step('movingIn: she says which name is hers, and the import has no message that could be deleted')
+  await late.getByText('Latest messages').click()
+  await press(log(late), 'This is me…')
+  await late.getByRole('dialog').getByRole('combobox').selectOption('Mum')
+  await press(late.getByRole('dialog'), 'Save')
+  await log(late).getByRole('article', { name: /^You, Imported, .*Line 318/ }).waitFor()
+  assert.equal(await log(late).getByRole('article', { name: /Imported chat/ }).count(), 0)
   await late.context().close()
 
   step('movingIn: a message waits for its time, or until she sends it')
@@ -131,6 +139,7 @@ export async function movingIn({ browser, nodes, watch, step }) {
 
   step('movingIn: she deletes the import for everyone')
   await press(log(page).getByRole('group', { name: /^Imported from/ }), 'Delete')
+  await dialog.getByText('322 imported messages').waitFor()
   await dialog.getByRole('checkbox').press('Space')
   await press(dialog, 'Delete for everyone')
   await past.waitFor({ state: 'detached' })

@@ -1,4 +1,5 @@
 import type { Chat } from '../api/types'
+import { MessageCount } from '../imports/MessageCount'
 import { useSession, useChatTitle } from '../shell/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
@@ -16,6 +17,8 @@ export function ClearDialog({ chat, open, onClose }: { chat: Chat; open: boolean
       icon="trash"
       onConfirm={() => session.attempt(session.api.clearHistory(chat.id))}
       onClose={onClose}
-    />
+    >
+      <MessageCount chat={chat} of="device" />
+    </ConfirmDialog>
   )
 }

@@ -1,4 +1,5 @@
 import type { Chat } from '../api/types'
+import { MessageCount } from '../imports/MessageCount'
 import { useSession, useChatTitle } from '../shell/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
@@ -18,6 +19,8 @@ export function DeleteChatDialog({ chat, open, onClose }: { chat: Chat; open: bo
       icon="trash"
       onConfirm={() => session.attempt(session.api.deleteChat(chat.id))}
       onClose={onClose}
-    />
+    >
+      <MessageCount chat={chat} of="device" />
+    </ConfirmDialog>
   )
 }

@@ -2,8 +2,6 @@ import type { Message } from '../api/types'
 import { AppCard } from '../apps/AppCard'
 import { CallLine } from '../calls/CallLine'
 import { MessageFiles } from '../files/MessageFiles'
-import { ImportCard } from '../imports/ImportCard'
-import { carriesImport, isOnlyImport } from '../imports/kinds'
 import { PlaceCard } from '../places/PlaceCard'
 import { LinkCard } from '../previews/LinkCard'
 import { hasDisappeared } from '../state/gone'
@@ -34,13 +32,11 @@ export function MessageBody({ message }: { message: Message }) {
   if (instead === null && message.call !== undefined) return <CallLine message={message} />
   if (instead === null) {
     const { location, link_preview: preview } = message
-    const text = location === undefined && !isOnlyImport(message) ? message.text : ''
+    const text = location === undefined ? message.text : ''
     return (
       <>
         {message.app !== undefined && message.files?.[0] !== undefined && <AppCard message={message} app={message.app} file={message.files[0]} />}
-        {message.app === undefined && message.files !== undefined && (carriesImport(message)
-          ? <ImportCard message={message} />
-          : <MessageFiles chat={message.chat} files={message.files} members={message.members} sentAt={message.sent_at} said={message} />)}
+        {message.app === undefined && message.files !== undefined && <MessageFiles chat={message.chat} files={message.files} members={message.members} sentAt={message.sent_at} said={message} />}
         {location !== undefined && <PlaceCard place={location} />}
         {preview !== undefined && <LinkCard preview={preview} />}
         {text !== '' && <MessageText text={text} tree={message.tree} />}

@@ -57,7 +57,7 @@ function Quote({ message, quoted, names, onJump }: Pick<MessageRowProps, 'messag
   const root = useContext(InThread)
   const summary = useSummary(quoted)
   if (id === '' || id === root) return null
-  const jump = () => onJump(id)
+  const jump = () => onJump(quoted?.id ?? id)
   if (quoted === null) return <button type="button" className="quote quote-far" onClick={jump}>{t('In reply to an earlier message')}</button>
   return (
     <button type="button" className="quote" onClick={jump}>

@@ -33,6 +33,7 @@ interface MessageRowsProps {
 }
 
 const ImportLine = later(async () => (await import('../imports/ImportLine')).ImportLine)
+const SharedLine = later(async () => (await import('../imports/SharedLine')).SharedLine)
 
 /**
  * The rows of the message list. There are hundreds, so all values here stay the same objects until they change: somebody who
@@ -60,6 +61,8 @@ export const MessageRows = memo(function MessageRows(props: MessageRowsProps) {
         return <HostLine key={row.key} chat={chat} change={row.change} names={names} />
       case 'import':
         return <ImportLine key={row.key} chat={chat} past={row.import} />
+      case 'shared':
+        return <SharedLine key={row.key} message={row.message} />
       case 'queued':
         return <QueuedRow key={row.key} chat={chat} item={row.item} />
       case 'message': {

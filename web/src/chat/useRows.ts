@@ -1,7 +1,7 @@
 /** Joins the imported messages and the chat's own into the rows of one list. */
 import { useCallback, useMemo } from 'react'
 import type { Message } from '../api/types'
-import { pastRows } from '../imports/pastWindow'
+import { isOfDeletedImport, pastRows } from '../imports/pastWindow'
 import { usePast } from '../imports/usePast'
 import { useSession } from '../shell/context'
 import { listedHostChanges } from '../state/host'
@@ -35,9 +35,9 @@ export function useRows(room: Room, inThread: boolean, isMine: (message: Message
   const listed = useMemo(() => [...(past?.messages ?? []), ...room.messages], [past, room.messages])
   /** By id, with those that are only quoted. */
   const messages = useMemo(() => {
-    const isDeleted = ({ imported }: Message) => imported !== undefined && imports?.every((one) => one.id !== imported.import) === true
-    const quoted = Object.values(room.quoted).filter((message) => message !== null).filter((message) => !isDeleted(message))
-    return new Map([...quoted, ...listed].map((message) => [message.id, message]))
+    // A reply may name an imported message by another id than its own.
+    const quoted = Object.entries(room.quoted).flatMap(([named, message]) => (message === null || isOfDeletedImport(message, imports) ? [] : [[named, message] as const]))
+    return new Map([...quoted, ...listed.map((message) => [message.id, message] as const)])
   }, [room.quoted, listed, imports])
 
   const hasOlderPast = past?.has_older

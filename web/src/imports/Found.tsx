@@ -10,7 +10,8 @@ import { formatNumber } from '../text/time'
 import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
-import { messengerOf, period, placeHint } from './describe'
+import { messengerOf, period, placeHint, wholeOf } from './describe'
+import { TimerWarning } from './TimerWarning'
 import { useImports } from './useImports'
 
 /** So many names are listed at first, and added each time. */
@@ -126,6 +127,8 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
           {t('Share it with the members')}
         </label>
       )}
+      {share && isAddition && <p className="hint">{t('They get the whole export: {n} messages.', { n: wholeOf(found).messages })}</p>}
+      {share && <TimerWarning chat={chat} past={found} />}
       {share && <LeftOut chat={chat.id} size={found.size ?? 0} />}
       <div className="import-part">
         {found.existing !== true && (

@@ -6,7 +6,7 @@ import { t } from '../words/words'
 import { extent, messengerOf } from './describe'
 import { PastActions } from './PastActions'
 
-/** The line after the last message of an import. It says who imported it, and gives that person the buttons to share and delete it. */
+/** The line of an import, at the end of the past. It says who imported it, and has its buttons. */
 export function ImportLine({ chat: id, past }: { chat: string; past: Import }) {
   const chat = useStore((state) => state.rooms[id]?.chat)
   const nameOf = usePersonName()
@@ -20,7 +20,7 @@ export function ImportLine({ chat: id, past }: { chat: string; past: Import }) {
       <p><Icon name="past" /> {title}</p>
       {problem === undefined && <p>{extent(past)}</p>}
       {note !== false && <p>{note}</p>}
-      {mine && <PastActions chat={chat} past={past} />}
+      <PastActions chat={chat} past={past} />
     </div>
   )
 }

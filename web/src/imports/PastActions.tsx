@@ -3,20 +3,22 @@ import type { Import } from '../api/imports'
 import type { Chat } from '../api/types'
 import { LeftOut } from '../files/LeftOut'
 import { useSession } from '../shell/context'
-import { canPost } from '../state/rights'
+import { canManage, canPost } from '../state/rights'
 import { Button } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
-import { extent, placeHint, placeWarning } from './describe'
+import { extent, placeHint, placeWarning, wholeOf } from './describe'
+import { ThisIsMe } from './ThisIsMe'
+import { TimerWarning } from './TimerWarning'
 import { importsChanged } from './useImports'
 
-/** The buttons that share and delete one of the user's imports, and their questions. */
+/** The buttons of an import, and their questions. */
 export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
   const session = useSession()
   const [asking, setAsking] = useState<'share' | 'delete' | null>(null)
   const [wantsAll, setWantsAll] = useState(false)
   const isShared = past.message !== undefined
-  const mayAll = isShared && chat.phase === 'live'
+  const mayAll = isShared && chat.phase === 'live' && (past.mine === true || canManage(chat, chat.me))
   const forAll = mayAll && wantsAll
   const close = () => setAsking(null)
   const attempt = (work: Promise<unknown>) => session.attempt(work.finally(importsChanged))
@@ -26,14 +28,17 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
   }
   return (
     <div className="past-actions">
+      {past.problem === undefined && <ThisIsMe chat={chat} past={past} />}
       {!isShared && past.problem === undefined && canPost(chat, chat.me) && <Button look="quiet" onClick={() => setAsking('share')}>{t('Share')}</Button>}
       <Button look="quiet" onClick={() => { setWantsAll(false); setAsking('delete') }}>{t('Delete')}</Button>
       <ConfirmDialog
-        open={asking === 'share'} title={t('Share the imported chat?')} description={t('All members get it, with its files, as a message from you.')}
+        open={asking === 'share'} title={t('Share the imported chat?')} description={t('All members get it, with its files.')}
         action={t('Share')} look="primary" onConfirm={() => attempt(share())} onClose={close}
       >
+        {past.problem === undefined && <p><strong>{extent(past)}</strong></p>}
+        <TimerWarning chat={chat} past={past} />
         <LeftOut chat={chat.id} size={past.size ?? 0} />
-        {past.files > 0 && <p className="hint">{placeHint()}</p>}
+        {wholeOf(past).files > 0 && <p className="hint">{placeHint()}</p>}
       </ConfirmDialog>
       <ConfirmDialog
         open={asking === 'delete'} title={t('Delete the imported chat?')} action={forAll ? t('Delete for everyone') : t('Delete for me')} icon="trash"
@@ -43,6 +48,7 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
         onConfirm={() => attempt(session.api.imports.remove(chat.id, past.id, !forAll))} onClose={close}
       >
         {past.problem === undefined && <p><strong>{extent(past)}</strong></p>}
+        {past.elsewhere !== undefined && <p>{t('Another import has {n} of them too. These stay on this device.', { n: past.elsewhere })}</p>}
         {mayAll && <label className="check"><input type="checkbox" checked={wantsAll} onChange={(event) => setWantsAll(event.target.checked)} /> {t('Delete for everyone')}</label>}
       </ConfirmDialog>
     </div>

@@ -16,5 +16,8 @@ export const messengerOf = ({ source }: Pick<Import, 'source'>) => (source === '
 /** Says from when to when a chat went. */
 export const period = ({ first = '', last = '' }: Pick<Import, 'first' | 'last'>) => t('{first} to {last}', { first: formatDate(first), last: formatDate(last) })
 
+/** Describes all messages of an import, also those that earlier ones had. */
+export const wholeOf = (past: Import) => past.whole ?? past
+
 /** Tells an import from the others of its chat. */
-export const extent = (past: Import) => `${t('{n} imported messages', { n: past.messages })} · ${period(past)}`
+export const extent = (past: Import) => `${t('{n} imported messages', { n: wholeOf(past).messages })} · ${period(wholeOf(past))}`

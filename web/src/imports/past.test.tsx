@@ -3,10 +3,13 @@ import { afterEach, expect, it } from 'vitest'
 import type { Import, PastPage, PastRange } from '../api/imports'
 import type { Message } from '../api/types'
 import { ChatScreen } from '../chat/ChatScreen'
+import { ClearDialog } from '../chat/ClearDialog'
+import { HistoryChoice } from '../members/HistoryChoice'
 import { useStore } from '../shell/context'
 import { selectedRoom, WINDOW_LIMIT } from '../state/state'
 import { draw } from '../testing/draw'
 import { chat, loaded, node, settled } from '../testing/samples'
+import { PastActions } from './PastActions'
 import { extended } from './pastWindow'
 
 afterEach(cleanup)
@@ -15,22 +18,22 @@ const AT = '2021-04-03T10:00:00Z'
 const COUNT = 1000
 const by = { device: 'dev-bob', account: 'acc-bob', name: 'bob' }
 const one: Import = {
-  id: 'i1', source: 'whatsapp', messages: COUNT, people: ['bob'], authors: [], first: AT, last: AT, files: 0, missing: 0, skipped: 0, by, message: 'dev-bob/1', last_message: `past/${COUNT}`,
+  id: 'i1', source: 'whatsapp', messages: COUNT, people: ['bob'], authors: [], first: AT, last: AT, files: 0, missing: 0, skipped: 0, by, message: 'dev-bob/2', last_message: `past/${COUNT}`,
 }
 const imported = (number: number): Message => ({
   id: `past/${number}`, chat: 'c1', position: null, author: { device: 'named-bob', name: 'bob' }, text: `<b>${number}</b>`, sent_at: AT, state: 'settled', held_by: 0, members: 0,
   imported: { import: 'i1', number, source: 'whatsapp', by },
 })
 const pageOf = (first: number, last: number): PastPage =>
-  ({ messages: Array.from({ length: last - first + 1 }, (_, at) => imported(first + at)), has_older: first > 1, has_newer: last < COUNT })
+  ({ messages: Array.from({ length: last - first + 1 }, (_, at) => imported(first + at)), has_older: first > 1, has_newer: last < COUNT, total: COUNT })
 
 function Selected() {
   const room = useStore(selectedRoom)
   return room === null ? null : <ChatScreen room={room} onSearch={() => undefined} />
 }
 
-function show() {
-  const drawn = draw(<></>, { type: 'opened', node, chats: [chat({ position: 1 })], asOf: 0, at: 0 }, loaded(settled('bob', 1, 1)))
+function show(...more: Message[]) {
+  const drawn = draw(<></>, { type: 'opened', node, chats: [chat({ position: 1 + more.length })], asOf: 0, at: 0 }, loaded(settled('bob', 1, 1), ...more))
   const never = new Promise<PastPage>(() => undefined)
   const past = async (_chat: string, { around, before, after }: PastRange) => (around !== undefined ? pageOf(1, 3) : (before ?? after) === undefined ? pageOf(COUNT - 2, COUNT) : never)
   const routes: Record<string | symbol, unknown> = { message: async () => imported(2), stars: async () => ({ hits: [] }), imports: { list: async () => [one], past } }
@@ -71,4 +74,25 @@ it('keeps a bounded window, and ignores a page for a place that the user has lef
   expect(window.messages.length).toBeLessThanOrEqual(WINDOW_LIMIT)
   expect([window.messages[0], window.has_newer]).toEqual([older.messages[0], true])
   expect(extended(full, older, 'older', 'past/7')).toBe(full)
+})
+
+it('shows the message that has shared an import as a line without a menu', async () => {
+  const files = [{ id: 'i1', name: 'a.zip', type: 'application/vnd.demes.import+zip', size: 1, here: true, copies: 1 }]
+  const { container } = show({ ...settled('bob', 2, 2), files })
+  const button = await screen.findByRole('button', { name: '1,000 imported messages' })
+  await screen.findByText('Imported from WhatsApp by bob')
+  expect([button.closest('article'), container.querySelectorAll('article').length]).toEqual([null, 4])
+})
+
+it('names the number of messages before they are erased, handed over, or shared under a timer', async () => {
+  const drawn = show()
+  const group = chat({ position: 40, settings: { ...chat().settings, disappear_after_s: 604_800 } })
+  drawn.draw(<ClearDialog chat={group} open onClose={() => undefined} />)
+  await screen.findByText('About 40 messages · 1,000 imported messages')
+  drawn.draw(<HistoryChoice chat={group} isOn={false} canChange onChange={() => undefined} />)
+  await screen.findByText('1,000 imported messages')
+  const { message: _, ...unshared } = one
+  drawn.draw(<PastActions chat={group} past={unshared} />)
+  fireEvent.click(screen.getByRole('button', { name: 'Share' }))
+  expect((await screen.findByRole('alert')).textContent).toMatch(/\(1,000\) then disappear after .*, also for you/u)
 })

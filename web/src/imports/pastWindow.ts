@@ -1,6 +1,6 @@
 /** Pure functions on the window of imported messages. */
 import type { Import, PastPage } from '../api/imports'
-import type { Hit } from '../api/types'
+import type { Hit, Message } from '../api/types'
 import { cutWindow } from '../state/messages'
 import type { Row } from '../state/timeline'
 import { dayKey } from '../text/time'
@@ -21,9 +21,11 @@ export function withStars(window: PastPage, stars: readonly Hit[]): PastPage {
   return { ...window, messages: window.messages.map((message) => (starred.has(message.id) === (message.starred === true) ? message : { ...message, starred: starred.has(message.id) })) }
 }
 
+export const isOfDeletedImport = ({ imported }: Message, imports: readonly Import[] | null) => imported !== undefined && imports?.every((one) => one.id !== imported.import) === true
+
 const importRow = (one: Import): Row => ({ kind: 'import', key: `import-${one.id}`, import: one })
 
-/** Returns the rows of a window. A line follows the last message of each import. Those that cannot be read have only that. */
+/** Returns the rows of a window. The past ends with a line for each import, also for those that cannot be read. */
 export function pastRows(window: PastPage | null, imports: readonly Import[]): Row[] {
   const rows: Row[] = []
   let day = ''
@@ -32,7 +34,6 @@ export function pastRows(window: PastPage | null, imports: readonly Import[]): R
     if (today !== day) rows.push({ kind: 'day', key: `day-${today}-${message.id}`, time: message.sent_at })
     day = today
     rows.push({ kind: 'message', key: message.id, message, first: true, last: true })
-    rows.push(...imports.filter((one) => one.last_message === message.id).map(importRow))
   }
-  return window?.has_newer === true ? rows : [...rows, ...imports.filter((one) => one.problem !== undefined).map(importRow)]
+  return window?.has_newer === true ? rows : [...rows, ...imports.filter((one) => window !== null || one.problem !== undefined).map(importRow)]
 }

@@ -6,7 +6,7 @@ import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import type { Import, PastPage, PastRange } from '../api/imports'
 import { useSession } from '../shell/context'
 import type { Room } from '../state/state'
-import { extended, withStars } from './pastWindow'
+import { extended, isOfDeletedImport, withStars } from './pastWindow'
 import { useImports } from './useImports'
 
 const NO_IMPORTS: readonly Import[] = []
@@ -23,6 +23,17 @@ function useStars(room: Room, isLoaded: boolean, update: (change: (old: PastPage
   }, [session, id, stars, isLoaded, update])
 }
 
+/** Requests a quoted message again when its import is deleted, because another import may have it. */
+function useRequoting({ chat: { id: chat }, quoted }: Room, imports: readonly Import[] | null): void {
+  const session = useSession()
+  const stale = Object.entries(quoted).flatMap(([id, message]) => (message !== null && isOfDeletedImport(message, imports) ? [id] : [])).join()
+  useEffect(() => {
+    for (const id of stale.split(',').filter((each) => each !== '')) {
+      void session.api.message(chat, id).then((message) => session.store.dispatch({ type: 'quoted', chat, id, message }), () => undefined)
+    }
+  }, [session, chat, stale])
+}
+
 /** Returns the imported part of a chat's message list, and functions that load messages of both parts. A thread has no such part. */
 export function usePast(room: Room, inThread: boolean) {
   const session = useSession()
@@ -36,13 +47,15 @@ export function usePast(room: Room, inThread: boolean) {
   const current = useRef(shown)
   current.current = shown
 
-  const readable = imports?.flatMap((one) => one.last_message ?? []).join()
+  /** Changes with all that the messages depend on. It is empty if there are none. */
+  const readable = imports?.filter((one) => one.problem === undefined).map((one) => `${one.id} ${one.message} ${room.chat.desk.past_name}`).join()
   const [loadedFor, setLoadedFor] = useState(readable)
   if (readable !== loadedFor) {
     setLoadedFor(readable)
     if (loadedFor !== undefined) setLoaded(null)
   }
   useStars(room, loaded !== null, setLoaded)
+  useRequoting(room, imports)
 
   /** Requests a page. If it reaches the chat's own messages, the first of those are loaded too. */
   const fetchPage = useCallback(async (range: PastRange) => {

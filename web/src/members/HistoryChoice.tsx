@@ -1,5 +1,6 @@
 /** The setting "New members see earlier messages". It is the default of new invites. */
 import type { Chat } from '../api/types'
+import { MessageCount } from '../imports/MessageCount'
 import { type GuestsRead, guestsRead } from '../state/invites'
 import { Button } from '../ui/Button'
 import { t, type Text } from '../words/words'
@@ -38,10 +39,12 @@ interface HistoryChoiceProps {
 /** Shows the setting to a member, and lets an admin change it. */
 export function HistoryChoice({ chat, isOn, canChange, explains = false, onChange }: HistoryChoiceProps) {
   const hint = canChange ? !isOn && exception(chat) : t(SENTENCES[guestsRead(chat)])
+  const shared = isOn ? 'history' : guestsRead(chat)
   return (
     <div>
       {canChange && <HistorySwitch isOn={isOn} onChange={onChange} />}
       {typeof hint === 'string' && <p className="hint">{hint}</p>}
+      {shared !== 'nothing' && <MessageCount chat={chat} of={shared} />}
       {canChange && guestsRead(chat) === 'nothing' && <SharingLinks chat={chat.id} />}
       {explains && <p className="hint">{t('This is the default for new invite links. Open links keep what they share, and any member can pass on what they have.')}</p>}
       {explains && canChange && guestsRead(chat) === 'past' && <Button onClick={() => onChange(false)}>{t('Share no earlier messages')}</Button>}

@@ -1,5 +1,6 @@
 /** What the user is allowed to do. The nodes of all members enforce the same rules. */
 import type { Chat, Member, Message } from '../api/types'
+import { carriesImport } from '../imports/kinds'
 import { isOwn, isSamePerson } from './people'
 
 export interface Rights {
@@ -40,7 +41,7 @@ export function isReadable(message: Message): boolean {
 export const hasContent = (message: Message) => isReadable(message) && message.call === undefined
 
 export function rightsFor(chat: Chat, me: string, message: Message): Rights {
-  if (chat.phase !== 'live' || message.deleted === true || message.state === 'failed') return NONE
+  if (chat.phase !== 'live' || message.deleted === true || message.state === 'failed' || carriesImport(message)) return NONE
   if (message.imported !== undefined) return { ...NONE, reply: canPost(chat, me) }
   const own = isOwn(chat, me, message)
   const readable = isReadable(message)

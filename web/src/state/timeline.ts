@@ -1,6 +1,7 @@
 /** Turns a room into the rows of its message list, top to bottom. */
 import type { Import } from '../api/imports'
 import type { Change, Message } from '../api/types'
+import { carriesImport, isOnlyImport } from '../imports/kinds'
 import { dayKey } from '../text/time'
 import { isHidden } from './hidden'
 import type { HostChange } from './host'
@@ -19,6 +20,7 @@ export type Row =
   | { kind: 'host'; key: string; change: HostChange }
   | { kind: 'message'; key: string; message: Message; first: boolean; last: boolean }
   | { kind: 'import'; key: string; import: Import }
+  | { kind: 'shared'; key: string; message: Message }
   | { kind: 'queued'; key: string; item: Queued }
 
 function isSameGroup(a: Message, b: Message, isMine: (message: Message) => boolean): boolean {
@@ -103,7 +105,8 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
   if (!room.hasOlder) rows.push(...(notices.get(null) ?? []).map(noticeRow))
   for (const message of room.messages) {
     addChanges((change) => standsAbove(change, message))
-    if (isHidden(message, now)) {
+    const repeatsImportLine = !room.hasOlder && message === room.messages[0] && isOnlyImport(message) && message.state !== 'failed'
+    if (isHidden(message, now) || repeatsImportLine) {
       rows.push(...(notices.get(message.id) ?? []).map(noticeRow))
       continue
     }
@@ -113,7 +116,7 @@ export function timeline(room: Timeline, isMine: (message: Message) => boolean):
       rows.push({ kind: 'new', key: 'new' })
       newShown = true
     }
-    rows.push({ kind: 'message', key: message.id, message, first: true, last: true })
+    rows.push(carriesImport(message) ? { kind: 'shared', key: message.id, message } : { kind: 'message', key: message.id, message, first: true, last: true })
     rows.push(...(notices.get(message.id) ?? []).map(noticeRow))
   }
   addChanges(() => true)
