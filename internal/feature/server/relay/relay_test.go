@@ -1,7 +1,6 @@
 package relay
 
 import (
-	"encoding/binary"
 	"fmt"
 	"net/http"
 	"slices"
@@ -212,32 +211,4 @@ func FuzzParseRequest(f *testing.F) {
 			t.Fatalf("the stored note is invalid: %s", n.body)
 		}
 	})
-}
-
-// BenchmarkQuery reads the newest 50 notes of a box, while 200 readers listen in 32 chats.
-func BenchmarkQuery(b *testing.B) {
-	const chats, readers = 32, 200
-	r := startRelay(b, Config{})
-	var all []client
-	for i := range readers {
-		all = append(all, dial(b, fmt.Sprintf("%s/chat%d/0", r.url, i%chats)))
-		all[i].subscribe("live", fields{"authors": of(bo)})
-	}
-	n, _ := verifyNote(signed(ann, 0, 2732), time.Now().Unix())
-	for _, total := range []int64{10_000, 100_000} {
-		for ; n.created < total; n.created++ {
-			binary.LittleEndian.PutUint64(n.id[:], uint64(n.created))
-			if _, err := r.store.add(Pool{Chat: fmt.Sprint("chat", n.created%chats)}, n); err != nil {
-				b.Fatal(err)
-			}
-		}
-		b.Run(fmt.Sprint(total), func(b *testing.B) {
-			for i := 0; b.Loop(); i++ {
-				c := client{b, all[i%readers].socket}
-				if got := c.subscribe("q", fields{"authors": of(ann, bo), "limit": 50}); len(got) != 50 {
-					b.Fatalf("%d notes", len(got))
-				}
-			}
-		})
-	}
 }
