@@ -109,5 +109,7 @@ func TestAMemberSaysWhichNameIsTheirs(t *testing.T) {
 		if got := fmt.Sprint(w.finds(w.bo, demes.SearchQuery{From: w.bo.AccountID.String()})); got != "[hat]" {
 			t.Errorf("Bo's messages are %s", got)
 		}
+		w.imports(w.bo, strings.ReplaceAll(hatWithoutMedia+"25/03/2024, 09:00 - Ben: bye\n", "Ben", "Ben Ek"), demes.NewImport{})
+		w.wantPast(w.bo, "look MISSING >hat >bye")
 	})
 }

@@ -14,6 +14,7 @@ type layout struct {
 	rows     []row
 	appended []block // the imports that follow the rows unmerged
 	length   int
+	names    merge.Names
 
 	devices []demes.DeviceID         // by origin. Each source is the origin with its index; deleted imports follow
 	origins map[demes.DeviceID]int32 // the inverse
@@ -137,7 +138,7 @@ func (b *layoutBuilder) add(source int, o parse.Outline) {
 // build returns the layout. Sources that were not added are appended, without their repeats.
 func (b *layoutBuilder) build() *layout {
 	l := &layout{
-		rows: make([]row, len(b.list.Order)), length: len(b.list.Order), origins: map[demes.DeviceID]int32{},
+		rows: make([]row, len(b.list.Order)), length: len(b.list.Order), names: b.list.Names, origins: map[demes.DeviceID]int32{},
 		offsets: make([][]int32, len(b.sources)), kept: map[parse.Ref]int32{}, unique: make([]int, len(b.sources)),
 	}
 	for i, origin := range b.origins.all {

@@ -25,7 +25,7 @@ func authorID(name string) demes.DeviceID {
 // isMine reports whether a name is the user's.
 func (p *past) isMine(name string) bool {
 	if p.myName != "" {
-		return name == p.myName
+		return p.names.IsSamePerson(name, p.myName)
 	}
 	return p.members[name] == p.me
 }

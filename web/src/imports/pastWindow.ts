@@ -4,6 +4,7 @@ import type { Hit, Message } from '../api/types'
 import { cutWindow } from '../state/messages'
 import type { Row } from '../state/timeline'
 import { dayKey } from '../text/time'
+import { wholeOf } from './describe'
 
 /** Adds a page next to the message `edge`. The window stays as it is if the user has jumped away from that. */
 export function extended(window: PastPage, page: PastPage, side: 'older' | 'newer', edge: string): PastPage {
@@ -23,6 +24,7 @@ export function withStars(window: PastPage, stars: readonly Hit[]): PastPage {
 
 export const isOfDeletedImport = ({ imported }: Message, imports: readonly Import[] | null) => imported !== undefined && imports?.every((one) => one.id !== imported.import) === true
 
+const byEnd = (a: Import, b: Import) => (wholeOf(a).last ?? '').localeCompare(wholeOf(b).last ?? '')
 const importRow = (one: Import): Row => ({ kind: 'import', key: `import-${one.id}`, import: one })
 
 /** Returns the rows of a window. The past ends with a line for each import, also for those that cannot be read. */
@@ -35,5 +37,5 @@ export function pastRows(window: PastPage | null, imports: readonly Import[]): R
     day = today
     rows.push({ kind: 'message', key: message.id, message, first: true, last: true })
   }
-  return window?.has_newer === true ? rows : [...rows, ...imports.filter((one) => window !== null || one.problem !== undefined).map(importRow)]
+  return window?.has_newer === true ? rows : [...rows, ...imports.filter((one) => window !== null || one.problem !== undefined).toSorted(byEnd).map(importRow)]
 }

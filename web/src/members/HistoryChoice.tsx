@@ -39,7 +39,7 @@ interface HistoryChoiceProps {
 /** Shows the setting to a member, and lets an admin change it. */
 export function HistoryChoice({ chat, isOn, canChange, explains = false, onChange }: HistoryChoiceProps) {
   const hint = canChange ? !isOn && exception(chat) : t(SENTENCES[guestsRead(chat)])
-  const shared = isOn ? 'history' : guestsRead(chat)
+  const shared = isOn || chat.next_sees_all === true ? 'history' : guestsRead(chat)
   return (
     <div>
       {canChange && <HistorySwitch isOn={isOn} onChange={onChange} />}

@@ -31,8 +31,25 @@ type Fingerprint struct {
 // fileNames matches the first lines of a caption if they name a file. An import shows the name of one that is missing.
 var fileNames = regexp.MustCompile(`^(?:.+\.\w{1,8}(?:\n|$))+`)
 
+// These change between two exports: a mention has a number or a contact's name, and a poll gets more votes.
+var (
+	mention = regexp.MustCompile(`@(?:\d{6,}|\x{2068}[^\x{2069}\n]{0,100}\x{2069}+)`)
+	votes   = regexp.MustCompile(`(?m)(\n(?:-|\S+:) .*) \(\d+(?: \pL+)?\)$`)
+)
+
+func stableText(text string) string {
+	if strings.Contains(text, "@") {
+		text = mention.ReplaceAllString(text, "@")
+	}
+	if strings.HasSuffix(text, ")") {
+		text = votes.ReplaceAllString(text, "$1")
+	}
+	return text
+}
+
 // FingerprintOf returns the fingerprint of a message.
 func FingerprintOf(m demes.ImportedMessage, hasFile bool) Fingerprint {
+	m.Text = stableText(m.Text)
 	f := Fingerprint{At: m.SentAt.Unix(), text: hashText(m.Text), name: hashText(m.Name), Number: int32(m.Number)}
 	if hasFile || m.Missing {
 		f.text = hashText(fileNames.ReplaceAllString(m.Text, ""))

@@ -5,12 +5,14 @@
 //	fingerprint.go  what is compared of a message
 //	match.go        which messages of an export the list has already
 //	zones.go        how far the times of an export are off
+//	names.go        which names are one person's
 package merge
 
 // List is the union of some exports. The zero value is empty.
 type List struct {
 	Entries []Entry // in the order of their addition, so an index stays valid
 	Order   []int32 // indexes of Entries, the oldest message first
+	Names   Names
 }
 
 // Entry is a message of a list. It describes the first of its most complete copies.
@@ -34,6 +36,10 @@ type Result struct {
 // Add merges an export into the list. isWhole is false if it may hold only what earlier exports lack.
 func (l *List) Add(source int, export []Fingerprint, isWhole bool) Result {
 	m := l.match(export, isWhole)
+	if l.Names == nil {
+		l.Names = Names{}
+	}
+	l.Names.learn(m)
 	result := Result{Entries: m.entries, IsAdded: make([]bool, len(export)), Matched: m.matched, HasConflict: m.hasConflict()}
 	for i, one := range export {
 		one.At += 60 * int64(m.shifts[i])

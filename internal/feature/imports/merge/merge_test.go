@@ -95,3 +95,17 @@ func TestOverlappingExportsGiveTheirUnion(t *testing.T) {
 		}
 	}
 }
+
+func TestMentionsAndVotesMayChange(t *testing.T) {
+	of := func(text string) Fingerprint { return FingerprintOf(demes.ImportedMessage{Text: text}, false) }
+	for texts, want := range map[[2]string]bool{
+		{"hi @4915100000 !", "hi @\u2068Ben Ek\u2069 !"}:                                                                    true,
+		{"POLL:\nWhen?\nOPTION: a (1 vote)\nOPTION: b (0 votes)", "POLL:\nWhen?\nOPTION: a (2 votes)\nOPTION: b (3 votes)"}: true,
+		{"eggs (6)", "eggs (12)"}: false,
+		{"meet @5", "meet @6"}:    false,
+	} {
+		if (of(texts[0]) == of(texts[1])) != want {
+			t.Errorf("%q are equal: want %v", texts, want)
+		}
+	}
+}
