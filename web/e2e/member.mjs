@@ -18,7 +18,12 @@ export function member(url) {
     const answer = await fetch(`${origin}/api/v1${path}`, { method: 'POST', headers: { ...headers, 'Content-Type': 'application/octet-stream' }, body: content })
     assert.ok(answer.ok, `${path}: ${answer.status} ${answer.ok ? '' : await answer.text()}`)
   }
-  return { origin, call, upload }
+  const download = async (path) => {
+    const answer = await fetch(`${origin}/api/v1${path}`, { headers })
+    assert.ok(answer.ok, `${path}: ${answer.status}`)
+    return Buffer.from(await answer.arrayBuffer())
+  }
+  return { origin, call, upload, download }
 }
 
 export async function until(what, holds, timeoutMs = SOON_MS) {

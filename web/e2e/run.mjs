@@ -33,6 +33,7 @@ import { realNodes } from './nodes.mjs'
 import { notify } from './notify.mjs'
 import { phone } from './phone.mjs'
 import { pictures } from './pictures.mjs'
+import { reduced } from './reduced.mjs'
 import { safari } from './safari.mjs'
 import { seldom } from './seldom.mjs'
 import { signs } from './signs.mjs'
@@ -56,7 +57,7 @@ import { invitation, workflow } from './workflow.mjs'
 /** The longest ones first. */
 const TESTS = [
   walk, everyday, hostile, calls, lab, installed, phone, goOn, amends, together, apps, hostileApp, builtApps, workflow, invitation, gallery, pictures, languages, leftWorker, media, staysOpen, consent,
-  lostLaptop, seldom, waiting, mailbox, notify, signs, board, marks, faces, backup, expression, habits, finding, movingIn, thumb, targets, lateGuest, closedTab,
+  lostLaptop, seldom, waiting, mailbox, notify, signs, board, marks, faces, backup, expression, habits, finding, movingIn, thumb, targets, lateGuest, reduced, closedTab,
 ]
 /** Which tests run in which browser. Firefox has those that depend most on the browser; `media` has Chromium beside it. */
 const PLAN = {
@@ -68,7 +69,7 @@ const PLAN = {
 /** These use nothing of Chromium but its engine. The others need its notifications, permissions or defences. */
 const ENGINE_ONLY = new Set([
   walk, lab, goOn, amends, builtApps, workflow, invitation, gallery, languages, lostLaptop, seldom, waiting, mailbox, signs, board, marks, faces, backup,
-  expression, habits, finding, movingIn, thumb, targets, lateGuest,
+  expression, habits, finding, movingIn, thumb, targets, lateGuest, reduced,
 ])
 const WEBAPP_TESTS = [webappGuest, webappFaults, webappServer, webappAlone, webappKills, webappEntrance, webappHonest, webappReleases]
 const WEBAPP_PLAN = { firefox: [webappAlone, webappGuest], chromium: WEBAPP_TESTS, webkit: [webappSafari] }

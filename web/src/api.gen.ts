@@ -7618,7 +7618,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        /** @description A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 64 megapixels, and 128 MB when decoded. Its middle square is shrunk to 256 pixels, without metadata. */
+        /** @description A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 256 megapixels, and 128 MB when decoded. Its middle square is shrunk to 256 pixels, without metadata. */
         requestBody: {
             content: {
                 "application/octet-stream": string;
@@ -9247,7 +9247,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 64 megapixels, and 128 MB when decoded. Its middle square is shrunk to 256 pixels, without metadata. */
+        /** @description A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 256 megapixels, and 128 MB when decoded. Its middle square is shrunk to 256 pixels, without metadata. */
         requestBody: {
             content: {
                 "application/octet-stream": string;

@@ -20,7 +20,7 @@ func registerPictures(r *route.Registry) {
 	for _, operation := range []*huma.Operation{&own, &chat} {
 		operation.RequestBody = &huma.RequestBody{
 			Required: true, Content: map[string]*huma.MediaType{route.AnyType: route.RawBytes()},
-			Description: "A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 64 megapixels, and 128 MB when decoded. Its middle square is shrunk to 256 pixels, without metadata.",
+			Description: "A JPEG, PNG, GIF, WebP or BMP file of at most 32 MB and 256 megapixels, and 128 MB when decoded. Its middle square is shrunk to 256 pixels, without metadata.",
 		}
 		operation.BodyReadTimeout = -1 // a photo may come over a slow network
 	}

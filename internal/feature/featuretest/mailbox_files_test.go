@@ -311,7 +311,7 @@ func TestALargePhotoArrivesAsAReducedCopy(t *testing.T) {
 				t.Fatalf("the photo is here: %v, waits for %q, and has the copy %+v", f.Here, f.Waits, f.Reduced)
 			}
 			size, err := jpeg.DecodeConfig(bytes.NewReader(w.read(ben, f.Reduced.ID)))
-			if err != nil || size.Width != 1600 || size.Height != 800 {
+			if err != nil || size.Width != 1959 || size.Height != 980 {
 				t.Errorf("the copy has %d by %d pixels: %v", size.Width, size.Height, err)
 			}
 		})

@@ -9,19 +9,22 @@ import (
 	_ "image/gif" // for image.Decode
 	_ "image/png"
 	"io"
-	"iter"
 
 	_ "golang.org/x/image/bmp"
 	_ "golang.org/x/image/webp"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/filetype"
+	"github.com/demes-chat/demes/internal/files/picture/colorspace"
+	"github.com/demes-chat/demes/internal/files/picture/scaledjpeg"
 )
 
-// Limits of a photo. Those of phones have up to 50 million pixels, of 1.5 or 2 bytes each.
+// Limits of a photo. Those of phones have up to 200 million pixels.
 const (
-	MaxPixels  = 64_000_000
+	MaxPixels  = 256_000_000
 	MaxDecoded = 128 << 20 // what its decoder allocates, in bytes
+
+	maxDecodedJPEG = 48 << 20 // a JPEG is scaled while it is decoded; this holds an eighth of the largest one
 )
 
 // A Budget bounds the decoding of a picture.
@@ -33,8 +36,7 @@ type Budget struct {
 // ownPhotos is the budget for the pictures that the user chooses.
 var ownPhotos = Budget{Bytes: MaxDecoded}
 
-// maxRead is how many bytes a decoder gets between two calls of Budget.Expired. A dozen bytes of a
-// progressive JPEG can cost a pass over all pixels.
+// maxRead is how many bytes a decoder gets between two calls of Budget.Expired. A few bytes can stand for many pixels.
 const maxRead = 64
 
 // expiring is a reader that fails when a budget has expired.
@@ -57,34 +59,121 @@ func (b Budget) reader(photo []byte) io.Reader {
 	return expiring{bytes.NewReader(photo), b.Expired}
 }
 
-// Decode returns the pixels of a photo, or the first frame of an animation, if it is within the
-// limits. Errors are for the user.
-func Decode(photo []byte) (image.Image, error) { return ownPhotos.decode(photo) }
+func (b Budget) checkExpiry() error {
+	if b.Expired == nil {
+		return nil
+	}
+	return b.Expired()
+}
 
-func (b Budget) decode(photo []byte) (image.Image, error) {
+// Decode returns a photo, or the first frame of an animation, upright, in sRGB, and no larger than a reduced copy.
+// Errors are for the user.
+func Decode(photo []byte) (image.Image, error) {
+	pixels, _, err := ownPhotos.render(photo, wholeWithin(reducedArea, maxReducedSide))
+	if err != nil {
+		return nil, err
+	}
+	return pixels, nil
+}
+
+// render returns a photo as a browser draws it, cropped and scaled by a layout, and its full upright size.
+func (b Budget) render(photo []byte, fit layout) (*image.RGBA, image.Point, error) {
 	if len(photo) > demes.MaxPhoto {
-		return nil, TooLarge()
+		return nil, image.Point{}, TooLarge()
+	}
+	decode := b.decodeWhole
+	if bytes.HasPrefix(photo, []byte{0xff, 0xd8}) {
+		decode = b.decodeJPEG
+	}
+	d, err := decode(photo, fit)
+	if err != nil {
+		return nil, image.Point{}, err
+	}
+	d.space.Convert(d.pixels)
+	turn := orientationIn(d.exif)
+	return upright(d.pixels, turn), turned(d.size, turn), nil
+}
+
+// decoded is a photo's cropped and scaled samples, and what its file says about them.
+type decoded struct {
+	pixels *image.RGBA
+	size   image.Point // of the whole photo, as stored
+	space  *colorspace.Space
+	exif   []byte
+}
+
+func hasTooManyPixels(size image.Point) bool { return int64(size.X)*int64(size.Y) > MaxPixels }
+
+// decodeJPEG decodes at the smallest scale that has enough pixels for a layout, or else the largest within the budget.
+func (b Budget) decodeJPEG(photo []byte, fit layout) (decoded, error) {
+	file, err := scaledjpeg.Parse(photo)
+	if err != nil {
+		return decoded{}, unreadable(err)
+	}
+	if hasTooManyPixels(file.Size) {
+		return decoded{}, TooLarge()
+	}
+	part, size := fit(file.Size)
+	isEnough := func(eighths int) bool { return size.X <= part.Dx()*eighths/8 && size.Y <= part.Dy()*eighths/8 }
+	eighths := 0
+	for !isEnough(eighths) && file.Memory(eighths+1) <= int64(min(b.Bytes, maxDecodedJPEG)) {
+		eighths++
+	}
+	if eighths == 0 {
+		return decoded{}, errTooHeavy
+	}
+	pixels, err := file.Decode(eighths, b.checkExpiry)
+	if err != nil {
+		return decoded{}, unreadable(err)
+	}
+	part, available := fit(pixels.Rect.Size())
+	if !isEnough(eighths) {
+		size = available
+	}
+	return decoded{scale(pixels, part, size), file.Size, colorspace.FromICC(file.Profile, file.Channels()), file.Exif}, nil
+}
+
+// decodeWhole decodes a format that can be scaled only afterwards.
+func (b Budget) decodeWhole(photo []byte, fit layout) (decoded, error) {
+	first := frame{file: photo}
+	if bytes.HasPrefix(photo, []byte(pngSignature)) {
+		first = firstPNGFrame(photo)
 	}
 	switch filetype.Of(bytes.NewReader(photo), int64(len(photo)), "") {
 	case "image/heic", "image/avif":
-		return nil, errOnlyInPage
+		return decoded{}, errOnlyInPage
 	case "image/webp":
-		photo = stillWebP(photo)
+		first = firstWebPFrame(photo)
 	}
-	size, format, err := image.DecodeConfig(bytes.NewReader(photo))
+	header, format, err := image.DecodeConfig(bytes.NewReader(first.file))
+	if err != nil || min(header.Width, header.Height) <= 0 {
+		return decoded{}, unreadable(err)
+	}
+	header.Width, header.Height = max(header.Width, first.canvas.X), max(header.Height, first.canvas.Y)
+	d := decoded{size: image.Pt(header.Width, header.Height)}
 	switch {
-	case err != nil || min(size.Width, size.Height) <= 0:
-		return nil, unreadable(err)
-	case int64(size.Width)*int64(size.Height) > MaxPixels:
-		return nil, TooLarge()
-	case decodedBytes(photo, size, format) > float64(b.Bytes):
-		return nil, errTooHeavy
+	case hasTooManyPixels(d.size):
+		return decoded{}, TooLarge()
+	case decodedBytes(first.file, header, format) > float64(b.Bytes):
+		return decoded{}, errTooHeavy
 	}
-	whole, _, err := image.Decode(b.reader(photo))
+	whole, _, err := image.Decode(b.reader(first.file))
 	if err != nil || whole.Bounds().Empty() {
-		return nil, unreadable(err)
+		return decoded{}, unreadable(err)
 	}
-	return whole, nil
+	switch format {
+	case "png":
+		d.space, d.exif = pngSpace(photo), pngChunk(photo, "eXIf")
+	case "webp":
+		// Chromium ignores the Exif orientation of a WebP.
+		expandRange(whole)
+		d.space = colorspace.FromICC(first.profile, 3)
+	case "bmp":
+		d.space = colorspace.FromICC(bmpProfile(photo), 3)
+	}
+	part, size := fit(d.size)
+	d.pixels = scale(whole, part.Sub(first.offset), size)
+	return d, nil
 }
 
 // TooLarge returns the error for a photo with too many bytes or pixels.
@@ -107,8 +196,6 @@ func decodedBytes(photo []byte, size image.Config, format string) float64 {
 	const margin = 32 // for whole blocks, and for rows that are buffered
 	perPixel := 4.0
 	switch {
-	case format == "jpeg":
-		perPixel = jpegPixel(photo, size.ColorModel)
 	case format == "png" && string(photo[12:16]) != "IHDR": // the decoder lets other chunks come first
 		perPixel = 16
 	case format == "png":
@@ -122,50 +209,12 @@ func decodedBytes(photo []byte, size image.Config, format string) float64 {
 	return perPixel * float64(size.Width+margin) * float64(size.Height+margin)
 }
 
-// jpegPixel returns the bytes for one pixel of a JPEG.
-func jpegPixel(photo []byte, model color.Model) float64 {
-	samples, converted := 4.0, 4.0
-	if model == color.YCbCrModel || model == color.GrayModel {
-		samples, converted = 3, 0
+// bmpProfile returns the ICC profile that a BMP with a header of version 5 embeds; nil if there is none.
+func bmpProfile(file []byte) []byte {
+	const headerSize = 124
+	header := file[14:]
+	if len(header) < headerSize || header[0] != headerSize || string(header[56:60]) != "DEBM" {
+		return nil
 	}
-	frame, progressive := jpegFrame(photo)
-	switch {
-	case model == color.GrayModel:
-		samples = 1
-	case len(frame) == 15 && frame[10] == 0x11 && frame[13] == 0x11: // two colours at a lower resolution
-		samples = 1 + 2/float64(max(1, frame[7]>>4*(frame[7]&15)))
-	}
-	if progressive || frame == nil {
-		samples *= 5 // each has a coefficient of four bytes until the last scan
-	}
-	return samples + converted
-}
-
-// jpegFrame returns the frame header of a JPEG; nil if anything but segments comes before it.
-func jpegFrame(photo []byte) (frame []byte, progressive bool) {
-	const baselineFrame, progressiveFrame = 0xc0, 0xc2
-	for marker, body := range segments(photo) {
-		if baselineFrame <= marker && marker <= progressiveFrame {
-			return body, marker == progressiveFrame
-		}
-	}
-	return nil, false
-}
-
-// segments yields the marker and body of each segment of a JPEG, up to its first scan.
-func segments(photo []byte) iter.Seq2[byte, []byte] {
-	hasBody := func(marker byte) bool { return marker>>4 == 0xc || markerScan < marker && marker < 0xff }
-	return func(yield func(byte, []byte) bool) {
-		rest, isJPEG := bytes.CutPrefix(photo, []byte{0xff, 0xd8})
-		if !isJPEG {
-			return
-		}
-		for len(rest) >= 4 && rest[0] == 0xff && hasBody(rest[1]) {
-			end := 2 + int(binary.BigEndian.Uint16(rest[2:]))
-			if end < 4 || end > len(rest) || !yield(rest[1], rest[4:end]) {
-				return
-			}
-			rest = rest[end:]
-		}
-	}
+	return header[min(binary.LittleEndian.Uint32(header[112:]), uint32(len(header))):]
 }

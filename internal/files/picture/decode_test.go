@@ -43,14 +43,25 @@ func TestTheLimitCountsDecodedBytes(t *testing.T) {
 		"the same with 16 bits":                {pngHead(t, 5000, 16, 0), true},
 		"the same interlaced":                  {pngHead(t, 5000, 8, 1), true},
 		"JPEG of 64 megapixels":                {jpegHead(t, 8000, 0xc0, 0x22), false},
-		"the same with all colours":            {jpegHead(t, 8000, 0xc0, 0x11), true},
-		"the same progressive":                 {jpegHead(t, 8000, 0xc2, 0x22), true},
+		"the same with all colours":            {jpegHead(t, 8000, 0xc0, 0x11), false},
+		"the same progressive":                 {jpegHead(t, 8000, 0xc2, 0x22), false},
 		"progressive JPEG of 16 megapixels":    {jpegHead(t, 4000, 0xc2, 0x22), false},
 		"large WebP that claims to be a pixel": {webpOf(chunk("VP8X", make([]byte, 10)), lossless), true},
 	} {
 		if _, err := Make(c.head); (err == error(errTooHeavy)) != c.refused {
 			t.Errorf("%s: got %v; refused for its memory should be %t", name, err, c.refused)
 		}
+	}
+}
+
+func TestAJPEGIsScaledDownToItsBudget(t *testing.T) {
+	file := photo(t, 400, 400, 1)
+	pixels, size, err := Budget{Bytes: 60_000}.render(file, middleSquare(400))
+	if err != nil || pixels.Rect.Dx() != 100 || size.X != 400 {
+		t.Errorf("want a quarter of 400 pixels, got another part of %v: %v", size, err)
+	}
+	if _, _, err := (Budget{Bytes: 14_999}).render(file, middleSquare(400)); err != error(errTooHeavy) {
+		t.Errorf("without room for an eighth: got %v, want %v", err, errTooHeavy)
 	}
 }
 
@@ -95,7 +106,10 @@ func TestDecodingEndsWhenItsBudgetExpires(t *testing.T) {
 		}
 		return nil
 	}}
-	if _, _, err := budget.MakePreviews(photo(t, 800, 800, 1), 8<<10); !errors.Is(err, late) || calls > 14 {
-		t.Errorf("after %d calls: %v, want %v", calls, err, late)
+	for _, file := range [][]byte{photo(t, 800, 800, 1), encoded(t, image.NewGray(image.Rect(0, 0, 800, 800)))} {
+		calls = 0
+		if _, _, err := budget.MakePreviews(file, 8<<10); !errors.Is(err, late) || calls > 14 {
+			t.Errorf("after %d calls: %v, want %v", calls, err, late)
+		}
 	}
 }

@@ -1,28 +1,13 @@
 package picture
 
 import (
-	"bytes"
 	"encoding/binary"
 	"image"
 )
 
 // Cameras store a photo as the sensor lay, and note in Exif how to turn it: a number from 1 to 8.
 
-const (
-	tagOrientation = 0x0112
-	markerExif     = 0xe1
-	markerScan     = 0xda
-)
-
-// orientation returns the Exif orientation of a JPEG, or 0 if it has none.
-func orientation(photo []byte) int {
-	for marker, body := range segments(photo) {
-		if tiff, is := bytes.CutPrefix(body, []byte("Exif\x00\x00")); is && marker == markerExif {
-			return orientationIn(tiff)
-		}
-	}
-	return 0
-}
+const tagOrientation = 0x0112
 
 // orientationIn reads the orientation from the first directory of an Exif block.
 func orientationIn(tiff []byte) int {

@@ -18,6 +18,8 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 )
 
+const markerExif, markerScan = 0xe1, 0xda
+
 // photo returns a white JPEG whose stored top left quarter is black, with an orientation and a comment.
 func photo(t testing.TB, width, height int, orientation byte) []byte {
 	pixels := image.NewGray(image.Rect(0, 0, width, height))
@@ -105,6 +107,7 @@ func TestWhatIsNoPhotoIsRefused(t *testing.T) {
 }
 
 func FuzzOrientation(f *testing.F) {
-	f.Add(photo(f, 8, 8, 6))
-	f.Fuzz(func(_ *testing.T, file []byte) { upright(image.NewRGBA(image.Rect(0, 0, 2, 2)), orientation(file)) })
+	_, exif, _ := bytes.Cut(photo(f, 8, 8, 6), []byte("Exif\x00\x00"))
+	f.Add(exif)
+	f.Fuzz(func(_ *testing.T, file []byte) { upright(image.NewRGBA(image.Rect(0, 0, 2, 2)), orientationIn(file)) })
 }

@@ -34,13 +34,11 @@ func MakePreviews(photo []byte, maxBytes int) (Previews, image.Point, error) {
 // MakePreviews returns the previews of an untrusted photo that have at most maxBytes, and its upright size in
 // pixels. It decodes the photo within the budget.
 func (b Budget) MakePreviews(photo []byte, maxBytes int) (Previews, image.Point, error) {
-	whole, err := b.decode(photo)
+	source, size, err := b.render(photo, wholeWithin(maxPreviewSide*maxPreviewSide, maxPreviewSide))
 	if err != nil {
 		return nil, image.Point{}, err
 	}
-	turn := orientation(photo)
-	size := turned(whole.Bounds().Size(), turn)
-	source := upright(reduce(whole, whole.Bounds(), maxPreviewSide), turn)
+	flatten(source)
 	var all Previews
 	add := func(pixels *image.RGBA, quality int) int {
 		var out bytes.Buffer

@@ -2,27 +2,27 @@ package picture
 
 import (
 	"bytes"
-	"image"
 	"image/jpeg"
-
-	"golang.org/x/image/draw"
 )
 
-// reducedSide is the longer side of a reduced copy at most, in pixels: enough for a phone's full screen.
-const reducedSide = 1600
+// The size of a reduced copy at most, in pixels. Limiting the area keeps long screenshots and panoramas legible.
+const (
+	reducedArea    = 1600 * 1200 // enough for a phone's full screen
+	maxReducedSide = 16384       // not every browser draws more
+)
 
 // reducedQualities are tried at each size. Below the last one, fewer pixels look better.
 var reducedQualities = [...]int{80, 68, 56, 45}
 
-// Reduce returns an upright JPEG of a photo with at most maxBytes, and at most 1,600 pixels on its longer side. It
+// Reduce returns an upright JPEG of a photo with at most maxBytes, and at most two megapixels. It
 // is encoded anew, so it has no metadata.
 func Reduce(photo []byte, maxBytes int) ([]byte, error) {
-	whole, err := Decode(photo)
+	source, _, err := ownPhotos.render(photo, wholeWithin(reducedArea, maxReducedSide))
 	if err != nil {
 		return nil, err
 	}
-	source := upright(reduce(whole, whole.Bounds(), reducedSide), orientation(photo))
-	for pixels := source; longerSide(pixels) >= minPreviewSide; {
+	flatten(source)
+	for pixels := source; ; {
 		for _, quality := range reducedQualities {
 			var out bytes.Buffer
 			if err := jpeg.Encode(&out, pixels, &jpeg.Options{Quality: quality}); err != nil || out.Len() <= maxBytes {
@@ -32,8 +32,9 @@ func Reduce(photo []byte, maxBytes int) ([]byte, error) {
 				break
 			}
 		}
-		pixels = image.NewRGBA(within(source.Rect, longerSide(pixels)*5/6))
-		draw.BiLinear.Scale(pixels, pixels.Rect, source, source.Rect, draw.Src, nil)
+		if longerSide(pixels) <= minPreviewSide {
+			return nil, TooLarge()
+		}
+		pixels = scale(source, source.Rect, within(source.Rect, longerSide(pixels)*5/6).Max)
 	}
-	return nil, TooLarge()
 }

@@ -3,16 +3,25 @@ package picture
 import (
 	"bytes"
 	"encoding/binary"
+	"image"
 	"slices"
 
 	"golang.org/x/image/webp"
 )
 
-// stillWebP returns the first frame of a WebP file (RFC 9649) as a file of its own; nil if it has
-// none. The decoder knows no animations, and does not compare a frame's size with the file's header.
-func stillWebP(file []byte) []byte {
+// A frame is a still picture, or the first one of an animation.
+type frame struct {
+	file           []byte      // has only this frame; nil if there is none
+	canvas, offset image.Point // of an animation: its size, and where the frame lies
+	profile        []byte
+}
+
+// firstWebPFrame takes a WebP file (RFC 9649) apart. The decoder knows no animations, and does not compare a frame's
+// size with the file's header.
+func firstWebPFrame(file []byte) (first frame) {
 	const frameHead = 16
 	var alpha []byte
+	var canvas image.Point
 	for rest := file[12:]; len(rest) >= 8; {
 		size := int64(binary.LittleEndian.Uint32(rest[4:]))
 		if size > int64(len(rest)-8) {
@@ -21,17 +30,45 @@ func stillWebP(file []byte) []byte {
 		kind, body := string(rest[:4]), rest[8:8+size]
 		rest = rest[min(8+size+size%2, int64(len(rest))):]
 		switch {
+		case kind == "VP8X" && size >= 10:
+			canvas = point24(body[4:]).Add(image.Pt(1, 1))
+		case kind == "ICCP":
+			first.profile = body
 		case kind == "ANMF" && size >= frameHead:
-			rest = body[frameHead:]
+			first.canvas, first.offset, rest = canvas, point24(body).Mul(2), body[frameHead:]
 		case kind == "ALPH":
 			alpha = chunk(kind, body)
 		case kind == "VP8 " && alpha != nil:
-			return withAlpha(chunk(kind, body), alpha)
+			first.file = withAlpha(chunk(kind, body), alpha)
+			return first
 		case kind == "VP8 " || kind == "VP8L":
-			return webpOf(chunk(kind, body))
+			first.file = webpOf(chunk(kind, body))
+			return first
 		}
 	}
-	return nil
+	return frame{}
+}
+
+// point24 reads two little-endian numbers of 24 bits.
+func point24(b []byte) image.Point {
+	return image.Pt(int(binary.LittleEndian.Uint32(b)&0xffffff), int(binary.LittleEndian.Uint32(b[2:])>>8))
+}
+
+// expandRange converts a lossy WebP from the limited range of BT.601 to the full one that image.YCbCr assumes, in place.
+func expandRange(pixels image.Image) {
+	switch p := pixels.(type) {
+	case *image.NYCbCrA:
+		expandRange(&p.YCbCr)
+	case *image.YCbCr:
+		for i, luma := range p.Y {
+			p.Y[i] = byte(max(0, min(((int(luma)-16)*255+219/2)/219, 255)))
+		}
+		for _, plane := range [][]byte{p.Cb, p.Cr} {
+			for i, chroma := range plane {
+				plane[i] = byte(max(0, min((int(chroma)-16)*255/224+1, 255)))
+			}
+		}
+	}
 }
 
 // withAlpha returns a file of two chunks, under a header with the size that the colours have.
