@@ -70,10 +70,6 @@ func isUnposted(m demes.MessageView) bool {
 	return wording.IsUnsent(m) || wording.HasFileWaiting(m, demes.WaitsForPosting)
 }
 
-func isSentReduced(f demes.FileView) bool {
-	return f.Reduced != nil && f.Waits == demes.WaitsForConnection
-}
-
 // hasUnpostedFile reports whether a file of the chat's newest messages is about to be posted.
 func hasUnpostedFile(ctx context.Context, t *task.Task) bool {
 	page, err := client.Get[demes.PageView](ctx, t.Node, t.InChat("messages"))
@@ -90,9 +86,7 @@ func reportMailStatus(ctx context.Context, t *task.Task, m demes.MessageView) {
 		t.Warn(sign, "The message is saved. To see whether the mailbox has it: demes chat mailbox")
 	case hasUnpostedFile(ctx, t):
 		t.Warn("An earlier file is not sent yet. Keep DeMes open", "The mailbox has this message. To see when it has all: demes chat mailbox")
-	case slices.ContainsFunc(m.Files, isSentReduced):
-		t.Warn(sign, "Large files follow in full when you can connect. Until then, a photo arrives as a smaller copy.")
 	default:
-		t.Warn(sign, "")
+		t.Warn(sign, wording.LargeFiles(m.Files))
 	}
 }

@@ -57,6 +57,29 @@ func FileWait(f demes.FileView) string {
 	return "Arrives " + when
 }
 
+// LargeFiles says what becomes of the sent photos that the mailbox does not carry in full. It is empty if there are none.
+func LargeFiles(files []demes.FileView) string {
+	const follow = "Large files follow in full when you can connect. "
+	var withoutCopy []string
+	anyCopy := false
+	for _, f := range files {
+		switch {
+		case f.Waits != demes.WaitsForConnection:
+		case f.Reduced != nil:
+			anyCopy = true
+		case strings.HasPrefix(f.Type, "image/"):
+			withoutCopy = append(withoutCopy, console.InQuotes(console.Plain(f.Name)))
+		}
+	}
+	switch {
+	case len(withoutCopy) > 0:
+		return follow + "There is no smaller copy of " + someNames(withoutCopy) + " for the mailbox."
+	case anyCopy:
+		return follow + "Until then, a photo arrives as a smaller copy."
+	}
+	return ""
+}
+
 // LeftOut says who does not get a file of some size by mail. It is empty if everybody who is offline does. isForGood is
 // set if one of them uses a browser in a chat without a server, and so never gets it.
 func LeftOut(chat demes.ChatView, size int64) (words string, isForGood bool) {
@@ -107,7 +130,7 @@ func PreviewHint(f demes.FileView) string {
 	switch {
 	case f.Here:
 	case f.Reduced != nil && f.Reduced.Here:
-		return "A copy of up to 1,600 pixels has arrived. To save it: demes file save --preview FILE"
+		return "A copy of up to 2 megapixels has arrived. To save it: demes file save --preview FILE"
 	case len(f.Preview) > 0:
 		return "To save its preview: demes file save --preview FILE"
 	}

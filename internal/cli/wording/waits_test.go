@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/console"
 )
 
 func TestAFileThatIsNotPostedKeepsDeMesOpen(t *testing.T) {
@@ -21,9 +22,21 @@ func TestAFileThatIsNotPostedKeepsDeMesOpen(t *testing.T) {
 	}
 }
 
+func TestTheSenderIsToldWhichPhotoHasNoCopy(t *testing.T) {
+	files := []demes.FileView{
+		{Name: "lake.jpg", Type: "image/jpeg", Waits: demes.WaitsForConnection, Reduced: &demes.ReducedFile{}},
+		{Name: "hill.heic", Type: "image/heic", Waits: demes.WaitsForConnection},
+	}
+	for count, want := range []string{"arrives as a smaller copy", "no smaller copy of " + console.InQuotes("hill.heic")} {
+		if got := LargeFiles(files[:count+1]); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q in it", got, want)
+		}
+	}
+}
+
 func TestTheHintNamesTheCopyThatHasArrived(t *testing.T) {
 	photo := demes.FileView{Preview: []byte{1}, Reduced: &demes.ReducedFile{Here: true}}
-	if got := PreviewHint(photo); !strings.Contains(got, "1,600 pixels has arrived") {
+	if got := PreviewHint(photo); !strings.Contains(got, "2 megapixels has arrived") {
 		t.Errorf("the hint is %q", got)
 	}
 }

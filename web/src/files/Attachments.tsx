@@ -104,7 +104,7 @@ export function Attachments({ chat, onEmpty }: { chat: string; onEmpty?: () => v
   const limit = useStore((state) => fileLimit(state, chat))
   if (uploads.length === 0) return null
   const photos = uploads.filter(({ file }) => mayHavePlace(file) && file.size <= limit)
-  const largest = Math.max(...uploads.filter((upload) => !isTooLarge(upload, limit)).map(sizeByMail))
+  const largest = Math.max(...uploads.filter((upload) => !isTooLarge(upload, limit)).map((upload) => sizeByMail(upload, limit)))
   return (
     <div className="attachments">
       <ul aria-label={t('Files to send')}>{uploads.map((upload) => <Attachment key={upload.key} owner={chat} upload={upload} limit={limit} onEmpty={onEmpty} />)}</ul>

@@ -20,10 +20,12 @@ interface LeftOutProps {
   size: number
   /** Only these devices count: the others have the file. */
   among?: readonly string[]
+  /** The file is a photo that was sent without a reduced copy. */
+  lacksCopy?: boolean
 }
 
 /** One line; nothing if everybody gets a file of this size. */
-export function LeftOut({ chat, size, among }: LeftOutProps) {
+export function LeftOut({ chat, size, among, lacksCopy = false }: LeftOutProps) {
   const nameOf = usePersonName()
   const members: Chat['members'] = useStore((state) => state.rooms[chat]?.chat.members) ?? []
   const left = members.filter(({ device, mail_limit: limit = Infinity }) => size > limit && among?.includes(device) !== false)
@@ -32,7 +34,7 @@ export function LeftOut({ chat, size, among }: LeftOutProps) {
   if (left.length === 0) return null
   return (
     <p className={among === undefined ? 'left-out' : 'file-original'} role={among === undefined ? 'status' : undefined} dir="auto">
-      {t('Too large for the mailbox.')}
+      {lacksCopy ? t('This photo is too large for the mailbox, and has no smaller copy.') : t('Too large for the mailbox.')}
       {browsers.length > 0 && ` ${t('It won’t reach {who} in a browser.', { who: someNames(browsers) })}`}
       {others.length > 0 && ` ${t('It reaches {who} only when you can connect.', { who: someNames(others) })}`}
     </p>

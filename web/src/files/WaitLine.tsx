@@ -3,6 +3,7 @@ import type { Chat, ChatFile } from '../api/types'
 import { usePersonName, useStore } from '../shell/context'
 import { hasLinks } from '../state/capabilities'
 import { t } from '../words/words'
+import { isPicture } from './kinds'
 import { isMailOnly, LeftOut } from './LeftOut'
 import { isOnlyPreview } from './Original'
 
@@ -41,9 +42,10 @@ function concernsOnlyBrowsers(chat: Chat | undefined, { here, reduced, lacked_by
 
 /** One line for all the files; nothing if none waits. */
 export function WaitLine({ chat, files }: { chat: string; files: readonly ChatFile[] }) {
-  const file = ORDER.flatMap((wait) => files.filter(({ waits }) => waits === wait))[0]
+  const uncopiedFirst = [...files.filter(({ here, reduced }) => here && reduced === undefined), ...files] // one photo's copy says nothing of the others
+  const file = ORDER.flatMap((wait) => (wait === 'connection' ? uncopiedFirst : files).filter(({ waits }) => waits === wait))[0]
   const large = files.find(({ lacked_by: lacking, reduced }) => lacking !== undefined && reduced === undefined)
-  if (large !== undefined && file?.waits === 'connection') return <LeftOut chat={chat} size={large.size} among={large.lacked_by} />
+  if (large !== undefined && file?.waits === 'connection') return <LeftOut chat={chat} size={large.size} among={large.lacked_by} lacksCopy={isPicture(large)} />
   return file === undefined ? null : <Wait chat={chat} file={file} />
 }
 

@@ -19,17 +19,21 @@ export function isTooLarge({ file, original }: { file: File; original: boolean }
   return file.size > (original || !isScalable(file) ? limit : LARGEST)
 }
 
-const isReducedByNode = (type: string) => /^image\/(jpeg|png|webp|gif)$/u.test(type)
+/** The largest photo that the node decodes: demes.MaxPhoto. */
+const MAX_PHOTO = 32 * 1024 ** 2
+
+const isReadByNode = (type: string) => /^image\/(jpeg|png|webp|gif)$/u.test(type)
 
 /** Returns how many bytes of a file have to travel by mail. A picture goes as a smaller copy, if the node or the page can read it. */
-export function sizeByMail({ file, original }: { file: File; original: boolean }): number {
-  const isReduced = isReducedByNode(file.type) || (!original && isScalable(file) && file.type !== 'image/avif')
-  return isReduced ? MAILED_PHOTO : file.size
+export function sizeByMail({ file, original }: { file: File; original: boolean }, limit: number): number {
+  const isConverted = !isReadByNode(file.type) && file.type !== 'image/avif'
+  const isEncodedByPage = !original && isScalable(file) && (isConverted || file.size > limit)
+  return isEncodedByPage ? MAILED_PHOTO : forwardedSizeByMail(file)
 }
 
 /** Like `sizeByMail`, for a file of a message that is forwarded. */
 export function forwardedSizeByMail({ type, size }: Pick<File, 'type' | 'size'>): number {
-  return isReducedByNode(type) ? MAILED_PHOTO : size
+  return isReadByNode(type) && size <= MAX_PHOTO ? MAILED_PHOTO : size
 }
 
 export function tooLargeText(limit: number): string {

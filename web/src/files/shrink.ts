@@ -1,17 +1,25 @@
 /** Makes a file fit the limit of a node that sends only by mail. */
 import { ApiError } from '../api/request'
 import { t } from '../words/words'
-import { canvasIsTrue, encode, longerSide, scaled } from './canvas'
+import { canvasIsTrue, encode, scaled } from './canvas'
 import { isScalable, MAILED_PHOTO, tooLargeText } from './limit'
 import { pixelsOf, type Prepared } from './prepare'
 
-/** The longer side of a photo in pixels. The first at which it fits is taken. */
-const SIDES = [2048, 1600, 1280, 1024, 800, 512]
+/** Areas in pixels. The first at which a photo fits is taken. Limiting the area keeps long screenshots legible. */
+const AREAS = [2048 * 1536, 1600 * 1200, 1280 * 960, 1024 * 768, 800 * 600, 512 * 384]
+/** Not every browser has a longer canvas. */
+const MAX_SIDE = 16_384
 const QUALITY = 0.8
+
+/** Returns the longer sides at which to try a picture, the largest first. */
+export function sidesToTry({ width, height }: Pick<ImageBitmap, 'width' | 'height'>): number[] {
+  const longer = Math.max(width, height)
+  return [...new Set(AREAS.map((area) => Math.min(Math.round(longer * Math.sqrt(area / width / height)), longer, MAX_SIDE)))]
+}
 
 async function scaleDown(photo: Prepared, limit: number): Promise<Prepared | null> {
   const picture = await pixelsOf(photo.content)
-  for (const side of new Set(SIDES.map((each) => Math.min(each, longerSide(picture))))) {
+  for (const side of sidesToTry(picture)) {
     const canvas = scaled(picture, side, 'image/jpeg')
     // oxlint-disable-next-line no-await-in-loop
     const content = await encode(canvas, 'image/jpeg', QUALITY)

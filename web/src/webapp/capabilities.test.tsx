@@ -56,6 +56,12 @@ it.each<[string, Node, boolean, ChatFile]>([
   expect(show(on, withBob({ browser }), <WaitLine chat="c1" files={[file]} />).container.textContent).toBe(words)
 })
 
+it.each([[true, /has no smaller copy\. It reaches .?bob/u], [false, /^Too large for the mailbox/u]])('tells the sender that one of two photos has no copy', (named, words) => {
+  const shown = withBob({ mail_limit: 2e6 })
+  const other = { ...SENT_PHOTO, id: 'g', reduced: undefined, lacked_by: named ? shown.members.map(({ device }) => device) : undefined }
+  expect(show(node, shown, <WaitLine chat="c1" files={[SENT_PHOTO, other]} />).container.textContent).toMatch(words)
+})
+
 it('tells an installed member who uses a browser, and does not call them offline', () => {
   const shown = withBob({ browser: true })
   const { container } = show(node, shown, people(shown))

@@ -39,6 +39,7 @@ export const mailbox = {
   'Files go out over the next days, when DeMes is open.': ['Dateien werden in den nächsten Tagen gesendet, wenn DeMes offen ist.', 'فایل‌ها در روزهای آینده، وقتی DeMes باز باشد، فرستاده می‌شوند.'],
   'Too large for the mailbox. Goes out when you can connect': ['Zu groß für den Briefkasten. Wird gesendet, sobald ihr euch verbinden könnt', 'برای صندوق پستی خیلی بزرگ است. وقتی بتوانید به هم وصل شوید فرستاده می‌شود'],
   'Arrives by mailbox': ['Kommt über den Briefkasten', 'از راه صندوق پستی می‌رسد'],
+  'This photo is too large for the mailbox, and has no smaller copy.': ['Dieses Foto ist zu groß für den Briefkasten und hat keine kleinere Kopie.', 'این عکس برای صندوق پستی خیلی بزرگ است و نسخهٔ کوچک‌تری ندارد.'],
   'Sent as a smaller copy': ['Als kleinere Kopie gesendet', 'نسخهٔ کوچک‌تری فرستاده شد'],
   'Sent as a smaller copy. The original follows when you can connect': ['Als kleinere Kopie gesendet. Das Original folgt, sobald ihr euch verbinden könnt', 'نسخهٔ کوچک‌تری فرستاده شد. نسخهٔ اصلی وقتی بتوانید به هم وصل شوید می‌رسد'],
   'Arrives by mailbox, or when you and {name} can connect': ['Kommt per Briefkasten, oder sobald du und {name} euch verbinden könnt', 'از صندوق پستی می‌رسد، یا وقتی شما و {name} بتوانید به هم وصل شوید'],
