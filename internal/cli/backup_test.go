@@ -16,15 +16,16 @@ func TestMessagesAndFilesComeBackFromABackup(t *testing.T) {
 	h := newHome(t)
 	p := h.start("--port", "0", "--name", "Ann")
 	file, cut, folder, recipe := filepath.Join(h.dir, "all.demes-backup"), filepath.Join(h.dir, "cut"), filepath.Join(h.dir, "backups"), filepath.Join(h.dir, "recipe.txt")
-	if err := os.WriteFile(recipe, []byte("bread"), 0o600); err != nil {
+	if err := os.WriteFile(recipe, []byte("14/03/2021, 09:00 - Mum: bread"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	h.wants(exitOK, "", "", "new", "Ducks")
 	h.wants(exitOK, "", "", "send", "mallard")
 	h.wants(exitOK, "", "", "send", "--file", recipe)
+	h.wants(exitOK, "Only this device has it", "", "chat", "import", recipe)
 	h.wants(exitOK, "none yet", "", "backup")
 	h.wants(exitError, "too short", "x\n", "backup", "save", file, "-")
-	h.wants(exitOK, "1 chat, 2 messages, 1 file", "of the file\n", "backup", "save", file, "-")
+	h.wants(exitOK, "1 chat, 2 messages, 2 files", "of the file\n", "backup", "save", file, "-")
 	h.wants(exitError, "already", "of the file\n", "backup", "save", file, "-")
 	h.wants(exitUsage, "neither daily nor weekly", "of the file\n", "backup", "schedule", "hourly", folder, "-")
 	h.wants(exitOK, folder, "of the file\n", "backup", "schedule", "weekly", folder, "-")
@@ -54,6 +55,7 @@ func TestMessagesAndFilesComeBackFromABackup(t *testing.T) {
 	h.wants(exitOK, "restored from a backup", "", "chats", "--profile", "new")
 	h.wants(exitOK, "mallard", "", "search", "mallard", "--profile", "new")
 	h.wants(exitOK, "recipe.txt", "", "files", "--profile", "new")
+	h.wants(exitOK, "Mum: bread", "", "chat", "imports", "show", "--profile", "new")
 	p.stop(h, "--profile", "new")
 }
 

@@ -11,8 +11,10 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/feature/imports"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/profile"
 )
@@ -170,12 +172,23 @@ func (n *Node) restoreBackup(ctx context.Context, file io.Reader, passphrase str
 	if err != nil {
 		return err
 	}
-	opened.Imports = n.imports.NewImportRestorer()
-	err = opened.Restore(ctx, n.store, n.blobs())
+	err = RestoreBackup(ctx, opened, n.store, n.blobs())
 	if known := (*demes.Error)(nil); err != nil && ctx.Err() == nil && !errors.As(err, &known) {
 		return storageError(err)
 	}
 	return err
+}
+
+// RestoreBackup writes all of a backup into a profile without chats, whether or not its node is running. files may be
+// nil.
+func RestoreBackup(ctx context.Context, from *backup.Reader, store journal.Store, files *blob.Store) error {
+	restorer, err := imports.NewRestorer(files)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = restorer.Close() }() // each file was synced when it was added
+	from.Imports = restorer
+	return from.Restore(ctx, store, files)
 }
 
 // hasChats reports whether the profile has a chat or is rejoining one.

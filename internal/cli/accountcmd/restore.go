@@ -16,6 +16,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/backup"
 	nodeprofile "github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/keystore"
@@ -108,7 +109,7 @@ works, you can use both.` + task.AboutPassphrase,
 			if err != nil {
 				return err
 			}
-			lacks := neverRestored
+			lacks := noImports
 			if !export.HasSettings() {
 				lacks = noDeviceChoices
 			}
@@ -129,9 +130,10 @@ These did not come back. If you had them, set them up again:
   the profile's passphrase   demes node passphrase set
   automatic backups          demes account backup schedule daily FOLDER
   mailboxes on this device   demes node network --mailboxes on
-  imports that you kept      demes chat import FILE
 `
-	noNetworkChoices = neverRestored + `  network choices            start with --no-dht --no-port-mapping, and see demes node network
+	noImports = neverRestored + `  imports that you kept      demes chat import FILE
+`
+	noNetworkChoices = noImports + `  network choices            start with --no-dht --no-port-mapping, and see demes node network
 `
 	noDeviceChoices = noNetworkChoices + `  privacy settings           demes account privacy, demes node notifications
 `
@@ -206,7 +208,7 @@ func importBackup(ctx context.Context, p *task.Program, file *os.File, fromInput
 		if err != nil {
 			return err
 		}
-		return errors.Join(opened.Restore(ctx, kept, files), files.Close())
+		return errors.Join(node.RestoreBackup(ctx, opened, kept, files), files.Close())
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports/parse"
+	"github.com/demes-chat/demes/internal/files/blob"
 )
 
 // A backup has the imports that were not shared, as plain bundles. A shared one is the file of a message, and is
@@ -50,8 +51,22 @@ type Restorer struct {
 	files []file
 }
 
-// NewImportRestorer returns a Restorer for a profile that has no imports.
-func (im *Imports) NewImportRestorer() *Restorer { return &Restorer{local: im.local} }
+// NewRestorer returns a Restorer for a profile that has no imports. files may be nil.
+func NewRestorer(files *blob.Store) (*Restorer, error) {
+	if files == nil {
+		return &Restorer{}, nil
+	}
+	blobs, err := files.Sub(folder)
+	return &Restorer{local: &localStore{blobs: blobs}}, err
+}
+
+// Close closes the folder of the imports.
+func (r *Restorer) Close() error {
+	if r.local == nil {
+		return nil
+	}
+	return r.local.blobs.Close()
+}
 
 // Add stores the bundle of an import.
 func (r *Restorer) Add(chat demes.ChatID, bundle io.Reader) error {
