@@ -120,11 +120,15 @@ const (
 	MaxBackupsKept = 100
 )
 
-// StorageView is how much of this device's disk the files of all chats take.
+// StorageView is how much of this device's disk all chats take. Limit and Used concern the files of messages.
 type StorageView struct {
 	Limit int64 `json:"limit"` // in bytes; when it is reached, this device fetches only files that its user opens
 	Used  int64 `json:"used"`
 	Free  int64 `json:"free"` // on the disk
+
+	Imports  int64 `json:"imports,omitempty" doc:"The chats that were imported on this device. A shared one is also the file of a message, in used."`
+	Database int64 `json:"database,omitempty" doc:"Messages, the search index and settings."`
+	Total    int64 `json:"total,omitempty" doc:"The sum of used, imports and database."`
 }
 
 // NotifyView is what a notification says. It lacks what NotifySettings hide.

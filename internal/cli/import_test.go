@@ -30,6 +30,10 @@ func TestAChatIsImportedFromTheShell(t *testing.T) {
 		s.wantShown("tail --once --json", `"reply_to":"`+name[:3])
 		s.run("chat", "imports", "share")
 		s.wantShown("chat imports", "the members")
+		s.wantShown("chat export all.html --files", "ends with .zip")
+		s.wantShown("chat export all.zip --files", "Not proven: messages imported from another messenger: 1.")
+		s.wantShown("chat verify all.zip", "Not proven: messages imported", "Anybody can have written")
+		s.wantShown("node storage", "imports", "database", "total")
 		s.run("chat", "imports", "delete", "--yes")
 		s.wantShown("chat imports", "has no imports")
 

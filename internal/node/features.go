@@ -59,6 +59,7 @@ func (n *Node) openFeatures() (err error) {
 	n.waking = wake.Open(wake.Config{Store: n.store, Browser: n.cfg.Browser, Pusher: n.cfg.Pusher, OnChanged: n.wakeAll, Log: n.log})
 	n.Exports = export.New(export.Config{
 		Chats: chats, Store: n.store, Key: n.me.Key, Signers: n.signers, Now: n.now, Log: n.log,
+		Past: n, FindMessage: n.FindMessage, OpenFile: n.OpenFile,
 		RequestSignature: func(ctx context.Context, id demes.ChatID, d demes.DeviceID, part *wire.ConfirmAsk) (*wire.Confirmation, error) {
 			n.links.Await(ctx, d) // the request fails without a link
 			return n.drive.RequestConfirmation(ctx, id, d, part)

@@ -19,13 +19,18 @@ func (n *Node) openFileLimit() error {
 	return err
 }
 
-// Storage returns how much disk space files use on this device.
+// Storage returns how much disk space files, imports and the database use on this device.
 func (n *Node) Storage(context.Context) (demes.StorageView, error) {
 	if n.drive == nil {
 		return demes.StorageView{}, errNoFiles
 	}
 	space, err := n.drive.Space()
-	return demes.StorageView(space), err
+	v := demes.StorageView{Limit: space.Limit, Used: space.Used, Free: space.Free, Imports: n.ImportsSize()}
+	if disk, is := n.store.(onDisk); is {
+		v.Database, _ = disk.Usage()
+	}
+	v.Total = v.Used + v.Imports + v.Database
+	return v, err
 }
 
 // SetStorage sets and persists the limit on the disk space for files, in bytes. Files that are already stored are

@@ -141,8 +141,9 @@ func (s *sparseChat) judge(u *sparseUser) {
 	}
 	export, err := u.Transcript(t.Context(), s.id, transcript.Part{})
 	s.ok(err)
-	if len(export.Messages)+export.Unsettled.Messages != len(listed) {
-		t.Errorf("exported: %s's file has %d messages and admits %d, of %d", u.Name, len(export.Messages), export.Unsettled.Messages, len(listed))
+	unproven := export.NotProven().Unsettled + export.NotProven().Aside
+	if len(export.Messages)+unproven != len(listed) {
+		t.Errorf("exported: %s's file has %d messages and %d without proof, of %d", u.Name, len(export.Messages), unproven, len(listed))
 	}
 }
 

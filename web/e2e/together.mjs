@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
 import { catchUp, log, row } from './page.mjs'
+import { saveChat } from './savedChat.mjs'
 
 const SOON_MS = 60_000
 /** More than are in the DOM at once. */
@@ -88,12 +89,9 @@ async function answering({ alice, others, id, step }) {
 
 async function saving({ alice, step }) {
   step('together: the chat is saved as a page, which runs nothing')
-  await alice.getByRole('button', { name: 'More', exact: true }).click()
-  await alice.getByRole('menuitem', { name: 'Manage chat' }).click()
-  const [download] = await Promise.all([alice.waitForEvent('download'), alice.getByRole('menuitem', { name: 'Save as a file' }).click()])
-  assert.match(download.suggestedFilename(), /\.html$/)
+  const file = await saveChat(alice)
   const page = await alice.context().newPage()
-  await page.setContent(await readFile(await download.path(), 'utf8'))
+  await page.setContent(await readFile(file, 'utf8'))
   await page.locator('p', { hasText: '<b>8:15</b>' }).waitFor()
   await page.getByText(/^In reply to .*<b>8:15<\/b>/).waitFor()
   assert.deepEqual(await axe(page, 'saved chat'), [])

@@ -3525,6 +3525,39 @@ export interface components {
             restored?: boolean;
             version: string;
         };
+        NotProven: {
+            /**
+             * Format: int64
+             * @description Messages outside the exporter's log, such as those from before a guest joined.
+             */
+            aside: number;
+            /**
+             * Format: int64
+             * @description Messages that are shown again, with their unsettled changes.
+             */
+            changed: number;
+            /**
+             * Format: int64
+             * @description Files in the archive.
+             */
+            files: number;
+            /** Format: int64 */
+            imported: number;
+            /**
+             * Format: int64
+             * @description Files that it lacks, or has only a part of.
+             */
+            missing_files: number;
+            /** Format: int64 */
+            missing_imports: number;
+            /**
+             * Format: int64
+             * @description Photos of which it has only a smaller copy.
+             */
+            reduced_files: number;
+            /** Format: int64 */
+            unsettled: number;
+        };
         NoteWordsInputBody: {
             words_saved: boolean;
         };
@@ -4244,10 +4277,25 @@ export interface components {
             text: string;
         };
         Storage: {
+            /**
+             * Format: int64
+             * @description Messages, the search index and settings.
+             */
+            database?: number;
             /** Format: int64 */
             free: number;
+            /**
+             * Format: int64
+             * @description The chats that were imported on this device. A shared one is also the file of a message, in used.
+             */
+            imports?: number;
             /** Format: int64 */
             limit: number;
+            /**
+             * Format: int64
+             * @description The sum of used, imports and database.
+             */
+            total?: number;
             /** Format: int64 */
             used: number;
         };
@@ -4381,14 +4429,16 @@ export interface components {
              * @description The position of the first message.
              */
             from: number;
-            /** @description What the file says that it lacks, in English: messages, changes and signatures. It is not proven. */
+            /** @description What the file says that it lacks or cannot prove, in English: messages, files, changes and signatures. It is not proven. */
             gaps?: string[];
             /**
              * Format: int64
              * @description The number of messages that are blacked out or deleted.
              */
             hidden: number;
-            /** @description The members who have signed all of it. */
+            /** @description What the file shows without proof. Anybody can have changed that. */
+            not_proven?: components["schemas"]["NotProven"];
+            /** @description The members who have signed all of it, except what not_proven counts. */
             signers: components["schemas"]["Signer"][];
             /** @description It is not proven. */
             title: string;
@@ -6079,8 +6129,8 @@ export interface operations {
     "export-chat": {
         parameters: {
             query?: {
-                /** @description A page for people, or JSON Lines. */
-                format?: "html" | "jsonl";
+                /** @description A page for people, JSON Lines, or a ZIP with that page and the chat's files. */
+                format?: "html" | "jsonl" | "zip";
                 /** @description The position of the first message. */
                 from?: number;
                 /** @description The position of the last message. */
@@ -8312,7 +8362,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description The file, in either format. */
+        /** @description The file, in any format. A ZIP may have up to 128 MiB. */
         requestBody: {
             content: {
                 "application/octet-stream": string;

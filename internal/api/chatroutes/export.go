@@ -11,6 +11,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/feature/export"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
@@ -26,14 +27,14 @@ func registerExport(r *route.Registry) {
 	route.RegisterLong(r, save, exporter{r.Log()}.exportChat)
 	verify := route.Operation("verify-export", http.MethodPost, "/exports/verify", http.StatusOK,
 		"Check that no message in an export was changed or left out, as demes chat verify does. A file that does not verify is a problem that names the cause")
-	verify.RequestBody = &huma.RequestBody{Required: true, Description: "The file, in either format.", Content: map[string]*huma.MediaType{route.AnyType: route.RawBytes()}}
+	verify.RequestBody = &huma.RequestBody{Required: true, Description: "The file, in any format. A ZIP may have up to 128 MiB.", Content: map[string]*huma.MediaType{route.AnyType: route.RawBytes()}}
 	verify.BodyReadTimeout = -1 // it is verified while it is read
 	route.Add(r, verify, verifyExport)
 }
 
 type transcriptInput struct {
 	route.ChatPath
-	Format string   `query:"format" enum:"html,jsonl" default:"html" doc:"A page for people, or JSON Lines."`
+	Format string   `query:"format" enum:"html,jsonl,zip" default:"html" doc:"A page for people, JSON Lines, or a ZIP with that page and the chat's files."`
 	From   uint64   `query:"from" doc:"The position of the first message."`
 	To     uint64   `query:"to" doc:"The position of the last message."`
 	Hide   []uint64 `query:"hide" maxItems:"1000" doc:"Positions of messages to black out."`
@@ -51,7 +52,11 @@ type file struct {
 type exporter struct{ log *slog.Logger }
 
 func (e exporter) exportChat(ctx context.Context, n *node.Node, in *transcriptInput) (*file, error) {
-	m, err := n.Transcript(ctx, in.ChatID(), transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed})
+	part := transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed}
+	if in.Format == "zip" {
+		return e.exportArchive(ctx, n, in.ChatID(), part)
+	}
+	m, err := n.Transcript(ctx, in.ChatID(), part)
 	if err != nil {
 		return nil, err
 	}
@@ -62,14 +67,28 @@ func (e exporter) exportChat(ctx context.Context, n *node.Node, in *transcriptIn
 	if !m.Fits(write) {
 		return nil, export.TooMany()
 	}
-	out.Body = func(ctx huma.Context) {
+	out.Body = e.stream(write)
+	return out, nil
+}
+
+func (e exporter) exportArchive(ctx context.Context, n *node.Node, chat demes.ChatID, part transcript.Part) (*file, error) {
+	draft, err := n.DraftExport(ctx, chat, part)
+	if err != nil {
+		return nil, err
+	}
+	body := e.stream(func(to io.Writer) error { return draft.WriteArchive(ctx, to) })
+	return &file{Type: "application/zip", Disposition: route.Disposition("attachment", draft.Title()+".zip", "chat.zip"), Body: body}, nil
+}
+
+// stream returns a response body that write produces.
+func (e exporter) stream(write func(io.Writer) error) func(huma.Context) {
+	return func(ctx huma.Context) {
 		to := bufio.NewWriterSize(ctx.BodyWriter(), 64<<10)
 		if err := cmp.Or(write(to), to.Flush()); err != nil {
 			e.log.Warn("an export broke off", "err", err)
 			panic(http.ErrAbortHandler) // the caller must not take a part of the file for all of it
 		}
 	}
-	return out, nil
 }
 
 type verifyInput struct{ body io.Reader }
@@ -89,9 +108,11 @@ type verifiedExport struct {
 	Hidden    int       `json:"hidden" doc:"The number of messages that are blacked out or deleted."`
 	Unproven  int       `json:"unproven" doc:"The number of entries that had no effect only by what the file says."`
 	Unsettled int       `json:"unsettled,omitempty" doc:"The number of messages that the file says it leaves out, because they had no place in the order yet."`
-	Gaps      []string  `json:"gaps,omitempty" doc:"What the file says that it lacks, in English: messages, changes and signatures. It is not proven."`
-	Signers   []signer  `json:"signers" doc:"The members who have signed all of it."`
+	Gaps      []string  `json:"gaps,omitempty" doc:"What the file says that it lacks or cannot prove, in English: messages, files, changes and signatures. It is not proven."`
+	Signers   []signer  `json:"signers" doc:"The members who have signed all of it, except what not_proven counts."`
 	Witnesses []witness `json:"witnesses" doc:"The authors who have signed the order up to a message, by writing after it."`
+
+	NotProven transcript.NotProven `json:"not_proven,omitzero" doc:"What the file shows without proof. Anybody can have changed that."`
 }
 
 type signer struct {
@@ -113,6 +134,7 @@ func verifyExport(_ context.Context, in *verifyInput) (*route.Answer[verifiedExp
 		return nil, transcript.Problem(err)
 	}
 	out := verifiedExport{Chat: m.Chat, Title: m.Title, Unproven: m.Unproven(), Unsettled: m.Unsettled.Messages, Gaps: m.Gaps(), Signers: []signer{}, Witnesses: []witness{}}
+	out.NotProven = m.NotProven()
 	out.From, out.To, out.Hidden = m.Range()
 	for _, one := range m.Signers {
 		out.Signers = append(out.Signers, signer(one))

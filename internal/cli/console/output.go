@@ -88,3 +88,36 @@ func (c *Console) Progress(from io.Reader, done, total int64) io.Reader {
 	}
 	return &progress{Reader: from, console: c, done: done, total: total, next: time.Now().Add(ProgressDelay)}
 }
+
+// Counter is a writer that shows on a terminal how much was written, where the total is not known.
+type Counter struct {
+	terminal io.Writer // nil: there is none
+	done     int64
+	next     time.Time
+	shown    bool
+}
+
+// CountWritten returns a Counter. The caller must call its End.
+func (c *Console) CountWritten() *Counter {
+	if !IsTerminal(c.Stderr) {
+		return &Counter{}
+	}
+	return &Counter{terminal: c.Stderr, next: time.Now().Add(ProgressDelay)}
+}
+
+// Write counts p, and discards it.
+func (c *Counter) Write(p []byte) (int, error) {
+	c.done += int64(len(p))
+	if now := time.Now(); c.terminal != nil && now.After(c.next) {
+		c.next, c.shown = now.Add(ProgressInterval), true
+		_, _ = fmt.Fprintf(c.terminal, "\r%s saved    ", humanparse.SizeText(c.done))
+	}
+	return len(p), nil
+}
+
+// End ends the line, if one was shown.
+func (c *Counter) End() {
+	if c.shown {
+		_, _ = fmt.Fprintln(c.terminal)
+	}
+}

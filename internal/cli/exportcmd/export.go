@@ -29,6 +29,7 @@ type part struct {
 	from, to uint64
 	hide     []uint
 	signed   bool
+	files    bool
 }
 
 // Export makes "demes chat export". Its hidden flag --account is the earlier spelling of "demes account export".
@@ -41,9 +42,14 @@ func Export(p *task.Program) *cobra.Command {
 		Long: `Save a chat, or a part of it, to a file. FILE.html is a page that everybody can
 read, FILE.jsonl is for programs. Anybody can check with demes chat verify that
 no message in it was changed or left out, and needs no account for that. With
---signed, the devices of all members who are online sign that, too.`,
+--signed, the devices of all members who are online sign that, too.
+
+FILE.zip has the page with the chat's photos and other files. Imported messages,
+also those that you have not shared, and others that cannot be proven are marked.
+--from 1 leaves out the imported ones.`,
 		Example: `  demes chat export minutes.html --from 41 --to 57 --hide 44,45 --signed
-  demes chat verify minutes.html`,
+  demes chat verify minutes.html
+  demes chat export family.zip --files`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if account == "" {
 				return cmdline.Needs("a file")(cmd, args)
@@ -59,6 +65,7 @@ no message in it was changed or left out, and needs no account for that. With
 	flags.Uint64Var(&part.to, "to", 0, "end with the message that has this `NUMBER`")
 	flags.UintSliceVar(&part.hide, "hide", nil, "black out the messages with these `NUMBERS`")
 	flags.BoolVar(&part.signed, "signed", false, "have it signed by the members who are online")
+	flags.BoolVar(&part.files, "files", false, "save photos and other files too; FILE.zip implies it")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
 		if account != "" {
 			return exportAccount(ctx, t, account)
@@ -88,8 +95,11 @@ asked for that one first. "-" reads both from standard input, one line each.`,
 // exportChat saves a part of a chat.
 func exportChat(ctx context.Context, t *task.Task, file string, part part) error {
 	kind := kindOf(file)
+	if part.files && kind != "zip" {
+		return console.Usagef("--files needs a name that ends with .zip")
+	}
 	if kind == "" {
-		return demes.Problem(demes.CodeBadInput, "What kind of file do you want?", "Choose a name that ends with .html or .jsonl.")
+		return demes.Problem(demes.CodeBadInput, "What kind of file do you want?", "Choose a name that ends with .zip, .html or .jsonl.")
 	}
 	if err := localfile.RequireFree(file); err != nil {
 		return err
@@ -112,7 +122,12 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 		query.Set("signed", "true")
 	}
 	var refused error
-	err = atomicfile.Stream(file, func(to io.Writer) error { refused = t.Node.Export(ctx, t.Chat.ID, query, to); return refused })
+	err = atomicfile.Stream(file, func(to io.Writer) error {
+		progress := t.CountWritten()
+		defer progress.End()
+		refused = t.Node.Export(ctx, t.Chat.ID, query, io.MultiWriter(to, progress))
+		return refused
+	})
 	if refused != nil && !errors.As(refused, new(*fs.PathError)) {
 		return refused
 	} else if err != nil {
@@ -126,7 +141,8 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 	for _, lacks := range m.Gaps() {
 		_, _ = fmt.Fprintln(t.Stderr, console.Plain(lacks))
 	}
-	if m.Unsettled != (transcript.Unsettled{}) && t.Chat.WaitingText != "" {
+	hasUnsettled := m.Unsettled != (transcript.Unsettled{}) || m.NotProven().Unsettled > 0
+	if hasUnsettled && t.Chat.WaitingText != "" {
 		_, _ = fmt.Fprintf(t.Stderr, "Export again when that has settled. The chat waits for %s.\n", console.Plain(t.Chat.WaitingText))
 	}
 	first, last, _ := m.Range()
@@ -153,7 +169,7 @@ func warnOfEarlier(ctx context.Context, t *task.Task, m *transcript.Transcript) 
 
 // kindOf returns the format of an export that has this name, or nothing.
 func kindOf(file string) string {
-	return map[string]string{".html": "html", ".htm": "html", ".jsonl": "jsonl", ".ndjson": "jsonl"}[strings.ToLower(filepath.Ext(file))]
+	return map[string]string{".zip": "zip", ".html": "html", ".htm": "html", ".jsonl": "jsonl", ".ndjson": "jsonl"}[strings.ToLower(filepath.Ext(file))]
 }
 
 // exportAccount saves the account to an encrypted file.

@@ -113,7 +113,7 @@ func readTranscript(c *console.Console, name string) (*transcript.Transcript, er
 			return nil, localfile.Unreadable(name, err, advice)
 		}
 		defer func() { _ = file.Close() }()
-		if info, err := file.Stat(); err == nil && info.Size() > 2*transcript.MaxFile { // UTF-16 takes twice the bytes
+		if info, err := file.Stat(); err == nil && kindOf(name) != "zip" && info.Size() > 2*transcript.MaxFile { // UTF-16 takes twice the bytes
 			return nil, transcript.Problem(transcript.ErrTooLarge)
 		}
 		from = file
@@ -142,8 +142,13 @@ func checkTranscript(c *console.Console, name string) error {
 	for _, lacks := range m.Gaps() {
 		c.Printf("%s\n", console.Plain(lacks))
 	}
+	signed := "all of it"
+	if m.HasStatements() {
+		signed = "the numbered messages"
+		c.Printf("Anybody can have written or changed what is marked as not proven.\n")
+	}
 	for _, signer := range m.Signers {
-		c.Printf("  %s signed all of it on %s. Account %s\n", console.Plain(signer.Name), signer.At.Format("2006-01-02 15:04 UTC"), signer.Account)
+		c.Printf("  %s signed %s on %s. Account %s\n", console.Plain(signer.Name), signed, signer.At.Format("2006-01-02 15:04 UTC"), signer.Account)
 	}
 	if len(m.Signers) == 0 {
 		c.Printf("Nobody has signed where it ends: messages after %d may have been cut off.\n", last)
@@ -173,7 +178,7 @@ func verdictOn(m *transcript.Transcript) map[string]any {
 	first, last, hidden := m.Range()
 	return map[string]any{
 		"chat": m.Chat, "title": m.Title, "from": first, "to": last, "hidden": hidden, "unproven": m.Unproven(),
-		"signers": signers, "witnesses": witnesses, "gaps": append([]string{}, m.Gaps()...),
+		"signers": signers, "witnesses": witnesses, "gaps": append([]string{}, m.Gaps()...), "not_proven": m.NotProven(),
 	}
 }
 

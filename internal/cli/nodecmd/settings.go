@@ -96,8 +96,8 @@ func Storage(p *task.Program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "storage",
 		Short: "Show or limit the space that files take here",
-		Long: `Show how much space the files of all your chats take on this device. With
---limit, change how much they may take. When it is reached, this device fetches
+		Long: `Show how much space files, imports and the database take on this device. With
+--limit, change how much files may take. When it is reached, this device fetches
 only files that you open. Files that are here stay.`,
 		Example: "  demes node storage --limit 50GB",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -120,7 +120,12 @@ only files that you open. Files that are here stay.`,
 		if err != nil {
 			return err
 		}
-		t.PrintResultTable(view, [][]string{{"files", humanparse.SizeText(view.Used)}, {"limit", humanparse.SizeText(view.Limit)}, {"free on the disk", humanparse.SizeText(view.Free)}})
+		t.PrintResultTable(view, [][]string{
+			{"files", humanparse.SizeText(view.Used)}, {"limit", humanparse.SizeText(view.Limit)},
+			{"imports", humanparse.SizeText(view.Imports)}, {"database", humanparse.SizeText(view.Database)},
+			{"total", humanparse.SizeText(max(view.Total, view.Used))}, // an older node reports no total
+			{"free on the disk", humanparse.SizeText(view.Free)},
+		})
 		return nil
 	})
 }

@@ -16,6 +16,19 @@ type selection struct {
 	messages  map[demes.EventID]bool   // the visible messages; true: edited
 	amends    map[demes.EventID]uint64 // the current edits and reactions, with their log indexes
 	unsettled int                      // number of further current edits and reactions that are not committed
+	changed   []unproven               // the messages that those belong to
+	hidden    []demes.EventID          // the messages that the user has blacked out
+}
+
+// unprovenWith returns the messages to state without proof: the changed ones, and those of outside that have not
+// settled since they were listed.
+func (x *selection) unprovenWith(outside []unproven) []unproven {
+	outside = slices.DeleteFunc(outside, func(v unproven) bool {
+		id, _ := demes.ParseEventID(v.ID) // the node formatted it
+		_, isProven := x.messages[id]
+		return isProven || slices.Contains(x.hidden, id)
+	})
+	return slices.DeleteFunc(slices.Concat(x.changed, outside), func(v unproven) bool { return v.Deleted || sharesImport(v.MessageView) })
 }
 
 // add adds the messages in the given log entries to the export, along with their current edits and reactions. It
@@ -29,6 +42,9 @@ func (x *selection) add(c *chat.Chat, entries []journal.Entry, hiddenPositions [
 			continue
 		}
 		hidden := entry.Position != 0 && slices.Contains(hiddenPositions, entry.Position)
+		if hidden {
+			x.hidden = append(x.hidden, e.ID)
+		}
 		if hidden || !c.Contents().IsAuthorizedEntry(entry) {
 			continue
 		}
@@ -37,12 +53,16 @@ func (x *selection) add(c *chat.Chat, entries []journal.Entry, hiddenPositions [
 		}
 		standing, edited := c.Views().InForce(entry)
 		x.messages[e.ID] = edited
+		before := x.unsettled
 		for _, amend := range standing {
 			if amend.Hash == (demes.Hash{}) { // it is pending, or set aside
 				x.unsettled++
 			} else {
 				x.amends[amend.Event.ID] = amend.Index
 			}
+		}
+		if x.unsettled > before && entry.Position != 0 {
+			x.changed = append(x.changed, unproven{c.Views().Message(entry), transcript.KindChanged, entry.Position})
 		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"io"
 	"log/slog"
 	"maps"
-	"slices"
 	"sync"
 
 	"github.com/demes-chat/demes"
@@ -26,6 +26,10 @@ type Config struct {
 	Chats view.Chats
 	Store journal.Store
 	Key   ed25519.PrivateKey // of this device
+	Past  Past
+	// FindMessage returns a message with the state of its files, and OpenFile reads one of those.
+	FindMessage func(context.Context, demes.ChatID, demes.EventID) (demes.MessageView, error)
+	OpenFile    func(context.Context, demes.ChatID, demes.Hash) (demes.FileView, io.ReadSeekCloser, error)
 	// Signers returns the other members of a chat who are connected.
 	Signers func(demes.ChatID) []demes.DeviceID
 	// RequestSignature requests a member's signature for a range of the log.
@@ -43,30 +47,58 @@ type Exports struct {
 // New returns the service that exports a node's chats as verifiable transcripts.
 func New(cfg Config) *Exports { return &Exports{cfg: cfg} }
 
-// Transcript exports the given range of a chat's messages as a cryptographically verifiable transcript. If
-// part.Signed is set, the online members sign it. The transcript reads the log lazily, so ctx must stay valid
-// until the transcript has been written out.
+// Transcript exports the given range of a chat's messages as a cryptographically verifiable transcript, with
+// statements for what cannot be proven. If part.Signed is set, the online members sign it. The transcript reads the
+// log lazily, so ctx must stay valid until the transcript has been written out.
 func (ex *Exports) Transcript(ctx context.Context, id demes.ChatID, part transcript.Part) (*transcript.Transcript, error) {
-	var first uint64
-	var base demes.Head
-	header, err := view.Query(ctx, ex.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (transcript.Header, error) {
-		first, base = max(c.Facts().Log().First(), 1), c.Facts().Log().Base()
-		return transcript.Header{Chat: id.String(), Title: f.Build(c).Title, People: peopleIn(c)}, nil
-	})
+	d, err := ex.DraftExport(ctx, id, part)
 	if err != nil {
 		return nil, err
 	}
-	if first, err = ex.startOf(id, first, part); err != nil {
+	return d.transcript, d.complete(ctx)
+}
+
+// DraftExport is like Transcript, for an export with files.
+func (ex *Exports) DraftExport(ctx context.Context, id demes.ChatID, part transcript.Part) (*Draft, error) {
+	d := &Draft{cfg: &ex.cfg, chat: id}
+	found := &extent{Exports: ex, id: id, part: part}
+	var first uint64
+	header, err := view.Query(ctx, ex.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (_ transcript.Header, err error) {
+		first, found.base = max(c.Facts().Log().First(), 1), c.Facts().Log().Base()
+		d.unproven, err = outsideLog(c, part) // before the log is read, so that a message that settles meanwhile is not lost
+		return transcript.Header{Chat: id.String(), Title: f.Build(c).Title, People: peopleIn(c)}, err
+	})
+	if err == nil && part.From == 0 {
+		d.imports, err = ex.cfg.Past.ListImports(ctx, id)
+	}
+	if err == nil {
+		first, err = ex.startOf(id, first, part)
+	}
+	if err != nil {
 		return nil, err
 	}
-	found := &extent{Exports: ex, id: id, part: part, base: base}
-	if err := found.read(ctx, first); err != nil {
-		return nil, err
+	err = found.read(ctx, first)
+	d.unproven = found.shown.unprovenWith(d.unproven)
+	isLogEmpty := errors.Is(err, &demes.Error{Code: demes.CodeUnknownMessage}) && part.From == 0 && part.To == 0
+	if isLogEmpty && len(d.unproven)+len(d.imports) > 0 {
+		header.After.Hash = demes.Hash{}.String()
+		none := func(func(transcript.Proof, error) bool) {}
+		d.transcript, err = transcript.Make(header, none, none)
+	} else if err == nil {
+		d.transcript, err = ex.prove(ctx, header, found)
 	}
+	return d, err
+}
+
+// prove returns the transcript of the entries in an extent.
+func (ex *Exports) prove(ctx context.Context, header transcript.Header, found *extent) (*transcript.Transcript, error) {
+	id, part := found.id, found.part
 	header.After, header.Position = found.after, max(found.firstPosition, 1)-1
-	changes, err := view.Query(ctx, ex.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) (_ map[uint64][]demes.ChangeView, err error) {
-		header.Unsettled, err = countUnsettled(c, header.Position, part)
-		return maps.Collect(c.Changes().Between(header.After.Index, found.end)), err
+	changes, err := view.Query(ctx, ex.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) (map[uint64][]demes.ChangeView, error) {
+		if part.To == 0 {
+			header.Unsettled.Changes = c.Views().Provisional().Changes
+		}
+		return maps.Collect(c.Changes().Between(header.After.Index, found.end)), nil
 	})
 	if err != nil {
 		return nil, err
@@ -89,27 +121,6 @@ func (ex *Exports) Transcript(ctx context.Context, id demes.ChatID, part transcr
 		return m, ex.sign(ctx, id, m)
 	}
 	return m, nil
-}
-
-// countUnsettled counts the messages, edits and reactions that an export of the given range must omit because they
-// are not in the committed log. prevPosition is the position of the last message before that range.
-func countUnsettled(c *chat.Chat, prevPosition uint64, part transcript.Part) (u transcript.Unsettled, _ error) {
-	var messages []demes.MessageView
-	for _, at := range c.Contents().Aside().AsidePositions() {
-		if at >= prevPosition && (part.To == 0 || at < part.To) {
-			aside, err := c.Contents().Aside().AsideAfter(at)
-			messages = append(messages, aside...)
-			if err != nil {
-				return u, err
-			}
-		}
-	}
-	if part.To == 0 {
-		messages = append(messages, c.Views().Unsettled()...)
-		u.Changes = c.Views().Provisional().Changes
-	}
-	u.Messages = len(slices.DeleteFunc(messages, func(v demes.MessageView) bool { return v.Deleted }))
-	return u, nil
 }
 
 // peopleIn returns the name and certificate of every current and former device of the chat.

@@ -7,7 +7,8 @@ import { join } from 'node:path'
 import { launchProfile } from '../browser.mjs'
 import { chatIn, composer, row, say } from '../page.mjs'
 import { startSite, WEBAPP_TEST } from './site.mjs'
-import { chatMenu, eventually, heading, newTab, startChat } from './visitor.mjs'
+import { eventually, heading, newTab, startChat } from './visitor.mjs'
+import { saveChat } from '../savedChat.mjs'
 
 const KILLS = Number(process.env.DEMES_KILLS ?? 2)
 /** So many messages are written at once. The kill comes when one of them is shown as stored. */
@@ -127,8 +128,7 @@ export async function webappKills({ nodes, watch, step }) {
     for (const text of shown) await row(browser.page, text).and(browser.page.locator('[data-message]')).waitFor() // the page may be resending it
   }
   const { page } = browser
-  const [saved] = await Promise.all([page.waitForEvent('download'), chatMenu(page, 'Manage chat', 'Save as a file')])
-  const whole = readFileSync(await saved.path(), 'utf8')
+  const whole = readFileSync(await saveChat(page), 'utf8')
   assert.deepEqual(stored.filter((text) => !whole.includes(text)), [])
   step(`webapp: all ${stored.length} messages that were shown as stored are there`)
 

@@ -20,11 +20,13 @@ export function StoragePart() {
   const id = useId()
   useEffect(() => void run(async () => setStorage(await api.storage())), [api, run])
   if (storage === null) return <ProblemText problem={problem} />
+  const { imports = 0, database = 0, total = storage.used } = storage
   const change = (limit: number) => void run(async () => setStorage(await api.setStorage(limit)))
   return (
     <section className="account-part" aria-labelledby={`${id}-title`}>
       <h3 id={`${id}-title`}>{t('Files on this device')}</h3>
       <p>{t('Files take {used}. {free} are free.', { used: sizeText(storage.used), free: sizeText(storage.free) })}</p>
+      <p>{t('Imported chats take {imports}, and messages {database}. That is {total} in all.', { imports: sizeText(imports), database: sizeText(database), total: sizeText(total) })}</p>
       <div className="field">
         <label htmlFor={id}>{t('Files can take up to')}</label>
         <select id={id} className="input" value={storage.limit} disabled={busy} onChange={(event) => change(Number(event.target.value))}>

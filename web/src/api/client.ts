@@ -8,6 +8,7 @@ import { type Call, send } from './request'
 import { scheduledRoutes } from './scheduled'
 import { sent } from './sent'
 import { fetchBackup, type Passphrases, sendBackup } from './backupFile'
+import { fetchExport } from './exportFile'
 import { download, post, upload } from './transfer'
 import type { LiveListener, OnProgress, Transport } from './transport'
 import type {
@@ -263,7 +264,7 @@ export class Api {
   }
 
   /** Returns the whole chat as a page that proves itself. */
-  exportChat = (chat: string) => this.#call<File>(`/chats/${part(chat)}/export?signed=true`, { file: true, timeoutMs: SLOW_TIMEOUT_MS })
+  exportChat = (chat: string, onBytes: (total: number) => void, signal: AbortSignal) => fetchExport(this.#transport, chat, onBytes, signal)
 
   search = (query: SearchQuery) => {
     const given = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]))

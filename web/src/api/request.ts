@@ -60,8 +60,6 @@ export interface Call {
   body?: unknown
   headers?: Record<string, string>
   timeoutMs?: number
-  /** Whether the answer is a file to save, not JSON. */
-  file?: boolean
   /** Ends the request, in place of a time limit. */
   signal?: AbortSignal
   /** Whether a request without a body is finished even if the tab closes. */
@@ -87,7 +85,6 @@ export async function send<T>(transport: Transport, path: string, call: Call): P
     throw new ApiError(error instanceof DOMException && error.name === 'TimeoutError' ? timedOut() : unreachable())
   }
   if (!response.ok) throw new ApiError(readProblem(response, text))
-  if (call.file === true) return new File([text], nameOf(response)) as T
   return (text === '' ? undefined : JSON.parse(text)) as T
 }
 
@@ -95,5 +92,5 @@ export async function send<T>(transport: Transport, path: string, call: Call): P
 export function nameOf(response: Response): string {
   const header = response.headers.get('Content-Disposition') ?? ''
   const encoded = /filename\*=utf-8''(.+)/.exec(header)?.[1]
-  return encoded === undefined ? /filename="?([^";]+)/.exec(header)?.[1] ?? 'chat.html' : decodeURIComponent(encoded)
+  return encoded === undefined ? /filename="?([^";]+)/.exec(header)?.[1] ?? 'chat.zip' : decodeURIComponent(encoded)
 }

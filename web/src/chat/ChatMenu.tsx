@@ -8,7 +8,6 @@ import { useCan, useSession, useStore, usePersonName } from '../shell/context'
 import { accountOf, people } from '../state/people'
 import { looksUnread } from '../state/state'
 import { IconButton } from '../ui/Button'
-import { download } from '../ui/download'
 import { Menu, MenuChoice, MenuGroup, MenuItem, MenuLine } from '../ui/Menu'
 import { laterDialog } from '../ui/later'
 import { t } from '../words/words'
@@ -16,6 +15,7 @@ import { currentNotifications, notificationChange, notificationOptions } from '.
 
 const ClearDialog = laterDialog(async () => (await import('./ClearDialog')).ClearDialog)
 const DeleteChatDialog = laterDialog(async () => (await import('./DeleteChatDialog')).DeleteChatDialog)
+const SaveDialog = laterDialog(async () => (await import('./SaveDialog')).SaveDialog)
 const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
 const GalleryDialog = laterDialog(async () => (await import('../gallery/GalleryDialog')).GalleryDialog)
 
@@ -46,6 +46,7 @@ export function useChatMenu({ chat, onInvite, onDetails, onDate }: ChatMenuProps
   const [clearing, setClearing] = useState(false)
   const [deleting, setDeleting] = useState(false)
   const [blocking, setBlocking] = useState(false)
+  const [saving, setSaving] = useState(false)
   const [naming, setNaming] = useState(false)
   const [importing, setImporting] = useState(false)
   const canImport = useCan('imports')
@@ -53,7 +54,6 @@ export function useChatMenu({ chat, onInvite, onDetails, onDate }: ChatMenuProps
   const other = others.length === 1 ? others[0]?.primary : undefined
   const { desk } = chat
   const change = (next: DeskChange) => void session.attempt(session.api.setDesk(chat.id, next))
-  const save = () => void session.attempt(session.api.exportChat(chat.id).then((page) => download(page.name, page)))
   const items = (
     <>
       {onInvite !== undefined && <MenuItem icon="link" onClick={onInvite}>{t('Invite')}</MenuItem>}
@@ -75,7 +75,7 @@ export function useChatMenu({ chat, onInvite, onDetails, onDate }: ChatMenuProps
       <MenuItem icon="archive" onClick={() => change({ archived: desk.archived !== true })}>{desk.archived === true ? t('Unarchive') : t('Archive')}</MenuItem>
       <MenuLine />
       <MenuGroup icon="menu" label={t('Manage chat')}>
-        {chat.phase !== 'lobby' && <MenuItem icon="down" onClick={save}>{t('Save as a file')}</MenuItem>}
+        {chat.phase !== 'lobby' && <MenuItem icon="down" onClick={() => setSaving(true)}>{t('Save as a file')}</MenuItem>}
         {chat.phase === 'live' && canImport && <MenuItem icon="import" onClick={() => setImporting(true)}>{t('Import a chat')}</MenuItem>}
         {chat.phase !== 'lobby' && <MenuItem icon="trash" danger onClick={() => setClearing(true)}>{t('Clear history')}</MenuItem>}
         {chat.phase !== 'left' && chat.phase !== 'removed' && chat.notes !== true && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}
@@ -88,6 +88,7 @@ export function useChatMenu({ chat, onInvite, onDetails, onDate }: ChatMenuProps
     <>
       {other !== undefined && <BlockDialog person={other} open={blocking} onClose={() => setBlocking(false)} />}
       <GalleryDialog chat={chat.id} open={browsing} onClose={() => setBrowsing(false)} />
+      <SaveDialog chat={chat.id} open={saving} onClose={() => setSaving(false)} />
       <StarsDialog chat={chat.id} open={starsOpen} onClose={() => setStarsOpen(false)} />
       <NameDialog open={naming} onSave={(folder) => session.api.setDesk(chat.id, { folder })} onClose={() => setNaming(false)} />
       <ImportDialog chat={chat} open={importing} onClose={() => setImporting(false)} />

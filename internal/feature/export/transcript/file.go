@@ -7,21 +7,24 @@ import (
 	"io"
 )
 
+const timeLayout = "2006-01-02T15:04:05.000Z"
+
 // line is an entry as JSON Lines have it: what it says, and its proof.
 type line struct {
-	Message   uint64     `json:"message,omitempty"` // its number in the chat
-	Author    string     `json:"author,omitempty"`
-	SentAt    string     `json:"sent_at,omitempty"`
-	Text      string     `json:"text,omitempty"`  // with all edits in the file
-	Files     []string   `json:"files,omitempty"` // their names
-	Edited    bool       `json:"edited,omitempty"`
-	Hidden    bool       `json:"hidden,omitempty"`
-	Choices   []choice   `json:"choices,omitempty"`
-	ReplyTo   *uint64    `json:"reply_to,omitempty"` // the number of that message; 0: it is not in the file
-	Reactions []reaction `json:"reactions,omitempty"`
-	Unproven  bool       `json:"unproven,omitempty"` // files and reply_to
-	Changed   []string   `json:"changed,omitempty"`  // who came or went, and what else has changed, in words
-	Evidence  *Proof     `json:"proof"`
+	Message      uint64     `json:"message,omitempty"` // its number in the chat
+	Author       string     `json:"author,omitempty"`
+	SentAt       string     `json:"sent_at,omitempty"`
+	Text         string     `json:"text,omitempty"`  // with all edits in the file
+	Files        []string   `json:"files,omitempty"` // their names
+	Edited       bool       `json:"edited,omitempty"`
+	Hidden       bool       `json:"hidden,omitempty"`
+	Choices      []choice   `json:"choices,omitempty"`
+	ReplyTo      *uint64    `json:"reply_to,omitempty"` // the number of that message; 0: it is not in the file
+	Reactions    []reaction `json:"reactions,omitempty"`
+	Unproven     bool       `json:"unproven,omitempty"` // files and reply_to
+	Changed      []string   `json:"changed,omitempty"`  // who came or went, and what else has changed, in words
+	SharesImport bool       `json:"shares_import,omitempty"`
+	Evidence     *Proof     `json:"proof"`
 }
 
 // choice is an option of a poll with the people who have it.
@@ -31,19 +34,27 @@ type choice struct {
 	Late   []string `json:"late,omitempty"`
 }
 
-// WriteJSON writes the transcript as JSON Lines: the header, and a line for each entry.
+// WriteJSON writes the transcript as JSON Lines: the header, and a line for each entry and statement.
 func (m *Transcript) WriteJSON(to io.Writer) error {
 	if m.proofs == nil {
 		return errNotKept
 	}
 	lines := json.NewEncoder(to) // it escapes <, > and &: the lines can stand in a page
 	err, i := lines.Encode(m.Header), 0
+	if err == nil {
+		_, err = io.Copy(to, m.stated.past.open())
+	}
 	for p, failed := range m.proofs {
 		if err = cmp.Or(err, failed); err != nil {
 			break
 		}
 		err = lines.Encode(m.lineOf(i, &p))
 		i++
+	}
+	for _, s := range m.stated.others {
+		if err == nil {
+			err = lines.Encode(statementLine{&s})
+		}
 	}
 	return err
 }
@@ -70,8 +81,8 @@ func (m *Transcript) lineOf(i int, p *Proof) *line {
 	l := &line{Changed: sentences(m.rows[i].changes), Evidence: p}
 	if v := m.rows[i].message; v != nil {
 		l.Message, l.Author, l.Text, l.Edited, l.Hidden = v.Position, v.Author, v.Text, v.Edited, v.Hidden
-		l.Files = v.Files
-		l.SentAt = v.SentAt.Format("2006-01-02T15:04:05.000Z")
+		l.Files, l.SharesImport = v.Files, v.SharesImport
+		l.SentAt = v.SentAt.Format(timeLayout)
 		l.Choices, l.Reactions, l.Unproven = m.choices(v), m.reactions(v), v.Unproven
 		if position, words := m.replyTarget(v); words != "" {
 			l.ReplyTo = &position

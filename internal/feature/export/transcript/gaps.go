@@ -33,13 +33,15 @@ var reasons = map[Reason]string{Offline: "they were not online", CameLater: "the
 
 // AddUnsigned records that a member did not sign the file, which then needs the full format.
 func (h *Header) AddUnsigned(name string, why Reason) {
-	h.Format = formatFull
+	h.Format = max(h.Format, formatFull)
 	h.Unsigned = append(h.Unsigned, Absent{name, why})
 }
 
 // Gaps returns a line for each thing that the file lacks.
 func (h *Header) Gaps() (lines []string) {
-	if u := h.Unsettled; u != (Unsettled{}) {
+	if u := h.Unsettled; h.Format == formatStated && u.Messages == 0 && u.Changes != 0 {
+		lines = append(lines, fmt.Sprintf("Not proven: edits, votes and other changes that have no place in the chat's order yet: %d.", u.Changes))
+	} else if u != (Unsettled{}) {
 		lines = append(lines, fmt.Sprintf("This file leaves out what has no place in the chat's order yet, and so cannot be proven. Messages: %d. Edits, votes and other changes: %d.", u.Messages, u.Changes))
 	}
 	if h.Beyond != 0 {

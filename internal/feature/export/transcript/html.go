@@ -3,8 +3,10 @@ package transcript
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,9 +19,9 @@ const (
 	dataEnd   = "</script>\n"
 )
 
-// WriteHTML writes the transcript as one page, which loads and runs nothing.
+// WriteHTML writes the transcript as one page, which runs nothing, and loads only the files of its archive.
 func (m *Transcript) WriteHTML(to io.Writer) error {
-	_, err := io.Copy(to, &shown{of: m})
+	_, err := io.Copy(to, newShown(m))
 	if err == nil {
 		err = m.WriteJSON(to)
 	}
@@ -34,25 +36,59 @@ func (m *Transcript) HTML() []byte { return written(m.WriteHTML) }
 
 // shown is a reader of the visible HTML of a transcript, up to its data block. It renders one entry at a time.
 type shown struct {
-	of   *Transcript
-	next int // 0 is the head, then come the entries and the foot
-	made htmlBuffer
+	of       *Transcript
+	past     *json.Decoder    // the imported messages that are still to be rendered
+	rows     []row            // likewise
+	anchored []*StatedMessage // likewise, by position
+	position uint64           // of the last message that was rendered
+	made     htmlBuffer
+	err      error // io.EOF after the foot
+}
+
+func newShown(m *Transcript) *shown {
+	s := &shown{of: m, past: json.NewDecoder(m.stated.past.open()), rows: m.rows, position: m.Position}
+	s.anchored = slices.SortedStableFunc(slices.Values(m.stated.anchored), func(a, b *StatedMessage) int { return cmp.Compare(a.After, b.After) })
+	s.made.head(m)
+	return s
 }
 
 // Read implements io.Reader.
 func (s *shown) Read(p []byte) (int, error) {
-	for m := s.of; s.made.Len() < len(p) && s.next <= len(m.rows)+1; s.next++ {
-		switch s.next {
-		case 0:
-			s.made.head(m)
-		case len(m.rows) + 1:
-			s.made.foot(m)
-			s.made.write(dataBegin)
-		default:
-			s.made.entry(m.article(m.rows[s.next-1]))
-		}
+	for s.made.Len() < len(p) && s.err == nil {
+		s.err = s.renderNext()
+	}
+	if s.made.Len() == 0 {
+		return 0, s.err
 	}
 	return s.made.Read(p)
+}
+
+func (s *shown) renderNext() error {
+	switch m := s.of; {
+	case s.past.More():
+		var l statementLine
+		if err := s.past.Decode(&l); err != nil {
+			return err
+		}
+		s.made.stated(m, l.Statement.Message)
+	case len(s.anchored) > 0 && (len(s.rows) == 0 || s.anchored[0].After <= s.position):
+		s.made.stated(m, s.anchored[0])
+		s.anchored = s.anchored[1:]
+	case len(s.rows) > 0:
+		if v := s.rows[0].message; v != nil {
+			s.position = max(s.position, v.Position)
+		}
+		s.made.entry(m.article(s.rows[0]))
+		s.rows = s.rows[1:]
+	default:
+		for _, v := range m.stated.unsettled {
+			s.made.stated(m, v)
+		}
+		s.made.foot(m)
+		s.made.write(dataBegin)
+		return io.EOF
+	}
+	return nil
 }
 
 // article is an entry as the page has it.
@@ -61,6 +97,8 @@ type article struct {
 	Choices   []choice
 	Reactions []reaction
 	Answered  string
+	Quote     *Quote // in place of Answered, if the target is not proven
+	Saved     []File
 	Changes   []demes.ChangeView
 }
 
@@ -68,9 +106,21 @@ func (m *Transcript) article(r row) *article {
 	one := &article{Message: r.message, Changes: r.changes}
 	if r.message != nil {
 		one.Choices, one.Reactions = m.choices(r.message), m.reactions(r.message)
-		_, one.Answered = m.replyTarget(r.message)
+		m.setReply(one)
+		if len(one.Files) > 0 {
+			one.Saved = m.stated.files[one.ID.String()]
+		}
 	}
 	return one
+}
+
+// setReply fills in what an article replies to. A stated quote never replaces a proven one.
+func (m *Transcript) setReply(a *article) {
+	position, words := m.replyTarget(a.Message)
+	a.Answered = words
+	if position == 0 && words != "" {
+		a.Quote = m.stated.quotes[a.replyTo]
+	}
 }
 
 // markup is HTML from this file. Only a constant converts to it implicitly, so a user's text cannot become one.
@@ -112,7 +162,11 @@ footer { margin-top: 2rem; color: #55645c; }
 `
 
 func (b *htmlBuffer) head(m *Transcript) {
-	b.write(pageHead, m.Title, m.Title)
+	head := markup(pageHead)
+	if m.Format == formatStated {
+		head = statedHead
+	}
+	b.write(head, m.Title, m.Title)
 	for _, gap := range m.Gaps() {
 		b.write("<p><b>%s</b></p>\n", gap)
 	}
@@ -123,6 +177,7 @@ func (b *htmlBuffer) entry(a *article) {
 		b.write("<article>\n")
 		b.messageHeader(a)
 		b.messageBody(a)
+		b.statedFiles(a.Saved)
 		b.write("</article>\n")
 	}
 	for _, change := range a.Changes {
@@ -139,11 +194,16 @@ func (b *htmlBuffer) messageHeader(a *article) {
 	if a.Edited {
 		b.write(" · edited")
 	}
+	if a.SharesImport {
+		b.write(" · shared an imported chat")
+	}
 	if a.Void != "" {
 		b.write(" · had no effect")
 	}
 	b.write("</header>\n")
-	if a.Answered != "" {
+	if a.Quote != nil {
+		b.write("<header class=\"unproven\">In reply to a message that is not proven, <bdi>%s: %s</bdi></header>\n", a.Quote.Author, a.Quote.Text)
+	} else if a.Answered != "" {
 		b.write("<header>In reply to <bdi>%s</bdi></header>\n", a.Answered)
 	}
 }
@@ -179,6 +239,9 @@ func (b *htmlBuffer) messageBody(a *article) {
 
 func (b *htmlBuffer) foot(m *Transcript) {
 	b.write("<footer>\n")
+	if m.HasStatements() {
+		b.write("<p>No signature covers the parts in dashed frames. Anybody can have written or changed them.</p>\n")
+	}
 	if len(m.Signers) > 0 {
 		b.write("<p>Signed as complete and unchanged:</p>\n<ul>\n")
 		for _, s := range m.Signers {

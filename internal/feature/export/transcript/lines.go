@@ -69,7 +69,7 @@ func (v *values) read(keep bool) (*Transcript, error) {
 		err = json.Unmarshal(raw, &header)
 	}
 	switch {
-	case header.Format > formatFull:
+	case header.Format > formatStated:
 		return nil, wire.ErrNewer
 	case errors.Is(err, ErrCutOff):
 		return nil, err
@@ -86,6 +86,9 @@ func (v *values) read(keep bool) (*Transcript, error) {
 		line, p, err := v.entry(m)
 		if err != nil {
 			return nil, err
+		}
+		if line == nil {
+			continue
 		}
 		said.record(m, line, &p)
 		if keep {
@@ -153,11 +156,15 @@ func (v *values) more() bool {
 	return v.inList || skipSpace(bufio.NewReaderSize(v.Buffered(), 16)) == '{'
 }
 
-// entry verifies the next entry, and returns it as it is written.
+// entry verifies the next entry, and returns it as it is written. For a statement, it returns nil.
 func (v *values) entry(m *Transcript) (raw []byte, p Proof, err error) {
 	if raw, err = v.next(); errors.Is(err, ErrCutOff) || errors.Is(err, ErrTooLarge) {
 		return nil, p, err
 	} else if err == nil {
+		isStatement, invalid := m.readStatement(raw)
+		if isStatement {
+			return nil, p, invalid
+		}
 		p, err = proofIn(raw)
 	}
 	if err != nil {

@@ -48,7 +48,7 @@ func (m *Transcript) Entries() (all []Proof) {
 // Make verifies a part of a chat for a new file. That gets the oldest format that shows all of it.
 // again gives the same entries each time that the file is written, and needs to have only what never changes of them.
 func Make(h Header, entries, again Proofs) (*Transcript, error) {
-	h.Format = formatFull
+	h.Format = formatStated
 	m, err := begin(h)
 	if err != nil {
 		return nil, err
@@ -65,8 +65,12 @@ func Make(h Header, entries, again Proofs) (*Transcript, error) {
 	}
 	m.proofs = kept.join(again, m.hashes)
 	h.Format = Format
-	if h.fitsFormat() && !m.showsMore {
+	switch {
+	case m.sharesImport:
+	case h.fitsFormat() && !m.showsMore:
 		m.Format = Format
+	default:
+		m.Format = formatFull
 	}
 	return m, m.readSignatures()
 }

@@ -14,20 +14,21 @@ import (
 
 // Message is a message as the file shows it.
 type Message struct {
-	Position  uint64
-	ID        demes.EventID
-	Author    string
-	SentAt    time.Time
-	Text      string
-	Files     []string // their names
-	Hidden    bool     // blacked out, or deleted before the file was made
-	Edited    bool
-	Void      string
-	Poll      *activity.Poll
-	ClosedBy  string // who closed the poll. The file does not prove that they had the right to
-	Unproven  bool   // its files, and what it replies to: see Original
-	replyTo   string // an event id
-	reactions activity.Reactions
+	Position     uint64
+	ID           demes.EventID
+	Author       string
+	SentAt       time.Time
+	Text         string
+	Files        []string // their names
+	Hidden       bool     // blacked out, or deleted before the file was made
+	Edited       bool
+	Void         string
+	Poll         *activity.Poll
+	ClosedBy     string // who closed the poll. The file does not prove that they had the right to
+	Unproven     bool   // its files, and what it replies to: see Original
+	SharesImport bool   // it carries an import, and its caption and file are not shown
+	replyTo      string // an event id
+	reactions    activity.Reactions
 }
 
 // Original is what a message had besides its text. Its proof would show the text that was edited away, so there is none.
@@ -63,7 +64,9 @@ func (m *Transcript) message(e *demes.Event, p *Proof) {
 	v := &Message{ID: e.ID, Author: m.name(e.ID.Device), SentAt: time.UnixMilli(e.SentAt).UTC(), Void: p.Void, Hidden: err != nil}
 	besides := p.Original
 	v.Unproven = besides != nil && m.mayShowMore()
-	if err == nil {
+	if err == nil && m.Format == formatStated && wire.IsImport(p.Plain) {
+		v.SharesImport, m.sharesImport = true, true
+	} else if err == nil {
 		v.Text, v.Poll, besides = said.GetText(), activity.BeginPoll(said.GetActivity()), OriginalOf(said)
 	}
 	if besides != nil {
@@ -127,19 +130,24 @@ const maxQuote = 80
 // replyTarget returns the position of the message that v replies to, and a description of it. The position is 0 if
 // the file does not have that message. The description is empty if v is no reply.
 func (m *Transcript) replyTarget(v *Message) (position uint64, words string) {
+	if v.replyTo == "" {
+		return 0, ""
+	}
 	id, _ := demes.ParseEventID(v.replyTo)
 	to := m.ids[id]
-	switch {
-	case v.replyTo == "":
-		return 0, ""
-	case to == nil || to.Position == 0:
+	if to == nil || to.Position == 0 {
 		return 0, "a message that is not in this file"
 	}
-	quote := []rune(cmp.Or(to.Text, strings.Join(to.Files, ", "), "…"))
+	return to.Position, fmt.Sprintf("%d, %s: %s", to.Position, to.Author, excerpt(cmp.Or(to.Text, strings.Join(to.Files, ", "))))
+}
+
+// excerpt returns the beginning of a text, on one line.
+func excerpt(text string) string {
+	quote := []rune(cmp.Or(text, "…"))
 	if len(quote) > maxQuote {
 		quote = append(quote[:maxQuote], '…')
 	}
-	return to.Position, fmt.Sprintf("%d, %s: %s", to.Position, to.Author, strings.Join(strings.Fields(string(quote)), " "))
+	return strings.Join(strings.Fields(string(quote)), " ")
 }
 
 // reaction is an emoji with the people who have given it.

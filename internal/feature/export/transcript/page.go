@@ -49,7 +49,7 @@ func readPage(text *bufio.Reader, keep bool) (*Transcript, error) {
 		return m, err
 	}
 	end := found.readEnd(values.rest())
-	want, _, _ := digestPage(&shown{of: m}) // a page that cannot be read matches none
+	want, _, _ := digestPage(newShown(m)) // a page that cannot be read matches none
 	switch {
 	case !bytes.Equal(found.words.Sum(nil), want.words.Sum(nil)):
 		return m, errShown

@@ -9,6 +9,8 @@
 //
 // Members who are online when the file is made can sign the whole part: see confirm.go.
 //
+// What the chat shows besides its log is in the file without proof: see statements.go and archive.go.
+//
 // What people read in the file is computed from the proof. Verify computes it again and compares
 // the two, so the text cannot say one thing and the proof another. It overlooks only what saving
 // does to a file and no reader sees: see lines.go and page.go.
@@ -32,8 +34,9 @@ const MaxEntries = 1_000_000
 // Format is the file version that every release verifies. A file that needs more fields gets the next version:
 // earlier releases then ask for an update, and do not report it as altered.
 const (
-	Format     = 1
-	formatFull = 2
+	Format       = 1
+	formatFull   = 2
+	formatStated = 3 // with statements, or a message that shares an import
 )
 
 // Proof is an entry of the log, as it was signed.
@@ -80,7 +83,7 @@ type Header struct {
 
 // fitsFormat reports whether a header uses only the fields that its format version defines.
 func (h *Header) fitsFormat() bool {
-	if h.Format == formatFull {
+	if h.Format == formatFull || h.Format == formatStated {
 		return true
 	}
 	return h.Format == Format && h.Last == 0 && len(h.Gaps()) == 0
@@ -103,6 +106,8 @@ type Transcript struct {
 	Vouched  map[demes.DeviceID]uint64 // up to which message each author has signed the order
 	Signers  []Signer
 
+	stated          statements
+	sharesImport    bool // some message does
 	showsMore       bool // than Format can
 	hasNewer        bool // some content is genuine, and a newer release may show more of it
 	chat            demes.ChatID

@@ -41,14 +41,30 @@ var errShown = errors.New("the text that people see was changed: the proof says 
 // Check verifies a file in memory, as Verify does, and keeps its proofs.
 func Check(file []byte) (*Transcript, error) { return verify(bytes.NewReader(file), true) }
 
-// Verify reads and verifies a file of either kind, however it was saved. It stops at the first
+// Verify reads and verifies a file of any kind, however it was saved. It stops at the first
 // entry that is wrong. Problem explains its errors. It keeps what the entries show, and not their proofs.
 func Verify(file io.Reader) (*Transcript, error) { return verify(file, false) }
 
 func verify(file io.Reader, keep bool) (*Transcript, error) {
+	buffered := bufio.NewReader(file)
+	magic, err := buffered.Peek(len(zipMagic))
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, fmt.Errorf("%w: %w", ErrUnread, err)
+	}
+	if string(magic) != zipMagic {
+		return verifyText(buffered, keep, readLines)
+	}
+	archive, err := openArchive(file, buffered)
+	if err != nil {
+		return nil, err
+	}
+	return verifyArchive(archive, keep)
+}
+
+// verifyText verifies a page, or with read a file that begins like JSON.
+func verifyText(file io.Reader, keep bool, read func(*bufio.Reader, bool) (*Transcript, error)) (*Transcript, error) {
 	source := &source{from: plaintext.NewReader(file), left: MaxFile}
 	text := bufio.NewReader(source)
-	read := readLines
 	switch first := skipSpace(text); {
 	case first == '<':
 		read = readPage
@@ -77,10 +93,10 @@ func Problem(err error) *demes.Error {
 		return demes.Problem(demes.CodeNeedsUpdate, "This file needs a newer version of DeMes",
 			"It was not checked: it may be genuine or not. Update DeMes, and try again.")
 	}
-	for _, cause := range []error{ErrNoExport, ErrCutOff, ErrTooLarge, ErrRestyled, ErrEncoding, ErrUnread} {
+	for _, cause := range []error{ErrNoExport, ErrCutOff, ErrTooLarge, ErrRestyled, ErrEncoding, ErrUnread, errLargeStream} {
 		if errors.Is(err, cause) {
 			return demes.Problem(demes.CodeBadInput, "This file cannot be checked: "+err.Error(),
-				"Do not rely on it. Use the .html or .jsonl file as DeMes saved it, or ask for a new export.")
+				"Do not rely on it. Use the .zip, .html or .jsonl file as DeMes saved it, or ask for a new export.")
 		}
 	}
 	return demes.Problem(demes.CodeBadInput, "This file is not as it was: "+err.Error(), "Ask for the original, or for a new export.")
