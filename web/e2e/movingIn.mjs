@@ -4,6 +4,7 @@ import { archiveOf } from './archive.mjs'
 import { axe } from './axe.mjs'
 import { member, until } from './member.mjs'
 import { chatIn, composer, log, row } from './page.mjs'
+import { saveChat } from './savedChat.mjs'
 
 const PICTURE = Buffer.from('R0lGODlhAQABAIAAAAuAWAAAACwAAAAAAQABAAACAkQBADs=', 'base64')
 /** Its days could be months. */
@@ -75,6 +76,15 @@ export async function movingIn({ browser, nodes, watch, step }) {
   await row(other, 'Found it').waitFor()
   await row(page, 'Found it').getByRole('button', { name: /In reply to Mum Imported/ }).click()
   await log(page).locator('article:focus', { hasText: 'flowerpot' }).waitFor()
+
+  step('movingIn: he saves the chat, which opens from the disk with its past and its photo')
+  const file = await saveChat(other)
+  const saved = await other.context().newPage()
+  await saved.goto(`file://${file}`)
+  await saved.getByText(/^In reply to a message that is not proven, Mum: .*flowerpot/).scrollIntoViewIfNeeded()
+  await saved.locator('.unproven img').evaluate((photo) => photo.decode())
+  if (process.env.SHOTS) await saved.screenshot({ path: `${process.env.SHOTS}/saved-past.png` })
+  await saved.close()
 
   step('movingIn: she scrolls from there to the present')
   await until('the list has reached the reply', async () => {
