@@ -52,7 +52,7 @@ check_page() {
   need page
   cd web
   npm run check
-  npm run build
+  npx vite build # npm run build would check the types again
   offline npm test -- --maxWorkers=2 --reporter=default --reporter=json --outputFile.json="$work/results/${step}-page.vitest.json"
 }
 
