@@ -29,6 +29,9 @@ func (n *Node) Storage(context.Context) (demes.StorageView, error) {
 	if disk, is := n.store.(onDisk); is {
 		v.Database, _ = disk.Usage()
 	}
+	if backed, is := n.store.(interface{ ReservedBytes() int64 }); is {
+		v.Database += backed.ReservedBytes()
+	}
 	v.Total = v.Used + v.Imports + v.Database
 	return v, err
 }

@@ -122,7 +122,7 @@ only files that you open. Files that are here stay.`,
 		}
 		t.PrintResultTable(view, [][]string{
 			{"files", humanparse.SizeText(view.Used)}, {"limit", humanparse.SizeText(view.Limit)},
-			{"imports", humanparse.SizeText(view.Imports)}, {"database", humanparse.SizeText(view.Database)},
+			{"imports", humanparse.SizeText(view.Imports)}, {"database, with its reserve", humanparse.SizeText(view.Database)},
 			{"total", humanparse.SizeText(max(view.Total, view.Used))}, // an older node reports no total
 			{"free on the disk", humanparse.SizeText(view.Free)},
 		})

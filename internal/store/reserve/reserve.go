@@ -121,6 +121,18 @@ type Store struct {
 // Back returns a store whose writes can use the reserve.
 func (r *Reserve) Back(s *store.Store) Store { return Store{s, r} }
 
+// ReservedBytes returns how much space is set aside now.
+func (s Store) ReservedBytes() int64 {
+	if s.reserve == nil {
+		return 0
+	}
+	file, err := os.Stat(s.reserve.path)
+	if err != nil {
+		return 0
+	}
+	return file.Size()
+}
+
 // Commit retries on a full disk.
 func (s Store) Commit(batches []*journal.Batch) error {
 	return s.reserve.try(func() error { return s.Store.Commit(batches) })

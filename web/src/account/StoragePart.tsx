@@ -26,7 +26,7 @@ export function StoragePart() {
     <section className="account-part" aria-labelledby={`${id}-title`}>
       <h3 id={`${id}-title`}>{t('Files on this device')}</h3>
       <p>{t('Files take {used}. {free} are free.', { used: sizeText(storage.used), free: sizeText(storage.free) })}</p>
-      <p>{t('Imported chats take {imports}, and messages {database}. That is {total} in all.', { imports: sizeText(imports), database: sizeText(database), total: sizeText(total) })}</p>
+      <p>{t('Imported chats take {imports}, and messages with their spare room {database}. That is {total} in all.', { imports: sizeText(imports), database: sizeText(database), total: sizeText(total) })}</p>
       <div className="field">
         <label htmlFor={id}>{t('Files can take up to')}</label>
         <select id={id} className="input" value={storage.limit} disabled={busy} onChange={(event) => change(Number(event.target.value))}>

@@ -33,7 +33,7 @@ export const files = {
   'Copies of large files': ['Kopien großer Dateien', 'نسخه‌های فایل‌های بزرگ'],
   'How many devices keep each file larger than 5 MB. Every device keeps the smaller ones.': ['So viele Geräte der Mitglieder behalten eine Datei mit mehr als 5 MB. Kleinere Dateien sind auf allen.', 'فایل‌های بزرگ‌تر از ۵ مگابایت روی این تعداد از دستگاه‌های اعضا نگه داشته می‌شوند. فایل‌های کوچک‌تر روی همه هستند.'],
   'Files on this device': ['Dateien auf diesem Gerät', 'فایل‌ها روی این دستگاه'],
-  'Imported chats take {imports}, and messages {database}. That is {total} in all.': ['Importierte Chats belegen {imports} und Nachrichten {database}. Insgesamt sind es {total}.', 'گفتگوهای واردشده {imports} و پیام‌ها {database} جا گرفته‌اند. روی هم {total} می‌شود.'],
+  'Imported chats take {imports}, and messages with their spare room {database}. That is {total} in all.': ['Importierte Chats belegen {imports} und Nachrichten mit ihrer Reserve {database}. Insgesamt sind es {total}.', 'گفتگوهای واردشده {imports} و پیام‌ها با فضای ذخیره‌شان {database} جا گرفته‌اند. روی هم {total} می‌شود.'],
   'Files take {used}. {free} are free.': ['Dateien belegen {used}. {free} sind frei.', 'فایل‌ها {used} جا گرفته‌اند. {free} خالی است.'],
   'Files can take up to': ['Dateien dürfen höchstens belegen', 'فایل‌ها حداکثر می‌توانند بگیرند'],
   'After that, this device only fetches files that you open. Nothing is deleted.': ['Danach holt dieses Gerät nur noch Dateien, die du öffnest. Nichts wird gelöscht.', 'پس از آن، این دستگاه فقط فایل‌هایی را که باز می‌کنید می‌گیرد. چیزی حذف نمی‌شود.'],
