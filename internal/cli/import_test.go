@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"os"
 	"regexp"
 	"strings"
@@ -54,7 +55,9 @@ func TestTheShellNamesHowManyMessagesItErasesOrHandsOver(t *testing.T) {
 		s.must(os.WriteFile("later.txt", []byte(first+"20/03/2024, 10:02 - Dad: three\n"), 0o600))
 		s.run("chat", "import", "first.txt")
 		s.run("chat", "settings", "--disappear", "1h")
-		s.wantShown("chat imports share", "all 2 imported messages disappear")
+		s.wantShown("chat imports share", "all 2 imported messages disappear", "This sends all 2")
+		s.wantShown("tail --once", "[shared an imported chat")
+		s.wantShown("chat import first.txt --dry-run", "imported already")
 		s.run("chat", "import", "later.txt")
 		s.rest()
 		s.wantShown("invite", "This link shares 2 imported messages")
@@ -62,7 +65,7 @@ func TestTheShellNamesHowManyMessagesItErasesOrHandsOver(t *testing.T) {
 		s.wantShown("chat delete", "3 of them imported")
 
 		carrier := regexp.MustCompile(`"message":"([^"]+)"`).FindStringSubmatch(s.run("chat", "imports", "--json"))[1]
-		containsAll(t, s.tell("y\n", "message", "delete", carrier), "Delete all 2 imported messages for everybody? 2 of them stay here")
+		containsAll(t, s.run("message", "delete", carrier), "This deletes all 2 imported messages for everybody. 2 of them stay here")
 		s.wantShown("chat imports show", "Mum: one", "Dad: three")
 		s.run("message", "star", regexp.MustCompile(`imported (\w+/1)`).FindStringSubmatch(s.run("search", "one"))[1])
 		s.wantShown("message stars", "Mum: one")
@@ -70,6 +73,10 @@ func TestTheShellNamesHowManyMessagesItErasesOrHandsOver(t *testing.T) {
 		s.wantShown("chat imports me Gran", "Nobody in the imports", "exit 1")
 		s.run("chat", "imports", "me", "dad")
 		s.wantShown("chats --json", `"past_name":"Dad"`)
+
+		s.ann.Found("Geese")
+		s.run("chat", "import", "first.txt", "--share", "-c", "Geese")
+		s.wantShown("member add Bo -c Geese", "2 of them imported")
 	})
 }
 
@@ -92,4 +99,21 @@ func TestPlacesFoldersAndLaterMessagesFromTheShell(t *testing.T) {
 		s.run("chat", "folder", strings.Repeat("ä", demes.MaxFolder))
 		s.wantShown("chats --folder "+strings.Repeat("Ä", demes.MaxFolder), "Ducks", "FOLDER")
 	})
+}
+
+func TestStorageCountsTheWholeDataFolder(t *testing.T) {
+	dir := t.TempDir()
+	startServer(t, dir, "run", "--port", "0")
+	var onDisk int64
+	files, _ := os.ReadDir(dir)
+	for _, file := range files {
+		if info, err := file.Info(); err == nil {
+			onDisk += info.Size()
+		}
+	}
+	var v demes.StorageView
+	err := json.Unmarshal([]byte(command1(t, dir, []string{"node", "storage", "--json"}, "")), &v)
+	if err != nil || v.Total < onDisk*3/4 { // the write-ahead log may have shrunk since
+		t.Errorf("it counts %d of %d bytes: %v", v.Total, onDisk, err)
+	}
 }

@@ -221,7 +221,9 @@ func summary(v demes.ImportView, withLines bool) string {
 	if more := len(v.Authors) - maxShownPeople; more > 0 {
 		line("", "and %d more", more)
 	}
-	if v.Known > 0 {
+	if v.Existing {
+		line("Known", "all of them are imported already")
+	} else if v.Known > 0 {
 		line("Known", "%d more are in an earlier import", v.Known)
 	}
 	if v.Missing > 0 {

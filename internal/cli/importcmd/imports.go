@@ -100,9 +100,7 @@ func share(ctx context.Context, t *task.Task, one demes.ImportView) error {
 	}
 	if one.Message == "" {
 		warnOfTimer(t, one)
-	}
-	if one.Message == "" && t.IsInteractive() {
-		if yes, err := t.Confirm(ctx, fmt.Sprintf("Send all %d imported messages to the members?", task.WholeOf(one).Messages)); err != nil || !yes {
+		if yes, err := t.ConfirmHandOver(ctx, fmt.Sprintf("This sends all %d imported messages to the members.", task.WholeOf(one).Messages)); err != nil || !yes {
 			return err
 		}
 	}

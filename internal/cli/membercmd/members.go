@@ -77,6 +77,7 @@ see earlier messages depends on demes chat settings, unless you add --history.`,
 		Args: cmdline.NeedsAtLeast("a name"),
 	}
 	command.Flags().BoolVar(&history, "history", false, "let them read everybody's earlier messages")
+	p.AddYesFlag(command)
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
 		people, err := t.FindPeople(ctx, t.Args)
 		if err != nil {
@@ -85,9 +86,29 @@ see earlier messages depends on demes chat settings, unless you add --history.`,
 		body := map[string]any{"accounts": people}
 		if command.Flags().Changed("history") {
 			body["history"] = history
+		} else {
+			history = t.Chat.Settings.History
+		}
+		if sure, err := confirmEarlierMessages(ctx, t, history); err != nil || !sure {
+			return err
 		}
 		return t.Node.Call(ctx, "POST", t.InChat("members"), body, nil)
 	})
+}
+
+// confirmEarlierMessages names how many messages people get when they are added, if those are many or imported.
+func confirmEarlierMessages(ctx context.Context, t *task.Task, withHistory bool) (bool, error) {
+	_, imported := t.CountImported(ctx)
+	seesAll := withHistory || t.Chat.NextSeesAll
+	switch extent := t.Extent(imported); {
+	case seesAll && imported > 0:
+		return t.ConfirmHandOver(ctx, "They get the chat's earlier messages."+extent)
+	case seesAll && extent != "":
+		t.Announce("They get the chat's earlier messages." + extent)
+	case imported > 0 && !t.Chat.Settings.WithoutPast:
+		return t.ConfirmHandOver(ctx, fmt.Sprintf("They get %d imported messages.", imported))
+	}
+	return true, nil
 }
 
 // presence says whether a member is online, or when this device last saw it online.

@@ -62,6 +62,26 @@ func (t *Task) ConfirmImportDeletion(ctx context.Context, v demes.ImportView, he
 	}
 	if v.Elsewhere > 0 {
 		rest = fmt.Sprintf(" %d of them stay here, because another import has them.", v.Elsewhere)
+		if v.Message != "" && !here {
+			rest += " The others keep them only if that is shared."
+		}
 	}
-	return t.ConfirmUnlessScript(ctx, fmt.Sprintf("Delete %s %s?%s", what, where, rest))
+	t.Announce(fmt.Sprintf("This deletes %s %s.%s", what, where, rest))
+	return t.ConfirmUnlessScript(ctx, "Delete them?")
+}
+
+// Announce says what a command is about to do. A script, which is not asked, gets it too.
+func (t *Task) Announce(sentence string) {
+	if !t.JSON {
+		t.Say(sentence)
+	}
+}
+
+// ConfirmHandOver announces that messages are handed over, and asks on a terminal.
+func (t *Task) ConfirmHandOver(ctx context.Context, sentence string) (bool, error) {
+	t.Announce(sentence)
+	if !t.IsInteractive() {
+		return true, nil
+	}
+	return t.Confirm(ctx, "Go on?")
 }

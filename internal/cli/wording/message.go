@@ -74,6 +74,8 @@ func WholeText(m demes.MessageView) string {
 		return strings.TrimSpace(fmt.Sprintf("[%s; this device does not have what is in it] %s", m.App.Name, m.Text))
 	case m.App != nil:
 		return strings.Join(strings.Fields(fmt.Sprintf("[%s %s] %s", m.App.Name, m.App.Summary, m.Text)), " ")
+	case len(m.Files) == 1 && m.Files[0].Type == demes.ImportType:
+		return "[shared an imported chat: see demes chat imports]"
 	case len(m.Files) > 0:
 		text := ""
 		for _, f := range m.Files {

@@ -111,5 +111,8 @@ func TestAMemberSaysWhichNameIsTheirs(t *testing.T) {
 		}
 		w.imports(w.bo, strings.ReplaceAll(hatWithoutMedia+"25/03/2024, 09:00 - Ben: bye\n", "Ben", "Ben Ek"), demes.NewImport{})
 		w.wantPast(w.bo, "look MISSING >hat >bye")
+		if name := w.past(w.bo, demes.PastQuery{Limit: 1}).Messages[0].Author.Name; name != "Ben" {
+			t.Errorf("Ben's last message is by %s", name)
+		}
 	})
 }

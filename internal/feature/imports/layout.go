@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -14,7 +15,7 @@ type layout struct {
 	rows     []row
 	appended []block // the imports that follow the rows unmerged
 	length   int
-	names    merge.Names
+	renames  map[string]string // to the first name of each person who has several
 
 	devices []demes.DeviceID         // by origin. Each source is the origin with its index; deleted imports follow
 	origins map[demes.DeviceID]int32 // the inverse
@@ -80,6 +81,9 @@ func (l *layout) shown(source, number int) (_ row, isShown bool) {
 	return r, int(r.source) == source
 }
 
+// nameOf returns the name under which a person is shown.
+func (l *layout) nameOf(name string) string { return cmp.Or(l.renames[name], name) }
+
 func (l *layout) idOf(r row) demes.EventID {
 	return demes.EventID{Device: l.devices[r.id.Origin], Seq: uint64(r.id.Number)}
 }
@@ -138,7 +142,7 @@ func (b *layoutBuilder) add(source int, o parse.Outline) {
 // build returns the layout. Sources that were not added are appended, without their repeats.
 func (b *layoutBuilder) build() *layout {
 	l := &layout{
-		rows: make([]row, len(b.list.Order)), length: len(b.list.Order), names: b.list.Names, origins: map[demes.DeviceID]int32{},
+		rows: make([]row, len(b.list.Order)), length: len(b.list.Order), renames: b.renames(), origins: map[demes.DeviceID]int32{},
 		offsets: make([][]int32, len(b.sources)), kept: map[parse.Ref]int32{}, unique: make([]int, len(b.sources)),
 	}
 	for i, origin := range b.origins.all {
@@ -167,6 +171,19 @@ func (b *layoutBuilder) build() *layout {
 		l.assignIDs(source, was)
 	}
 	return l
+}
+
+func (b *layoutBuilder) renames() map[string]string {
+	if len(b.list.Names) == 0 {
+		return nil
+	}
+	var names []string
+	for _, one := range b.sources {
+		for _, author := range one.Whole.Authors {
+			names = append(names, author.Name)
+		}
+	}
+	return b.list.Names.Renames(names)
 }
 
 // assignIDs gives the messages of a source their ids, unless an earlier source has. A message keeps the id that it had,

@@ -47,7 +47,8 @@ func (im *Imports) pastFrom(ctx context.Context, chat demes.ChatID, all []item) 
 	}
 	for _, one := range p.sources {
 		for _, author := range one.Whole.Authors {
-			p.members[author.Name] = cmp.Or(p.members[author.Name], author.Account)
+			name := p.nameOf(author.Name)
+			p.members[name] = cmp.Or(p.members[name], author.Account)
 		}
 	}
 	current, err := im.node.Chat(ctx, chat)

@@ -153,11 +153,12 @@ func (p *past) indexQuery(one item, q demes.SearchQuery, words, name tokenize.Qu
 	}
 	var authors []string
 	for _, author := range one.Whole.Authors {
-		isMember := p.members[author.Name] == q.From
+		shown := p.nameOf(author.Name)
+		isMember := p.members[shown] == q.From
 		if q.From == p.me {
-			isMember = p.isMine(author.Name)
+			isMember = p.isMine(shown)
 		}
-		if isMember || len(name.Find(author.Name)) > 0 {
+		if isMember || len(name.Find(shown)) > 0 {
 			authors = append(authors, authorTag(author.Name))
 		}
 	}

@@ -22,10 +22,10 @@ func authorID(name string) demes.DeviceID {
 	return sha256.Sum256([]byte("DeMes imported author\x00" + name))
 }
 
-// isMine reports whether a name is the user's.
+// isMine reports whether a shown name is the user's.
 func (p *past) isMine(name string) bool {
 	if p.myName != "" {
-		return p.names.IsSamePerson(name, p.myName)
+		return name == p.nameOf(p.myName)
 	}
 	return p.members[name] == p.me
 }
@@ -33,6 +33,7 @@ func (p *past) isMine(name string) bool {
 // view returns an imported message in the form of the chat's own. Its author has no account, since nothing is signed.
 func (p *past) view(at row, m demes.ImportedMessage) demes.MessageView {
 	v := &p.sources[at.source]
+	m.Name = p.nameOf(m.Name)
 	out := demes.MessageView{
 		ID: p.idOf(at).String(), Chat: p.chat.String(), Author: demes.Peer{Device: authorID(m.Name).String(), Name: m.Name},
 		Text: shownText(v.Source, m.Text), SentAt: m.SentAt.Add(time.Duration(at.shift) * time.Minute), State: demes.StateSettled, Mine: p.isMine(m.Name),

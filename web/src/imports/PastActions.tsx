@@ -49,6 +49,7 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
       >
         {past.problem === undefined && <p><strong>{extent(past)}</strong></p>}
         {past.elsewhere !== undefined && <p>{t('Another import has {n} of them too. These stay on this device.', { n: past.elsewhere })}</p>}
+        {past.elsewhere !== undefined && forAll && <p>{t('The others keep them only if that import is shared.')}</p>}
         {mayAll && <label className="check"><input type="checkbox" checked={wantsAll} onChange={(event) => setWantsAll(event.target.checked)} /> {t('Delete for everyone')}</label>}
       </ConfirmDialog>
     </div>

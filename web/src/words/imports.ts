@@ -76,6 +76,7 @@ export const imports = {
   ],
   'The imported chat was not shared.': ['Der importierte Chat wurde nicht geteilt.', 'گفتگوی واردشده هم‌رسانی نشد.'],
   'Another import has {n} of them too. These stay on this device.': ['Ein anderer Import hat {n} davon auch. Diese bleiben auf diesem Gerät.', '{n} پیام از آن‌ها در گفتگوی واردشدهٔ دیگری هم هست و روی این دستگاه می‌ماند.'],
+  'The others keep them only if that import is shared.': ['Die anderen behalten sie nur, wenn jener Import geteilt ist.', 'دیگران فقط در صورتی آن‌ها را نگه می‌دارند که آن گفتگو هم‌رسانی شده باشد.'],
   'About {n} messages': ['Etwa {n} Nachrichten', 'حدود {n} پیام'],
   'This is me…': ['Das bin ich…', 'این من هستم…'],
   'Which name is yours?': ['Welcher Name ist deiner?', 'کدام نام مال شماست؟'],

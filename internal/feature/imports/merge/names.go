@@ -3,9 +3,16 @@ package merge
 // Names knows which names of several exports are one person's. It maps the hash of a name to that of the first one.
 type Names map[uint64]uint64
 
-// IsSamePerson reports whether two names are equal, or stand over the same messages in two exports.
-func (n Names) IsSamePerson(a, b string) bool {
-	return a == b || len(n) > 0 && n.first(hashText(a)) == n.first(hashText(b))
+// Renames maps those of the given names that are not their person's first one to that.
+func (n Names) Renames(names []string) map[string]string {
+	byHash, renames := map[uint64]string{}, map[string]string{}
+	for _, name := range names {
+		byHash[hashText(name)] = name
+	}
+	for later, first := range n {
+		renames[byHash[later]] = byHash[first]
+	}
+	return renames
 }
 
 func (n Names) first(name uint64) uint64 {

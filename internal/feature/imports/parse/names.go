@@ -27,6 +27,27 @@ func cutName(text string) (name, rest string, found bool) {
 	return name, strings.TrimPrefix(text[at+1:], " "), !isInQuotes && utf8.RuneCountInString(name) <= maxName
 }
 
+// titleWithColon returns the name before an iPhone's line about encryption, if that name has a colon. The line's mark
+// shows where it ends.
+func titleWithColon(first record, l *language) string {
+	for _, mark := range []string{leftToRight, rightToLeft} {
+		title, greeting, found := strings.Cut(first.rest, ": "+mark)
+		isGreeting := l.isGreeting(greeting) || opensChat(first, mark+greeting)
+		if found && isGreeting && strings.Contains(title, ": ") && !strings.Contains(title, "\n") {
+			return title
+		}
+	}
+	return ""
+}
+
+// cutAuthor is like cutName, and knows the chat's title.
+func (w *whatsApp) cutAuthor(text string) (name, rest string, found bool) {
+	if rest, isUnderTitle := strings.CutPrefix(text, w.title+": "); isUnderTitle && w.title != "" {
+		return w.title, rest, true
+	}
+	return cutName(text)
+}
+
 // maxNameRest is the longest part of a name after its colon, in bytes.
 const maxNameRest = 40
 

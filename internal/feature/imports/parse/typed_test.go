@@ -24,7 +24,7 @@ var phones = []phone{
 	{"2006-01-02 15:04 - ", "Meddelanden och samtal är komplett krypterade.", "Ana lade till Cy", "<Media har utelämnats>", ""},
 	{"[02.01.06, 15:04:05] ", "Ana: \u200eMessages and calls are end-to-end encrypted.", "Cy: ^Ana added Cy|~\u202fDi: ^~\u202fDi left|\u202a+1\u00a0555\u202c: ^\u202a+1\u00a0555\u202c was added", "\u200eimage omitted", leftToRight},
 	{"[2/1/2006، 15:04:05] ", "Ana: \u200fالرسائل والمكالمات مشفرة تمامًا", "Cy: \u200f\u200fتغيّر رمز أمانك مع Cy. \u200fانقر هنا", "\u200fلم يتم إدراج الصورة", rightToLeft},
-	{"[02.01.06, 15:04:05] ", "Club: \u200eNachrichten sind Ende-zu-Ende-verschlüsselt.", "Ben: ^Ben hat die Gruppe verlassen.|Cy: ^Du hast Cy entfernt.|Club: ^Du bist jetzt Admin.", "\u200eBild weggelassen", leftToRight},
+	{"[02.01.06, 15:04:05] ", "Trip: Rom: \u200eNachrichten sind Ende-zu-Ende-verschlüsselt.", "Ben: ^Ben hat die Gruppe verlassen.|Cy: ^Du hast Cy entfernt.|Trip: Rom: ^Du bist jetzt Admin.", "\u200eBild weggelassen", leftToRight},
 	{
 		"[2.1.2006, 15.04.05] ", "Kerho: \u200eViestit ja puhelut ovat salattuja. Kukaan keskustelun ulkopuolinen ei voi lukea niitä.",
 		"Cy: ^Cy poistui|Kerho: ^Vaihdoit kuvakkeen|Ben: ^Äänipuhelu. ^Ei vastausta|小明: ^你添加了小明", "\u200ekuva jätetty pois", leftToRight,

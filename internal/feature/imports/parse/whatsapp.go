@@ -16,6 +16,7 @@ type whatsApp struct {
 	readings []demes.DateReading
 	dialect  *dialect
 	longer   map[string]bool // beginnings of names that have a colon
+	title    string          // the first name of an iPhone's file, if it has a colon
 }
 
 // record is a line with a stamp, and the lines that continue it.
@@ -38,7 +39,10 @@ func readWhatsApp(t text, how Reading, has func(file string) bool) (*whatsApp, e
 	w.starts = slices.DeleteFunc(s.candidates, func(c candidate) bool { return c.isText })
 	habits, names := newHabits(s.language, s.shapes[0].end != ' ', has), beginnings{}
 	err = w.records(func(r record) error {
-		if name, body, hasName := cutName(r.rest); hasName && r.stamp != "" {
+		if r.isFirst {
+			w.title = titleWithColon(r, s.language)
+		}
+		if name, body, hasName := w.cutAuthor(r.rest); hasName && r.stamp != "" {
 			habits.add(r, name, body)
 			names.add(name, body)
 		}
@@ -91,7 +95,7 @@ func (w *whatsApp) records(do func(record) error) error {
 func (w *whatsApp) each(do func(entry) error) error {
 	return w.records(func(r record) error {
 		e := entry{leftOut: demes.LeftOutNotice}
-		name, body, hasName := cutName(r.rest)
+		name, body, hasName := w.cutAuthor(r.rest)
 		switch {
 		case r.stamp == "":
 			e.leftOut = demes.LeftOutHeading
