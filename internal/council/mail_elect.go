@@ -162,15 +162,29 @@ func (m *Mail) newestStep() uint64 {
 }
 
 // completesRound reports whether the voters for which hasWaited holds are enough to end a round. They must also be a
-// majority of the settled council, or a voter with an outdated configuration would hurry the others.
+// majority of the settled council, or a voter with an outdated configuration would hurry the others. That is
+// waived while such a voter ignores the candidate, who may need its vote.
 func (m *Mail) completesRound(hasWaited func(id uint64) bool) bool {
 	r, waiting := m.replica, 0
+	if r.mayLead() && m.isCandidateIgnored() {
+		return r.majority(hasWaited)
+	}
 	for _, id := range r.council {
 		if hasWaited(id) {
 			waiting++
 		}
 	}
 	return 2*waiting > len(r.council) && (!r.mayLead() || r.majority(hasWaited))
+}
+
+// isCandidateIgnored reports whether a voter waits for the newest term without answering its candidate. That voter has
+// missed the record which gave the candidate a vote.
+func (m *Mail) isCandidateIgnored() bool {
+	candidate := m.states[m.incumbent()]
+	return candidate.GetRole() == wire.VoterState_CANDIDATE && slices.ContainsFunc(m.voters(), func(id uint64) bool {
+		s := m.states[id]
+		return s.GetAwaitedTerm() == candidate.GetTerm() && s.GetTerm() < candidate.GetTerm()
+	})
 }
 
 // patience returns the round in which a waiting voter campaigns.

@@ -58,13 +58,16 @@ var fewSeeds = []uint64{
 	1400143, // a removed person is invited back with a new device, in a line that is given up
 	1410020, // mail: a pin is decrypted after its unpin, in one turn
 	1410171, // a lying host withholds a commit from one member, who then settles messages of its epoch
+	1500116, // mail: a candidate needs a voter that has missed its addition to the council
+	1500386, // mail: a change of the voters elects a host whom the newest record does not name
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
 var openSeeds = map[string][]uint64{
 	// A user has to act twice. In 101054 and 930084, two members both continue, and then one has to trust or
-	// invite the other. In 100230, one user is asked about two devices. All pass today, by chance.
-	"together, but slowly": {100230, 101054, 101897, 930084},
+	// invite the other. In 100230, one user is asked about two devices. These pass today, by chance. 1500034
+	// fails: one user has to continue, and then to invite another.
+	"together, but slowly": {100230, 101054, 101897, 930084, 1500034},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.

@@ -74,12 +74,13 @@ func (u *catchUp) StepUpToFork(from demes.DeviceID, m *wire.Settled) {
 	}
 }
 
-// leaders tracks the host and the voters along a chain of entries. Each host must have been a voter before, so
-// that no other device can sign an order of its own.
+// leaders tracks the host and the voters along a chain of entries. The last host must have been a voter before, so
+// that no other device can sign an order of its own. An earlier one need not: during a change of the voters, Raft can
+// elect a device that the newest record does not name. Its records name no voters then.
 type leaders struct {
 	host    demes.DeviceID
 	voters  []demes.DeviceID
-	usurped bool // a non-voter made itself host
+	usurped bool // the host is none of the known voters
 }
 
 // applyRecord updates the tracked Raft leader and voters from a log record that announces a new leader. It sets
@@ -90,13 +91,18 @@ func (l *leaders) applyRecord(r *wire.Record) {
 		return
 	}
 	host := wire.Device(r.GetDevice())
-	l.usurped = l.usurped || host != l.host && !slices.Contains(l.voters, host)
-	l.host, l.voters = host, nil
+	if host != l.host {
+		l.host, l.usurped = host, !slices.Contains(l.voters, host)
+	}
+	if l.usurped {
+		return
+	}
+	l.voters = nil
 	for _, d := range body.GetHost().GetCouncil() {
 		l.voters = append(l.voters, wire.Device(d))
 	}
 }
 
 // isLegitimateHost reports whether the given device is the latest host (Raft leader) in the log seen so far, and
-// every new leader up to then was one of the voters.
+// was one of the known voters.
 func (l *leaders) isLegitimateHost(host demes.DeviceID) bool { return l.host == host && !l.usurped }
