@@ -1,5 +1,5 @@
 // `DEMES_BIN=./demes npm run e2e` drives real nodes through their pages, in Chromium, Firefox and WebKit. A missing program or browser is
-// a skip that says so. `npm run e2e -- --only pictures` runs one test, and `--in firefox` one browser of browser.mjs. With both, any
+// a skip that says so. `npm run e2e -- --only pictures,walk` runs some tests, and `--in firefox` one browser of browser.mjs. With both, any
 // test runs in Chromium or Firefox. `--webapp` runs the browser app's tests instead, on the site in DEMES_SITE.
 import { parseArgs, stripVTControlCharacters } from 'node:util'
 import { amends } from './amends.mjs'
@@ -141,7 +141,7 @@ async function passes({ test, kind, name: run }) {
 function chosen() {
   const kinds = Object.keys(plan).filter((kind) => (asked.in ?? kind) === kind)
   return kinds.flatMap((kind) => (asked.only && asked.in && kind !== 'webkit' ? tests : plan[kind])
-    .filter((test) => (asked.only ?? test.name) === test.name)
+    .filter((test) => (asked.only ?? test.name).split(',').includes(test.name))
     .map((test) => ({ test, kind, name: kind === 'chromium' ? test.name : `${test.name}_${kind}` })))
 }
 

@@ -1,5 +1,5 @@
 /** Finds messages in this chat or in all. The hits are beside the chat; on a phone they fill the screen, and a bar steps through them. */
-import { type KeyboardEvent, useEffect, useRef, useState } from 'react'
+import { type KeyboardEvent, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import { useStore } from '../shell/context'
 import { ONE_COLUMN, useMedia } from '../shell/useMedia'
 import { IconButton } from '../ui/Button'
@@ -20,7 +20,7 @@ type PartProps = SearchProps & { search: Hits }
 
 /** F3 steps through the hits, wherever the focus is. */
 function useStepKeys({ hits, step }: Hits): void {
-  useEffect(() => {
+  useLayoutEffect(() => { // so that the key works as soon as the hits are shown
     const pressed = (event: globalThis.KeyboardEvent) => {
       if (event.key !== 'F3' || hits.length === 0) return
       event.preventDefault()
