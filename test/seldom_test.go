@@ -136,8 +136,8 @@ func TestThreePeopleAndAKeeperWhoAreSeldomOnlineTogether(t *testing.T) {
 	}
 	early := filepath.Join(dir, "early.html")
 	for _, out := range []string{cli(t, cy, "export", early), cli(t, cy, "verify", early)} {
-		if !strings.Contains(out, "cannot be proven. Messages: 6. Edits, votes and other changes: 3.") {
-			t.Errorf("the export does not say what it lacks:\n%s", out)
+		if !strings.Contains(out, "messages that have no place in the chat's order yet: 6.") || !strings.Contains(out, "changes that have no place in the chat's order yet: 3.") {
+			t.Errorf("the export does not say what it cannot prove:\n%s", out)
 		}
 	}
 
@@ -151,7 +151,7 @@ func TestThreePeopleAndAKeeperWhoAreSeldomOnlineTogether(t *testing.T) {
 		sees(g, n, "the same after it has settled", func(v demes.ChatView) bool { return v.Title == "Geese" && len(v.Pins) == 1 && v.Desk.Unread == unread })
 	}
 	untilPrinted(t, g, ann, "thread "+question, "I do")
-	if out := cli(t, ann, "export", filepath.Join(dir, "whole.html")); strings.Contains(out, "cannot be proven") {
+	if out := cli(t, ann, "export", filepath.Join(dir, "whole.html")); strings.Contains(out, "Not proven") {
 		t.Errorf("the export still lacks something:\n%s", out)
 	}
 }
