@@ -116,3 +116,15 @@ func TestAMemberSaysWhichNameIsTheirs(t *testing.T) {
 		}
 	})
 }
+
+func TestALaterImportRenamesNobodyInAnEarlierOne(t *testing.T) {
+	inImportWorld(t, func(w *importWorld) {
+		w.imports(w.ann, hatWithoutMedia, demes.NewImport{Share: true})
+		w.has(w.bo, 1, 0)
+		w.imports(w.bo, "20/03/2024, 10:02 - Ana: hat\n20/03/2024, 10:03 - Ana: more\n", demes.NewImport{Share: true})
+		w.has(w.ann, 2, 1)
+		if name := w.past(w.ann, demes.PastQuery{Limit: 9}).Messages[0].Author.Name; name != "Ana" {
+			t.Errorf("Ana's message is by %s", name)
+		}
+	})
+}

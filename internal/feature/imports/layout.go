@@ -15,7 +15,7 @@ type layout struct {
 	rows     []row
 	appended []block // the imports that follow the rows unmerged
 	length   int
-	renames  map[string]string // to the first name of each person who has several
+	renames  []map[string]string // by source: from its names to those of the earlier ones
 
 	devices []demes.DeviceID         // by origin. Each source is the origin with its index; deleted imports follow
 	origins map[demes.DeviceID]int32 // the inverse
@@ -81,8 +81,8 @@ func (l *layout) shown(source, number int) (_ row, isShown bool) {
 	return r, int(r.source) == source
 }
 
-// nameOf returns the name under which a person is shown.
-func (l *layout) nameOf(name string) string { return cmp.Or(l.renames[name], name) }
+// nameOf returns the name under which a person of an import is shown.
+func (l *layout) nameOf(source int, name string) string { return cmp.Or(l.renames[source][name], name) }
 
 func (l *layout) idOf(r row) demes.EventID {
 	return demes.EventID{Device: l.devices[r.id.Origin], Seq: uint64(r.id.Number)}
@@ -93,8 +93,9 @@ type layoutBuilder struct {
 	sources []item
 	list    merge.List
 	origins originTable
-	entries [][]int32     // by source and number; nil if it is not merged
-	was     [][]parse.Ref // likewise
+	entries [][]int32             // by source and number; nil if it is not merged
+	was     [][]parse.Ref         // likewise
+	renames map[int]merge.Renames // by source
 }
 
 // originTable numbers origins.
@@ -116,7 +117,7 @@ func (t *originTable) indexOf(origin parse.Origin) int32 {
 
 // newLayoutBuilder needs sources with different origins, as Imports.list returns them.
 func newLayoutBuilder(sources []item) *layoutBuilder {
-	b := &layoutBuilder{sources: sources, entries: make([][]int32, len(sources)), was: make([][]parse.Ref, len(sources))}
+	b := &layoutBuilder{sources: sources, renames: map[int]merge.Renames{}, entries: make([][]int32, len(sources)), was: make([][]parse.Ref, len(sources))}
 	for _, one := range sources {
 		b.origins.indexOf(one.origin())
 	}
@@ -125,6 +126,7 @@ func newLayoutBuilder(sources []item) *layoutBuilder {
 
 func (b *layoutBuilder) add(source int, o parse.Outline) {
 	result := b.list.Add(source, o.Fingerprints, b.sources[source].manifest.IsWhole)
+	b.renames[source] = result.Renames
 	origins := make([]int32, len(o.Origins))
 	for i, origin := range o.Origins {
 		origins[i] = b.origins.indexOf(origin)
@@ -142,7 +144,7 @@ func (b *layoutBuilder) add(source int, o parse.Outline) {
 // build returns the layout. Sources that were not added are appended, without their repeats.
 func (b *layoutBuilder) build() *layout {
 	l := &layout{
-		rows: make([]row, len(b.list.Order)), length: len(b.list.Order), renames: b.renames(), origins: map[demes.DeviceID]int32{},
+		rows: make([]row, len(b.list.Order)), length: len(b.list.Order), renames: b.resolveRenames(), origins: map[demes.DeviceID]int32{},
 		offsets: make([][]int32, len(b.sources)), kept: map[parse.Ref]int32{}, unique: make([]int, len(b.sources)),
 	}
 	for i, origin := range b.origins.all {
@@ -173,17 +175,16 @@ func (b *layoutBuilder) build() *layout {
 	return l
 }
 
-func (b *layoutBuilder) renames() map[string]string {
-	if len(b.list.Names) == 0 {
-		return nil
-	}
+func (b *layoutBuilder) resolveRenames() []map[string]string {
+	all := make([]map[string]string, len(b.sources))
 	var names []string
-	for _, one := range b.sources {
-		for _, author := range one.Whole.Authors {
+	for source, one := range b.sources {
+		for _, author := range one.manifest.Extent().Authors {
 			names = append(names, author.Name)
 		}
+		all[source] = b.renames[source].Resolve(names)
 	}
-	return b.list.Names.Renames(names)
+	return all
 }
 
 // assignIDs gives the messages of a source their ids, unless an earlier source has. A message keeps the id that it had,

@@ -45,15 +45,28 @@ func (im *Imports) pastFrom(ctx context.Context, chat demes.ChatID, all []item) 
 	if err != nil || p.length == 0 {
 		return p, err
 	}
-	for _, one := range p.sources {
+	for source, one := range p.sources {
 		for _, author := range one.Whole.Authors {
-			name := p.nameOf(author.Name)
+			name := p.nameOf(source, author.Name)
 			p.members[name] = cmp.Or(p.members[name], author.Account)
 		}
 	}
 	current, err := im.node.Chat(ctx, chat)
-	p.myName = current.Desk.PastName
+	p.myName = p.shownName(current.Desk.PastName)
 	return p, err
+}
+
+// shownName returns a name if somebody is shown under it, and otherwise the name that is shown in its place.
+func (p *past) shownName(name string) string {
+	if _, isShown := p.members[name]; isShown || name == "" {
+		return name
+	}
+	for _, renames := range p.renames {
+		if shown := renames[name]; shown != "" {
+			return shown
+		}
+	}
+	return name
 }
 
 // sourceOf returns the index of an import, or -1 if it cannot be read.

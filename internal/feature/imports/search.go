@@ -116,7 +116,7 @@ func (im *Imports) searchOne(p *past, source int, q demes.SearchQuery, words, au
 		return nil, nil
 	}
 	one := p.sources[source]
-	ask, canMatch := p.indexQuery(one, q, words, author)
+	ask, canMatch := p.indexQuery(source, q, words, author)
 	if !canMatch {
 		return nil, nil
 	}
@@ -140,7 +140,7 @@ func (im *Imports) searchOne(p *past, source int, q demes.SearchQuery, words, au
 }
 
 // indexQuery translates a search for the index of an import. canMatch is false if nothing in the import can match.
-func (p *past) indexQuery(one item, q demes.SearchQuery, words, name tokenize.Query) (ask journal.ImportQuery, canMatch bool) {
+func (p *past) indexQuery(source int, q demes.SearchQuery, words, name tokenize.Query) (ask journal.ImportQuery, canMatch bool) {
 	ask = journal.ImportQuery{Terms: words.Terms(), From: firstKeyAt(q.Since), To: math.MaxInt64, Limit: q.Limit}
 	if !q.Before.IsZero() {
 		ask.To = firstKeyAt(q.Before) - 1
@@ -152,8 +152,8 @@ func (p *past) indexQuery(one item, q demes.SearchQuery, words, name tokenize.Qu
 		return ask, true
 	}
 	var authors []string
-	for _, author := range one.Whole.Authors {
-		shown := p.nameOf(author.Name)
+	for _, author := range p.sources[source].Whole.Authors {
+		shown := p.nameOf(source, author.Name)
 		isMember := p.members[shown] == q.From
 		if q.From == p.me {
 			isMember = p.isMine(shown)

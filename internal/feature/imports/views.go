@@ -25,7 +25,7 @@ func authorID(name string) demes.DeviceID {
 // isMine reports whether a shown name is the user's.
 func (p *past) isMine(name string) bool {
 	if p.myName != "" {
-		return name == p.nameOf(p.myName)
+		return name == p.myName
 	}
 	return p.members[name] == p.me
 }
@@ -33,7 +33,7 @@ func (p *past) isMine(name string) bool {
 // view returns an imported message in the form of the chat's own. Its author has no account, since nothing is signed.
 func (p *past) view(at row, m demes.ImportedMessage) demes.MessageView {
 	v := &p.sources[at.source]
-	m.Name = p.nameOf(m.Name)
+	m.Name = p.nameOf(int(at.source), m.Name)
 	out := demes.MessageView{
 		ID: p.idOf(at).String(), Chat: p.chat.String(), Author: demes.Peer{Device: authorID(m.Name).String(), Name: m.Name},
 		Text: shownText(v.Source, m.Text), SentAt: m.SentAt.Add(time.Duration(at.shift) * time.Minute), State: demes.StateSettled, Mine: p.isMine(m.Name),

@@ -46,19 +46,24 @@ func (l *List) match(export []Fingerprint, isWhole bool) *matching {
 	before, after := l.shiftsOf(export)
 	copy(m.shifts, before)
 	for _, accepts := range []rule{sameName, samePerson} {
-		m.pass(before, 0, accepts)
-		m.pass(after, 0, accepts)
+		m.pass(before, accepts)
+		m.pass(after, accepts)
 	}
-	m.pass(before, -1, samePerson) // two phones can stamp a message some seconds apart
-	m.pass(before, 1, samePerson)
+	m.passWithin(before, 0, func(_, _ Fingerprint) bool { return true }) // the export may use a listed name for another person
+	renames := m.renames()
+	isRenamed := func(listed, one Fingerprint) bool { return samePerson(listed, one) || renames[one.name] == listed.name }
+	m.pass(before, isRenamed)
+	m.pass(after, isRenamed)
+	m.passWithin(before, -1, isRenamed) // two phones can stamp a message some seconds apart
+	m.passWithin(before, 1, isRenamed)
 
 	switch {
 	case !isWhole && m.minutesWithCommonText() <= 1: // it goes on where another ends, perhaps with the same word
 		m = l.newMatching(export)
-		m.pass(m.shifts, 0, func(listed, one Fingerprint) bool { return listed.kind != one.kind && samePerson(listed, one) })
+		m.pass(m.shifts, func(listed, one Fingerprint) bool { return listed.kind != one.kind && samePerson(listed, one) })
 	case m.matched > 0 && !m.isSameChat(names):
 		m = l.newMatching(export)
-		m.pass(m.shifts, 0, sameName)
+		m.pass(m.shifts, sameName)
 	}
 	return m
 }
@@ -78,16 +83,25 @@ func (l *List) newMatching(export []Fingerprint) *matching {
 // A rule reports whether an entry and a message of the same minute and content can be one message.
 type rule func(listed, one Fingerprint) bool
 
-// pass matches what it can of the remaining messages. With a skew, in minutes, it takes only those between two that
-// are matched: at the end of an export, the same word a minute later is another message.
-func (m *matching) pass(shifts []int16, skew int64, accepts rule) {
+// pass matches what it can of the remaining messages.
+func (m *matching) pass(shifts []int16, accepts rule) {
+	m.matchRange(0, len(m.export), shifts, 0, accepts)
+}
+
+// passWithin is a pass for weak evidence, with a skew in minutes. It takes only messages between two that are matched:
+// at the end of an export, the same word a minute later or by another name is another message.
+func (m *matching) passWithin(shifts []int16, skew int64, accepts rule) {
 	from, to := 0, len(m.export)
-	for skew != 0 && from < to && m.entries[from] == unmatched {
+	for from < to && m.entries[from] == unmatched {
 		from++
 	}
-	for skew != 0 && from < to && m.entries[to-1] == unmatched {
+	for from < to && m.entries[to-1] == unmatched {
 		to--
 	}
+	m.matchRange(from, to, shifts, skew, accepts)
+}
+
+func (m *matching) matchRange(from, to int, shifts []int16, skew int64, accepts rule) {
 	for i := from; i < to; i++ {
 		if m.entries[i] != unmatched {
 			continue

@@ -8,16 +8,17 @@
 //	names.go        which names are one person's
 package merge
 
+import "cmp"
+
 // List is the union of some exports. The zero value is empty.
 type List struct {
 	Entries []Entry // in the order of their addition, so an index stays valid
 	Order   []int32 // indexes of Entries, the oldest message first
-	Names   Names
 }
 
 // Entry is a message of a list. It describes the first of its most complete copies.
 type Entry struct {
-	Fingerprint       // with its time shifted
+	Fingerprint       // with the list's time and name
 	Source      int16 // the export that has this copy
 	Shift       int16 // minutes that were added to its time
 	IsUnique    bool  // no other export has a copy that is as complete
@@ -29,6 +30,7 @@ type Result struct {
 	IsAdded []bool  // the list lacked the message, or its file
 	Added   int
 	Matched int
+	Renames Renames
 	// HasConflict is true if the list and the export have different texts of one person in one minute, as after an edit.
 	HasConflict bool
 }
@@ -36,13 +38,10 @@ type Result struct {
 // Add merges an export into the list. isWhole is false if it may hold only what earlier exports lack.
 func (l *List) Add(source int, export []Fingerprint, isWhole bool) Result {
 	m := l.match(export, isWhole)
-	if l.Names == nil {
-		l.Names = Names{}
-	}
-	l.Names.learn(m)
-	result := Result{Entries: m.entries, IsAdded: make([]bool, len(export)), Matched: m.matched, HasConflict: m.hasConflict()}
+	result := Result{Entries: m.entries, IsAdded: make([]bool, len(export)), Matched: m.matched, Renames: m.renames(), HasConflict: m.hasConflict()}
 	for i, one := range export {
 		one.At += 60 * int64(m.shifts[i])
+		one.name = cmp.Or(result.Renames[one.name], one.name)
 		entry := Entry{Fingerprint: one, Source: int16(source), Shift: m.shifts[i], IsUnique: true}
 		if m.entries[i] == unmatched {
 			result.Entries[i] = int32(len(l.Entries))

@@ -45,6 +45,7 @@ func TestTwoExportsGiveOneListInEitherOrder(t *testing.T) {
 		"equal messages count":    {"0 A ok, 0 A ok", "0 A ok, 0 A ok, 0 A ok", "ok ok ok"},
 		"a gap within a minute":   {"0 A a, 0 A c", "0 A a, 0 B b, 0 A c", "a b c"},
 		"other names":             {"0 Mum a, 1 Dad b", "0 Ann a, 1 Bo b, 2 Bo c", "a b c"},
+		"Mum is two people":       {"0 Mum a, 1 Bo b, 2 Ana c, 3 Mum d, 4 Bo e, 5 Ana f", "0 Gran a, 1 Bo b, 2 Mum c, 3 Gran d, 4 Bo e, 5 Mum f", "a b c d e f"},
 		"another zone":            {"0 A a, 1 B b, 9 A d", "345 A a, 346 B b, 350 B c", "a b c d"},
 		"summer time":             {"0 A a, 200000 B b, 400000 A c", "60 A a, 200120 B b, 400060 A c", "a b c"},
 		"clocks differ":           {"0 A a, 3 B b, 9 A c", "0 A a, 4 B b, 9 A c", "a b c"},

@@ -1,40 +1,39 @@
 package merge
 
-// Names knows which names of several exports are one person's. It maps the hash of a name to that of the first one.
-type Names map[uint64]uint64
+// Renames maps the names of one export to what the list calls those people, as hashes. It holds for that export alone:
+// on two phones, "Mum" may be two people.
+type Renames map[uint64]uint64
 
-// Renames maps those of the given names that are not their person's first one to that.
-func (n Names) Renames(names []string) map[string]string {
+// Resolve returns the renames as text. names are those of all exports.
+func (r Renames) Resolve(names []string) map[string]string {
+	if len(r) == 0 {
+		return nil
+	}
 	byHash, renames := map[uint64]string{}, map[string]string{}
 	for _, name := range names {
 		byHash[hashText(name)] = name
 	}
-	for later, first := range n {
-		renames[byHash[later]] = byHash[first]
+	for own, listed := range r {
+		renames[byHash[own]] = byHash[listed]
 	}
 	return renames
 }
 
-func (n Names) first(name uint64) uint64 {
-	if first, exists := n[name]; exists {
-		return first
-	}
-	return name
-}
-
-// learn records each name of an export whose matches mostly have another name in the list.
-func (n Names) learn(m *matching) {
-	type rename struct{ from, to uint64 }
-	pairs, totals := map[rename]int{}, map[uint64]int{}
+// renames returns each name of the export whose matches mostly have another name in the list.
+func (m *matching) renames() Renames {
+	type names struct{ own, listed uint64 }
+	pairs, totals := map[names]int{}, map[uint64]int{}
 	for i, entry := range m.entries {
 		if entry != unmatched {
-			pairs[rename{n.first(m.list.Entries[entry].name), m.export[i].name}]++
+			pairs[names{m.export[i].name, m.list.Entries[entry].name}]++
 			totals[m.export[i].name]++
 		}
 	}
+	renames := Renames{}
 	for one, count := range pairs {
-		if one.from != one.to && 2*count > totals[one.to] {
-			n[one.to] = one.from
+		if one.own != one.listed && 2*count > totals[one.own] {
+			renames[one.own] = one.listed
 		}
 	}
+	return renames
 }
