@@ -68,6 +68,9 @@ var openSeeds = map[string][]uint64{
 	// invite the other. In 100230, one user is asked about two devices. These pass today, by chance. 1500034
 	// fails: one user has to continue, and then to invite another.
 	"together, but slowly": {100230, 101054, 101897, 930084, 1500034},
+	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
+	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
+	"Removed, but still listed": {1510054},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.
