@@ -66,7 +66,9 @@ func (b *bench) startServer(ctx context.Context, dir string) *exec.Cmd {
 		b.Fatalf("find a port: %v", err)
 	}
 	_ = free.Close()
-	server := exec.CommandContext(ctx, b.binary, "serve", "--loopback", "--data", dir, "--web", fmt.Sprint("http://", free.Addr()))
+	at := free.Addr().String()
+	// As behind a proxy: otherwise it limits the connections from one address.
+	server := exec.CommandContext(ctx, b.binary, "serve", "--loopback", "--data", dir, "--web", "http://"+at, "--web-listen", at)
 	server.Env = append(os.Environ(), "DEMES_KEYCHAIN=off")
 	if err := server.Start(); err != nil {
 		b.Fatalf("start the server: %v", err)
