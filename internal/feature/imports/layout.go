@@ -141,7 +141,7 @@ func (b *layoutBuilder) add(source int, o parse.Outline) {
 	}
 }
 
-// build returns the layout. Sources that were not added are appended, without their repeats.
+// build returns the layout. Sources that were not added are appended.
 func (b *layoutBuilder) build() *layout {
 	l := &layout{
 		rows: make([]row, len(b.list.Order)), length: len(b.list.Order), renames: b.resolveRenames(), origins: map[demes.DeviceID]int32{},
@@ -163,7 +163,7 @@ func (b *layoutBuilder) build() *layout {
 			l.offsets[source] = append(l.offsets[source], positions[entry])
 		}
 		if entries == nil {
-			count := b.sources[source].Messages
+			count := b.appendedCount(b.sources[source])
 			l.appended = append(l.appended, block{source, l.length, count})
 			l.length += count
 			l.unique[source] = count
@@ -173,6 +173,17 @@ func (b *layoutBuilder) build() *layout {
 		l.assignIDs(source, was)
 	}
 	return l
+}
+
+// appendedCount returns how many messages of an unmerged import are shown. Its repeats are left out only while the
+// imports that it repeats are there.
+func (b *layoutBuilder) appendedCount(one item) int {
+	present := b.origins.all[:len(b.sources)]
+	isGone := func(origin parse.Origin) bool { return !slices.Contains(present, origin) }
+	if slices.ContainsFunc(one.manifest.Later.Origins, isGone) {
+		return one.manifest.Extent().Messages
+	}
+	return one.Messages
 }
 
 func (b *layoutBuilder) resolveRenames() []map[string]string {

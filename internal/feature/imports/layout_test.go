@@ -27,3 +27,14 @@ func TestAnImportCannotTakeTheIDOfAnotherMessage(t *testing.T) {
 		t.Errorf("the rows are %+v", l.rows)
 	}
 }
+
+func TestAnUnmergedImportShowsItsRepeatsOnceTheEarlierOneIsGone(t *testing.T) {
+	first := item{ImportView: demes.ImportView{By: &demes.Peer{Account: "ann"}, Messages: 3}}
+	later := item{ImportView: demes.ImportView{By: &demes.Peer{Account: "bo"}, Messages: 1}}
+	later.manifest.Later = parse.Later{Extent: demes.ImportExtent{Messages: 4}, Repeats: []int{4}, Origins: []parse.Origin{first.origin()}}
+	for _, sources := range [][]item{{first, later}, {later}} {
+		if got := newLayoutBuilder(sources).build().length; got != 4 {
+			t.Errorf("%d imports show %d messages, want 4", len(sources), got)
+		}
+	}
+}
