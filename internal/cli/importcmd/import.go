@@ -89,7 +89,8 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 		warnOfSize(t, found)
 		warnOfTimer(t, found)
 	}
-	if err == nil && asks && (!found.Existing || f.share) {
+	hasEffect := !found.Existing || f.share
+	if err == nil && asks && hasEffect {
 		t.Printf("%s", summary(found, f.leftOut))
 		if yes, err := confirm(ctx, t, found, query); err != nil || !yes {
 			return err

@@ -107,7 +107,7 @@ func (m *matching) matchRange(from, to int, shifts []int16, skew int64, accepts 
 			continue
 		}
 		one := m.export[i]
-		m.entries[i] = m.take(slot{one.minute() + int64(shifts[i]) + skew, one.content()}, one, accepts)
+		m.entries[i] = m.dequeue(slot{one.minute() + int64(shifts[i]) + skew, one.content()}, one, accepts)
 		if m.entries[i] != unmatched {
 			m.shifts[i] = shifts[i]
 			m.matched++
@@ -115,8 +115,8 @@ func (m *matching) matchRange(from, to int, shifts []int16, skew int64, accepts 
 	}
 }
 
-// take removes the first entry of a slot that can be a copy of the message, and returns it or unmatched.
-func (m *matching) take(key slot, one Fingerprint, accepts rule) int32 {
+// dequeue removes the first entry of a slot that can be a copy of the message, and returns it or unmatched.
+func (m *matching) dequeue(key slot, one Fingerprint, accepts rule) int32 {
 	queue := m.free[key]
 	for at, entry := range queue[:min(len(queue), maxCandidates)] {
 		listed := m.list.Entries[entry].Fingerprint

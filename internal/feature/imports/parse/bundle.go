@@ -195,7 +195,8 @@ func Open(file io.ReaderAt, size int64) (*Bundle, error) {
 	validRange := validCount && b.ends[0] >= 1 && b.ends[len(b.ends)-1] <= MaxMessages
 	validPeople := max(len(m.Summary.Authors), len(m.Later.Extent.Authors)) <= MaxPeople
 	validOrigins := len(m.Later.Origins) <= MaxOrigins && !slices.ContainsFunc(m.Later.Origins, func(o Origin) bool { return !o.IsValid() })
-	if !validRange || !slices.IsSorted(b.ends) || !validPeople || !validOrigins {
+	validPages := validRange && slices.IsSorted(b.ends)
+	if !validPages || !validPeople || !validOrigins {
 		return nil, errDamaged
 	}
 	m.Summary = cleanSummary(m)

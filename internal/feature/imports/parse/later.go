@@ -76,7 +76,8 @@ func (b *Bundle) Outline(progress func()) (Outline, error) {
 		for _, m := range page {
 			i := cmp.Or(m.Place, m.Number) - 1
 			isFree := i >= 0 && i < count && o.Fingerprints[i].Number == 0
-			hasValidID := m.Was == Ref{} || m.Was.Number > 0 && m.Was.Origin >= 0 && int(m.Was.Origin) < len(o.Origins)
+			hasOrigin := m.Was.Origin >= 0 && int(m.Was.Origin) < len(o.Origins)
+			hasValidID := m.Was == Ref{} || m.Was.Number > 0 && hasOrigin
 			if !isFree || !hasValidID {
 				return Outline{}, errDamaged
 			}

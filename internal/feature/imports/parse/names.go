@@ -33,7 +33,8 @@ func titleWithColon(first record, l *language) string {
 	for _, mark := range []string{leftToRight, rightToLeft} {
 		title, greeting, found := strings.Cut(first.rest, ": "+mark)
 		isGreeting := l.isGreeting(greeting) || opensChat(first, mark+greeting)
-		if found && isGreeting && strings.Contains(title, ": ") && !strings.Contains(title, "\n") {
+		isLineWithColon := strings.Contains(title, ": ") && !strings.Contains(title, "\n")
+		if found && isGreeting && isLineWithColon {
 			return title
 		}
 	}

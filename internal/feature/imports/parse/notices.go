@@ -46,7 +46,8 @@ func (d *dialect) isCertainNotice(l markedLine) bool {
 	first, _, _ := strings.Cut(trim(l.body), d.mark)
 	isListed := func(list []string) bool { return isPhrase(list, strings.TrimRight(first, ", ")) }
 	isKnownPhrase := slices.ContainsFunc([][]string{d.calls, d.missedCalls, d.deleted, d.waiting}, isListed)
-	return l.name == d.group || l.mayBeNotice() && (isKnownPhrase || mentions(l.body, l.name) || securityWords.MatchString(l.body))
+	readsAsNotice := isKnownPhrase || mentions(l.body, l.name) || securityWords.MatchString(l.body)
+	return l.name == d.group || l.mayBeNotice() && readsAsNotice
 }
 
 // mentions reports whether a text has a name, and not only within a longer word.
@@ -71,7 +72,8 @@ func mentions(text, name string) bool {
 // opensChat reports whether a record has the form of an iPhone's first line, about encryption.
 func opensChat(r record, body string) bool {
 	isMarked := leadingMark(body) != "" && leadingMark(r.stamp) == ""
-	return r.isFirst && isMarked && len(body) >= minGreetingLength && markedLine{body: body}.mayBeNotice()
+	isLongLine := len(body) >= minGreetingLength && markedLine{body: body}.mayBeNotice()
+	return r.isFirst && isMarked && isLongLine
 }
 
 // noticeEvidence collects the marked lines and the names of a file.
@@ -84,8 +86,8 @@ func (e noticeEvidence) add(r record, name, body string) {
 	if !e.names[name] && len(e.names) < MaxPeople {
 		e.names[strings.Clone(name)] = true
 	}
-	isFile := leadingMark(r.stamp) != ""
-	isCandidate := leadingMark(body) != "" && !r.isFirst && !isFile && markedLine{name, body}.mayBeNotice()
+	isGreetingOrFile := r.isFirst || leadingMark(r.stamp) != ""
+	isCandidate := leadingMark(body) != "" && !isGreetingOrFile && markedLine{name, body}.mayBeNotice()
 	if isCandidate && len(body) <= maxNoticeLength && len(e.lines) < maxMarkedLines {
 		e.lines[markedLine{name, body}] = true
 	}
