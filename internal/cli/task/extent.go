@@ -67,7 +67,7 @@ func (t *Task) ConfirmImportDeletion(ctx context.Context, v demes.ImportView, he
 		}
 	}
 	t.Announce(fmt.Sprintf("This deletes %s %s.%s", what, where, rest))
-	return t.ConfirmUnlessScript(ctx, "Delete them?")
+	return t.ConfirmUnlessScript(ctx, "Delete "+what+"?")
 }
 
 // Announce says what a command is about to do. A script, which is not asked, gets it too.
