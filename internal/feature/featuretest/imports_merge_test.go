@@ -128,3 +128,22 @@ func TestALaterImportRenamesNobodyInAnEarlierOne(t *testing.T) {
 		}
 	})
 }
+
+func TestALaterImportMatchesNobodyInAnEarlierOne(t *testing.T) {
+	inImportWorld(t, func(w *importWorld) {
+		w.imports(w.ann, hatWithoutMedia, demes.NewImport{Share: true})
+		w.has(w.bo, 1, 0)
+		w.imports(w.bo, "25/03/2024, 09:00 - Ben: bye\n", demes.NewImport{Share: true, Members: map[string]demes.AccountID{"Ben": w.ann.AccountID}})
+		w.wantPast(w.ann, "look MISSING hat >bye")
+	})
+}
+
+func TestAnExportWithOpenDatesWarnsOfAnEarlierImport(t *testing.T) {
+	alone(t, func(w *importWorld) {
+		const file = "03/04/2023, 09:00 - Mum: hi\n"
+		w.imports(w.ann, file, demes.NewImport{Dates: demes.DayFirst})
+		if v := w.imports(w.ann, file, demes.NewImport{DryRun: true}); !v.Overlaps {
+			t.Errorf("the dry run says %+v", v)
+		}
+	})
+}

@@ -20,8 +20,9 @@ type addition struct {
 // additionOf compares an export with the chat's imports.
 func (im *Imports) additionOf(ctx context.Context, chat demes.ChatID, export *parse.Export, all []item, share bool) (add addition, err error) {
 	sources := readable(all)
+	mayOverlap := slices.ContainsFunc(sources, func(one item) bool { return parse.Overlap(export.Summary, one.ImportView) })
 	if len(export.Summary.Dates) > 0 { // the times are not known yet
-		return addition{Export: export}, nil
+		return addition{Export: export, overlaps: mayOverlap}, nil
 	}
 	if same := slices.IndexFunc(sources, func(one item) bool { return one.Mine && one.manifest.Digest == export.Digest }); same >= 0 {
 		return addition{earlier: sources[same : same+1]}, nil
@@ -36,7 +37,7 @@ func (im *Imports) additionOf(ctx context.Context, chat demes.ChatID, export *pa
 	ids := &keptIDs{outline: &outline}
 	result, earlier := im.compare(ctx, chat, sources, ids)
 	im.reviveIDs(chat, ids)
-	isUnrecognised := result.Matched == 0 && slices.ContainsFunc(sources, func(one item) bool { return parse.Overlap(export.Summary, one.ImportView) })
+	isUnrecognised := result.Matched == 0 && mayOverlap
 	add.overlaps = result.HasConflict || isUnrecognised
 	for _, one := range earlier {
 		export.InheritAccounts(one.Whole.Authors)

@@ -16,9 +16,9 @@ type past struct {
 	*layout
 	chat    demes.ChatID
 	sources []item
-	me      string            // the user's account
-	myName  string            // what the user says they are called in the past; empty: the importers decide
-	members map[string]string // by name: the member whom an importer takes that person for
+	me      string              // the user's account
+	myName  string              // what the user says they are called in the past; empty: the importers decide
+	members []map[string]string // by source and shown name: the member whom its importer takes that person for
 }
 
 // readable returns the imports that can be read, in the order in which they are merged. The shared ones come first,
@@ -40,16 +40,17 @@ func (im *Imports) pastOf(ctx context.Context, chat demes.ChatID) (*past, error)
 
 // pastFrom is like pastOf, for a caller that has listed the imports.
 func (im *Imports) pastFrom(ctx context.Context, chat demes.ChatID, all []item) (_ *past, err error) {
-	p := &past{chat: chat, sources: readable(all), me: im.node.Describe().Account, members: map[string]string{}}
+	p := &past{chat: chat, sources: readable(all), me: im.node.Describe().Account}
 	p.layout, err = im.layoutOf(ctx, chat, p.sources)
 	if err != nil || p.length == 0 {
 		return p, err
 	}
 	for source, one := range p.sources {
+		accounts := map[string]string{}
 		for _, author := range one.Whole.Authors {
-			name := p.nameOf(source, author.Name)
-			p.members[name] = cmp.Or(p.members[name], author.Account)
+			accounts[p.nameOf(source, author.Name)] = author.Account
 		}
+		p.members = append(p.members, accounts)
 	}
 	current, err := im.node.Chat(ctx, chat)
 	p.myName = p.shownName(current.Desk.PastName)
@@ -58,8 +59,10 @@ func (im *Imports) pastFrom(ctx context.Context, chat demes.ChatID, all []item) 
 
 // shownName returns a name if somebody is shown under it, and otherwise the name that is shown in its place.
 func (p *past) shownName(name string) string {
-	if _, isShown := p.members[name]; isShown || name == "" {
-		return name
+	for _, accounts := range p.members {
+		if _, isShown := accounts[name]; isShown || name == "" {
+			return name
+		}
 	}
 	for _, renames := range p.renames {
 		if shown := renames[name]; shown != "" {

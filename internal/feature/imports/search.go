@@ -154,9 +154,9 @@ func (p *past) indexQuery(source int, q demes.SearchQuery, words, name tokenize.
 	var authors []string
 	for _, author := range p.sources[source].Whole.Authors {
 		shown := p.nameOf(source, author.Name)
-		isMember := p.members[shown] == q.From
+		isMember := p.accountOf(source, shown) == q.From
 		if q.From == p.me {
-			isMember = p.isMine(shown)
+			isMember = p.isMine(source, shown)
 		}
 		if isMember || len(name.Find(shown)) > 0 {
 			authors = append(authors, authorTag(author.Name))

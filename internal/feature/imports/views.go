@@ -3,6 +3,7 @@ package imports
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,22 +23,33 @@ func authorID(name string) demes.DeviceID {
 	return sha256.Sum256([]byte("DeMes imported author\x00" + name))
 }
 
+// accountOf returns the member whom a source's importer, or else an earlier one, takes a shown name for.
+func (p *past) accountOf(source int, name string) string {
+	for _, accounts := range slices.Backward(p.members[:source+1]) {
+		if account := accounts[name]; account != "" {
+			return account
+		}
+	}
+	return ""
+}
+
 // isMine reports whether a shown name is the user's.
-func (p *past) isMine(name string) bool {
+func (p *past) isMine(source int, name string) bool {
 	if p.myName != "" {
 		return name == p.myName
 	}
-	return p.members[name] == p.me
+	return p.accountOf(source, name) == p.me
 }
 
 // view returns an imported message in the form of the chat's own. Its author has no account, since nothing is signed.
 func (p *past) view(at row, m demes.ImportedMessage) demes.MessageView {
-	v := &p.sources[at.source]
-	m.Name = p.nameOf(int(at.source), m.Name)
+	source := int(at.source)
+	v := &p.sources[source]
+	m.Name = p.nameOf(source, m.Name)
 	out := demes.MessageView{
 		ID: p.idOf(at).String(), Chat: p.chat.String(), Author: demes.Peer{Device: authorID(m.Name).String(), Name: m.Name},
-		Text: shownText(v.Source, m.Text), SentAt: m.SentAt.Add(time.Duration(at.shift) * time.Minute), State: demes.StateSettled, Mine: p.isMine(m.Name),
-		Imported: &demes.ImportMark{Import: v.ID, Number: m.Number, Source: v.Source, By: *v.By, Account: p.members[m.Name], Edited: m.Edited, Missing: m.Missing},
+		Text: shownText(v.Source, m.Text), SentAt: m.SentAt.Add(time.Duration(at.shift) * time.Minute), State: demes.StateSettled, Mine: p.isMine(source, m.Name),
+		Imported: &demes.ImportMark{Import: v.ID, Number: m.Number, Source: v.Source, By: *v.By, Account: p.accountOf(source, m.Name), Edited: m.Edited, Missing: m.Missing},
 	}
 	if m.File != nil {
 		file := fileView(*m.File)
