@@ -19,7 +19,7 @@ var plantedViewBugs = []struct{ check, file, code, with string }{
 	{"notified", "view/notify.go", "if m.Problem == nil {", "if m.Problem == nil && !bug {"},
 	{"found", "view/search.go", "if len(ask.Authors) > 0 &&", "if bug || len(ask.Authors) > 0 &&"},
 	{"sent", "../chat/outbox/sent.go", "IsSent(seq uint64) bool {", "IsSent(seq uint64) bool { if bug { return false }"},
-	{"exported", "../feature/export/export.go", "if part.To == 0 {", "if part.To == 0 && !bug {"},
+	{"exported", "../feature/export/draft.go", "if part.To == 0 {", "if part.To == 0 && !bug {"},
 }
 
 // TestEachCheckOfASparseChatCatchesItsBug builds the tests once more, with the bugs laid over the source.
