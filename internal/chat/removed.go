@@ -92,6 +92,6 @@ func (rw *removalWatch) lingerProblem() *demes.ProblemView {
 	}
 	return &demes.ProblemView{
 		Code: demes.CodeNotAllowed, Title: "Removed, but still listed: " + strings.Join(names, ", "),
-		Detail: "They get nothing that you write. The removal is finished when the founder, an admin or their own device comes online. Until then, others get your messages only while they are online together with somebody who has them.",
+		Detail: "They get nothing that you write. The removal is finished when the founder or an admin comes online. Until then, others get your messages only while they are online together with somebody who has them. If no founder or admin comes back, start a new chat.",
 	}
 }
