@@ -8,9 +8,7 @@ import (
 )
 
 const (
-	// claimsHeading begins the last section of testsPage, which lists what users are promised.
-	claimsHeading = "\n## Claims\n"
-	securityPage  = "spec/security.md" // docs/security.md is its short form
+	securityPage = "spec/security.md" // docs/security.md is its short form
 	// untested stands in place of a claim's tests, before the reason.
 	untested = "no test; "
 )
@@ -29,15 +27,14 @@ func TestEveryClaimNamesItsTests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	before, claims, _ := strings.Cut(string(text), claimsHeading)
-	number := strings.Count(before+claimsHeading, "\n")
+	number := 0
 	index, covered, heading := readTests(t), map[string]bool{}, ""
 	cover := func(line string) {
 		for _, m := range securityAnchor.FindAllStringSubmatch(line, -1) {
 			covered[m[1]] = true
 		}
 	}
-	for line := range strings.Lines(claims) {
+	for line := range strings.Lines(string(text)) {
 		number++
 		switch {
 		case strings.HasPrefix(line, "#"):
@@ -70,7 +67,7 @@ func checkClaim(t *testing.T, index testIndex, line int, tests string) {
 	}
 	if rest := pageTest.ReplaceAllString(tests, ""); len(onPage) == 0 || strings.Contains(rest, "`") {
 		for _, named := range readNamedTests(t, line, rest) {
-			index.find(t, line, named)
+			index.check(t, line, named)
 		}
 	}
 }
