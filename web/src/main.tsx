@@ -2,7 +2,7 @@
 import { createRoot } from 'react-dom/client'
 import { installWithAddress, isKeptForHomeScreen } from './installed/homeScreen'
 import { startPage } from './shell/start'
-import { applyTheme } from './shell/theme'
+import { applyTheme } from './state/theme'
 import { followViewport } from './shell/viewport'
 import { storedLanguage, storedTheme } from './state/storage'
 import { isWebapp } from './webapp/site'
@@ -22,6 +22,6 @@ followViewport()
 const container = document.getElementById('root')
 if (container !== null) {
   const root = createRoot(container)
-  if (isWebapp()) void import('./webapp/start').then(({ startWebapp }) => startWebapp(root))
+  if (isWebapp()) void import('./shell/startWebapp').then(({ startWebapp }) => startWebapp(root))
   else startPage(root, fragment)
 }

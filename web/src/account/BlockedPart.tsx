@@ -1,6 +1,6 @@
 import { useEffect, useId, useState } from 'react'
 import type { Blocked } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Namesakes } from '../text/namesakes'
 import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'

@@ -1,5 +1,5 @@
 import type { Lock } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { t, type Text } from '../words/words'
 import { PassphrasePart } from './PassphrasePart'

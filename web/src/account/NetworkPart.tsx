@@ -1,6 +1,6 @@
 import { useEffect, useId } from 'react'
 import type { NetworkChange, NetworkSettings } from '../api/types'
-import { useCan, useSession, useStore } from '../shell/context'
+import { useCan, useSession, useStore } from '../state/context'
 import { changeNetwork, loadNetwork, usesOwnMailbox } from '../state/mailbox'
 import { Icon } from '../ui/Icon'
 import { ProblemText } from '../ui/ProblemText'

@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from 'react'
 import type { Lock } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { ProblemText } from '../ui/ProblemText'

@@ -1,7 +1,7 @@
 import { useEffect, useId, useState } from 'react'
 import type { Privacy } from '../api/types'
 import { PreviewsPart } from '../previews/PreviewsPart'
-import { useCan, useSession } from '../shell/context'
+import { useCan, useSession } from '../state/context'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { useRequest } from './useRequest'

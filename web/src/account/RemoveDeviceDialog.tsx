@@ -1,5 +1,5 @@
 import type { Devices, OwnDevice } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'

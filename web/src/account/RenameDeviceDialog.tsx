@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from 'react'
 import type { Devices, OwnDevice } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'

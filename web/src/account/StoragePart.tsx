@@ -1,7 +1,7 @@
 import { useEffect, useId, useState } from 'react'
 import type { Storage } from '../api/types'
 import { sizeText } from '../files/size'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { useRequest } from './useRequest'

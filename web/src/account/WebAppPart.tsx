@@ -1,4 +1,4 @@
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { changeNetwork } from '../state/mailbox'
 import { t } from '../words/words'
 import { WebAppForm } from './WebAppForm'

@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useState } from 'react'
 import type { Account, Lock } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 
 export interface AccountState {
   account: Account

@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useState } from 'react'
 import type { Devices } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { type Adding, notAdding } from './adding'
 
 export interface DevicesState {

@@ -1,7 +1,7 @@
 import { usePicture } from '../files/usePicture'
 import { useState } from 'react'
 import type { App, ChatFile, Message } from '../api/types'
-import { useCan, useSession } from '../shell/context'
+import { useCan, useSession } from '../state/context'
 import { harmlessLine, harmlessName } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'

@@ -1,7 +1,7 @@
 import { type Ref, useEffect, useImperativeHandle, useRef, useState } from 'react'
 import { problemOf } from '../api/request'
 import { attach } from '../files/uploads'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import type { State } from '../state/state'
 import { storedDraft } from '../state/storage'
 import { harmlessName } from '../text/harmless'

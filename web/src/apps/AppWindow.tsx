@@ -1,5 +1,5 @@
 import { useRef, useState } from 'react'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'

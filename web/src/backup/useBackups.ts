@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Backups } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 
 /** The pause between two looks at a backup that is being made. */
 const LOOK_MS = 500

@@ -1,5 +1,5 @@
 import type { Chat, Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { MenuItem } from '../ui/Menu'
 import { t } from '../words/words'
 

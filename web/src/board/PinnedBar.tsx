@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Message } from '../api/types'
 import { placeholderFor } from '../chat/MessageBody'
-import { usePersonName, useSession } from '../shell/context'
+import { usePersonName, useSession } from '../state/context'
 import type { Room } from '../state/state'
 import { plainText } from '../text/plain'
 import { fullTime } from '../text/time'

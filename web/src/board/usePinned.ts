@@ -1,7 +1,7 @@
 import { useEffect } from 'react'
 import { problemOf } from '../api/request'
 import type { Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { isGone } from '../state/gone'
 import type { Room } from '../state/state'
 

@@ -1,6 +1,6 @@
 import type { CallView } from '../api/calls'
 import type { Chat } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
 import { Avatar } from '../ui/Avatar'

@@ -1,5 +1,5 @@
 import type { Chat } from '../api/types'
-import { useCan, useSession } from '../shell/context'
+import { useCan, useSession } from '../state/context'
 import { IconButton } from '../ui/Button'
 import { t } from '../words/words'
 import { canJoinCall, canStartCall } from './calls'

@@ -1,5 +1,5 @@
 import type { Message } from '../api/types'
-import { useCan, useSession, useStore } from '../shell/context'
+import { useCan, useSession, useStore } from '../state/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 import type { Chat } from '../api/types'
-import { useChatTitle } from '../shell/context'
+import { useChatTitle } from '../state/context'
 import { displayName } from '../text/namesakes'
 import { IconButton } from '../ui/Button'
 import { useDoubleClickGuard } from '../ui/doubleClickGuard'

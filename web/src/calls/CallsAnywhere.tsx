@@ -1,4 +1,4 @@
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { soon } from '../ui/later'
 import { t } from '../words/words'

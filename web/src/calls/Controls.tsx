@@ -1,7 +1,7 @@
 /** The parts that a call has both in its chat and above other chats. */
 import { useEffect, useState } from 'react'
 import { playingTime } from '../files/kinds'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { unreachableDevices } from '../state/unreachable'
 import { IconButton } from '../ui/Button'
 import { isTouchScreen } from '../ui/touchScreen'

@@ -1,5 +1,5 @@
 import { useEffect, useId, useState } from 'react'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { storedDevice } from '../state/storage'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'

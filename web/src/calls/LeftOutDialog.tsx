@@ -1,7 +1,7 @@
 /** Names, before a call begins, the people who cannot take part. */
 import type { Chat } from '../api/types'
 import { someNames } from '../files/LeftOut'
-import { usePersonName, useSession } from '../shell/context'
+import { usePersonName, useSession } from '../state/context'
 import { people } from '../state/people'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'

@@ -1,7 +1,7 @@
 import { createPortal } from 'react-dom'
 import type { Chat } from '../api/types'
 import { ChatFace } from '../chat/ChatFace'
-import { useChatTitle, useSession } from '../shell/context'
+import { useChatTitle, useSession } from '../state/context'
 import { isGroup } from '../state/partner'
 import { isMuted } from '../state/state'
 import { Button } from '../ui/Button'

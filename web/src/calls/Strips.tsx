@@ -1,7 +1,7 @@
 /** The strips that show a call while its chat is not open. */
 import { type ReactNode, useEffect, useState } from 'react'
 import type { Chat } from '../api/types'
-import { useChatTitle, useSession, useStore } from '../shell/context'
+import { useChatTitle, useSession, useStore } from '../state/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'

@@ -1,7 +1,7 @@
 import { type CSSProperties, useState } from 'react'
 import type { Caller } from '../api/calls'
 import type { Chat } from '../api/types'
-import { useNames } from '../shell/context'
+import { useNames } from '../state/context'
 import { displayName } from '../text/namesakes'
 import { t } from '../words/words'
 import type { OwnCallState } from './ownCall'

@@ -4,7 +4,7 @@
  */
 import type { Chat } from '../api/types'
 import { type MicrophoneUser, releaseMicrophone, takeMicrophone } from '../files/soundOwner'
-import { setAskBeforeLeaving } from '../shell/leaving'
+import { setAskBeforeLeaving } from '../ui/leaving'
 import { can } from '../state/capabilities'
 import { people } from '../state/people'
 import { canPost } from '../state/rights'

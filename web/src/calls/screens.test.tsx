@@ -2,7 +2,7 @@ import { act, cleanup, fireEvent, screen, waitFor, within } from '@testing-libra
 import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import type { Chat, Message } from '../api/types'
 import { App } from '../shell/App'
-import { notificationIn } from '../shell/notify'
+import { notificationIn } from '../notifications/notify'
 import { rightsFor } from '../state/rights'
 import { caller, FakeBrowser, FakeNode } from '../testing/calling'
 import { draw } from '../testing/draw'

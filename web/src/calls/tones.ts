@@ -1,7 +1,7 @@
 /** The tones of calls. All are made without a file. */
 import { useEffect } from 'react'
-import { canChime } from '../shell/chime'
-import { useSession } from '../shell/context'
+import { canChime } from '../notifications/chime'
+import { useSession } from '../state/context'
 import type { Session } from '../state/session'
 
 interface Tone {

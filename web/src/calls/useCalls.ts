@@ -1,7 +1,7 @@
 /** Hooks that give components the calls. */
 import { useSyncExternalStore } from 'react'
 import type { Message } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { everybody } from '../state/directory'
 import { displayName, displayNames } from '../text/namesakes'
 import { t } from '../words/words'

@@ -1,6 +1,6 @@
 import { type ReactNode, useState } from 'react'
 import type { Apart, Chat } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { namesApart } from '../state/apart'
 import { formatList } from '../text/time'
 import { Button } from '../ui/Button'

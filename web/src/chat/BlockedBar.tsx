@@ -1,5 +1,5 @@
 import type { Chat } from '../api/types'
-import { useSession, usePersonName } from '../shell/context'
+import { useSession, usePersonName } from '../state/context'
 import { people } from '../state/people'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'

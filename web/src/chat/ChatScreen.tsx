@@ -8,8 +8,8 @@ import { Knocks } from '../lobby/Knocks'
 import { PersonCards } from '../members/PersonCards'
 import { Partner } from '../members/PersonLink'
 import { ScheduledLine } from '../scheduled/ScheduledLine'
-import { useNames, useStore } from '../shell/context'
-import { ONE_COLUMN, PANEL_BESIDE, useMedia } from '../shell/useMedia'
+import { useNames, useStore } from '../state/context'
+import { ONE_COLUMN, PANEL_BESIDE, useMedia } from '../ui/useMedia'
 import { isGroup, partnerOf } from '../state/partner'
 import { storedPanel } from '../state/storage'
 import { canPost } from '../state/rights'
@@ -29,7 +29,7 @@ import { whyOver } from './over'
 import { useComposerTarget } from './useComposerTarget'
 
 const KeeperHint = soon(async () => (await import('../keeper/KeeperHint')).KeeperHint)
-const WakingHint = soon(async () => (await import('../shell/NotifyHint')).WakingHint)
+const WakingHint = soon(async () => (await import('../notifications/NotifyHint')).WakingHint)
 const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine)
 const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
 const WaitingLine = soon(async () => (await import('./WaitingLine')).WaitingLine)

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import type { Missing } from '../state/waiting'
 import { formatList } from '../text/time'
 import { ConfirmDialog } from '../ui/ConfirmDialog'

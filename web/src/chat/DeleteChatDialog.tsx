@@ -1,6 +1,6 @@
 import type { Chat } from '../api/types'
 import { MessageCount } from '../imports/MessageCount'
-import { useSession, useChatTitle } from '../shell/context'
+import { useSession, useChatTitle } from '../state/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
 

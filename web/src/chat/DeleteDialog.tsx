@@ -1,5 +1,5 @@
 import type { Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { plainText } from '../text/plain'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { useLastValue } from '../ui/useLastValue'

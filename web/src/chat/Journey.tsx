@@ -1,7 +1,7 @@
 import { useEffect, useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Message, Trace, TraceStep } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { displayName } from '../text/namesakes'
 import { formatDelay, formatDuration } from '../text/time'
 import { Button } from '../ui/Button'

@@ -1,7 +1,7 @@
 import type { Message } from '../api/types'
 import { CopiesFact } from '../files/Copies'
 import { messengerOf } from '../imports/describe'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { hasLinks } from '../state/capabilities'
 import { harmlessEmoji } from '../text/harmless'
 import { displayName } from '../text/namesakes'

@@ -1,7 +1,7 @@
 import { useCallback, useMemo, useRef, useState } from 'react'
 import type { Message } from '../api/types'
 import { ImportOffer } from '../imports/ImportOffer'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { people } from '../state/people'
 import { deliveryIn } from '../state/receipts'
 import { type Room, type Thread, UNREAD_LIMIT, unreadOf } from '../state/state'

@@ -1,6 +1,6 @@
 import type { Chat, Message } from '../api/types'
 import { invitedSign, mailedSign } from '../mailbox/signs'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { isOnlyHere, usesMailbox } from '../state/mailbox'
 import type { Delivery } from '../state/receipts'
 import { Icon, type IconName } from '../ui/Icon'

@@ -1,5 +1,5 @@
 import { type FormEvent, useId, useState } from 'react'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { directionOfField } from '../text/direction'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 import type { Message, Poll as PollType } from '../api/types'
-import { useSession, useStore, usePersonName } from '../shell/context'
+import { useSession, useStore, usePersonName } from '../state/context'
 import { rightsFor } from '../state/rights'
 import { ownDevice } from '../state/state'
 import { type Direction, directionOf } from '../text/direction'

@@ -1,7 +1,7 @@
 import { useContext } from 'react'
 import { QueuedFiles } from '../files/Attachments'
 import { LinkCard } from '../previews/LinkCard'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { hasLostFiles } from '../state/outbox'
 import type { Queued } from '../state/state'
 import { findMessage } from '../state/thread'

@@ -1,6 +1,6 @@
 import type { Message } from '../api/types'
 import { tonedSign } from '../emoji/habits'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { MenuEmoji } from '../ui/Menu'
 import { t, type Text } from '../words/words'
 

@@ -1,6 +1,6 @@
 import type { Message } from '../api/types'
 import { EmojiPicker } from '../emoji/EmojiPicker'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { AnchoredPopover } from '../ui/Popover'
 import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'

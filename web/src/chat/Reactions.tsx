@@ -1,5 +1,5 @@
 import type { Message, Reaction } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { harmlessEmoji } from '../text/harmless'
 import { displayName } from '../text/namesakes'
 import { formatNumber, formatList } from '../text/time'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Chat, Named } from '../api/types'
 import { BlockDialog } from '../members/BlockDialog'
-import { useSession, usePersonName } from '../shell/context'
+import { useSession, usePersonName } from '../state/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { t, tRich } from '../words/words'

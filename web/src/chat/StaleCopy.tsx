@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Problem } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { fromNode } from '../words/fromNode'
 import { tRich, t } from '../words/words'

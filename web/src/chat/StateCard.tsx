@@ -1,5 +1,5 @@
 import type { Message } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import type { Delivery } from '../state/receipts'
 import { unreachableDevices } from '../state/unreachable'
 import { AnchoredPopover } from '../ui/Popover'

@@ -1,5 +1,5 @@
-import { useCan, useStore } from '../shell/context'
-import { useIsConnected, useKnowsPresence } from '../shell/presence'
+import { useCan, useStore } from '../state/context'
+import { useIsConnected, useKnowsPresence } from '../state/presence'
 import { usesMailbox } from '../state/mailbox'
 import type { Room } from '../state/state'
 import { absences, isChanging, waitingIn } from '../state/waiting'

@@ -2,7 +2,7 @@ import { act, cleanup, fireEvent, screen, waitFor, within } from '@testing-libra
 import { afterEach, beforeAll, expect, it, vi } from 'vitest'
 import type { Apart, Chat, LiveEvent } from '../api/types'
 import { MissingDevices } from '../details/MissingDevices'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { missingFrom } from '../state/room'
 import { draw } from '../testing/draw'
 import { chat, live, node, who } from '../testing/samples'

@@ -1,6 +1,6 @@
 import { act, cleanup, screen } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { selectedRoom } from '../state/state'
 import { draw } from '../testing/draw'
 import { chat, live, loaded, node, settled } from '../testing/samples'

@@ -1,7 +1,7 @@
 import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, expect, it } from 'vitest'
 import type { Message } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { selectedRoom } from '../state/state'
 import { draw } from '../testing/draw'
 import { chat, live, loaded, node, settled, who } from '../testing/samples'

@@ -1,7 +1,7 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Chat } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { type Action, selectedRoom } from '../state/state'
 import { draw } from '../testing/draw'
 import { chat, loaded, member, node, settled } from '../testing/samples'

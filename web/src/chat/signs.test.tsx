@@ -1,7 +1,7 @@
 import { act, cleanup, screen } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { Chat, Message } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { Session } from '../state/session'
 import { selectedRoom } from '../state/state'
 import { draw } from '../testing/draw'

@@ -1,6 +1,6 @@
 import { useCallback, useState } from 'react'
 import type { Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { isGone } from '../state/gone'
 import { lastEditable } from '../state/rights'
 import type { Room } from '../state/state'

@@ -1,7 +1,7 @@
 import { useCallback, useState } from 'react'
 import type { Message } from '../api/types'
 import { PinItem } from '../board/PinItem'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { StarItem } from '../stars/Star'
 import { isGone } from '../state/gone'
 import type { Delivery } from '../state/receipts'

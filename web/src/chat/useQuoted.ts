@@ -1,6 +1,6 @@
 import { useEffect } from 'react'
 import type { Message } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 
 /** Gets the message that another one replies to from the node, if it is not loaded. */
 export function useQuoted(chat: string, id: string, quoted: Message | null): void {

@@ -3,7 +3,7 @@
  * list has followed new messages past that one, it goes back; after a jump past it, nothing is marked.
  */
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { isUnreadAbove, readUpTo } from '../state/reading'
 import { unseenUnsettled } from '../state/room'
 import { type Room, unreadOf } from '../state/state'

@@ -1,7 +1,7 @@
 /** Remembers where jumps began, and where the user leaves the chat. */
 import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { Loader } from '../imports/usePast'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import type { Room } from '../state/state'
 import { leave, type Spot, spotsOf } from './spots'
 import type { Scroll } from './useScroll'

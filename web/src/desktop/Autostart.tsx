@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { canAutostart, loadDesktop } from '../state/desktop'
 import type { State } from '../state/state'
 import { Button } from '../ui/Button'

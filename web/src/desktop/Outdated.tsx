@@ -1,5 +1,5 @@
 import { type ReactNode, useState } from 'react'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import type { State } from '../state/state'
 import { storedAnswers } from '../state/storage'
 import { later } from '../ui/later'

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 import { inApp } from '../android/port'
-import { useCan, useSession, useStore } from '../shell/context'
+import { useCan, useSession, useStore } from '../state/context'
 import { hasIcon, isRemote } from '../state/desktop'
 import { usesOwnMailbox } from '../state/mailbox'
 import { Button } from '../ui/Button'

@@ -1,5 +1,5 @@
 import { useEffect } from 'react'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { loadDesktop } from '../state/desktop'
 
 /** Comes to the front when the desktop asks, and reads the settings again that the shell or another window may have changed. */

@@ -1,6 +1,6 @@
 import { WebAppForm } from '../account/WebAppForm'
 import type { Chat } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { canManage } from '../state/rights'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
 import { ChatFace } from '../chat/ChatFace'
-import { useChatTitle } from '../shell/context'
+import { useChatTitle } from '../state/context'
 import { isGroup } from '../state/partner'
 import { canManage } from '../state/rights'
 import { directionOf } from '../text/direction'

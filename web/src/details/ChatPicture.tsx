@@ -1,7 +1,7 @@
 import type { Chat } from '../api/types'
 import { ChatFace } from '../chat/ChatFace'
 import { PictureButtons } from '../members/PictureButtons'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { t } from '../words/words'
 
 /** The picture of a group. It changes when the change is settled. */

@@ -1,7 +1,7 @@
 import { useId, useState } from 'react'
 import type { Chat, Settings } from '../api/types'
 import { HistoryChoice } from '../members/HistoryChoice'
-import { useHasLinks } from '../shell/presence'
+import { useHasLinks } from '../state/presence'
 import { isGroup } from '../state/partner'
 import { harmlessName } from '../text/harmless'
 import { formatNumber, formatDuration } from '../text/time'

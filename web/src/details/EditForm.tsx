@@ -1,7 +1,7 @@
 import { type FormEvent, useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { directionOfField } from '../text/direction'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'

@@ -1,6 +1,6 @@
 import type { Chat, Device } from '../api/types'
 import { ContinueLink } from '../chat/ContinueLink'
-import { useHasLinks } from '../shell/presence'
+import { useHasLinks } from '../state/presence'
 import { absences, missingIn } from '../state/waiting'
 import { t } from '../words/words'
 

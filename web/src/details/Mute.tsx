@@ -1,6 +1,6 @@
 import type { Chat } from '../api/types'
 import { currentNotifications, notificationChange, notificationOptions } from '../chat/muting'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Fold } from '../ui/Fold'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'

@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, OpenInvite } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { isGroup } from '../state/partner'
 import { displayName } from '../text/namesakes'
 import { fullTime } from '../text/time'

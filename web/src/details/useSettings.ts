@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Chat, Settings } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 
 /** The settings with the user's changes, which may not be settled yet. */
 export function useSettings(chat: Chat) {

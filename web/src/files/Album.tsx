@@ -1,7 +1,7 @@
 /** The pictures and videos of a message. Their space follows from what the message says, so nothing moves when they load. */
 import { type CSSProperties, useState } from 'react'
 import type { ChatFile } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { harmlessFileName } from '../text/harmless'
 import { Icon } from '../ui/Icon'
 import { Once, soon } from '../ui/later'

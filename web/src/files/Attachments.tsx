@@ -1,5 +1,5 @@
 import { type MouseEvent, type RefObject, useEffect, useState } from 'react'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { harmlessFileName } from '../text/harmless'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'

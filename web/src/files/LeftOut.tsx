@@ -1,6 +1,6 @@
 /** Names the members whom the mailbox does not bring a large file. */
 import type { Chat, Member } from '../api/types'
-import { usePersonName, useStore } from '../shell/context'
+import { usePersonName, useStore } from '../state/context'
 import { formatList, formatNumber } from '../text/time'
 import { t } from '../words/words'
 

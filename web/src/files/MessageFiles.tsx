@@ -1,5 +1,5 @@
 import type { ChatFile } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { harmlessFileName } from '../text/harmless'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'

@@ -1,6 +1,6 @@
 /** What stands in for a photo whose original is not here: the reduced copy from the mailbox, or else the message's preview. */
 import type { ChatFile } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 
 export const isOnlyPreview = (file: ChatFile) => file.preview !== undefined && !file.here && /^(?:image|video)\//u.test(file.type)
 

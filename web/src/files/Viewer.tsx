@@ -2,7 +2,7 @@ import { type ReactNode, type TouchEvent, useEffect, useLayoutEffect, useRef, us
 import type { ChatFile, Message } from '../api/types'
 import { lastDirection, MessageText } from '../chat/MessageText'
 import { ImportedMark } from '../imports/ImportedMark'
-import { usePersonName, useStore } from '../shell/context'
+import { usePersonName, useStore } from '../state/context'
 import { harmlessFileName } from '../text/harmless'
 import { clockTime, dayName } from '../text/time'
 import { Button, IconButton } from '../ui/Button'

@@ -1,5 +1,5 @@
 import { type ReactNode, type SyntheticEvent, useEffect, useId, useMemo } from 'react'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { selectedRoom } from '../state/state'
 import { IconButton } from '../ui/Button'
 import { t } from '../words/words'

@@ -1,6 +1,6 @@
 import { useEffect } from 'react'
 import type { Chat } from '../api/types'
-import { useChatTitle, useSession, useStore } from '../shell/context'
+import { useChatTitle, useSession, useStore } from '../state/context'
 import type { State } from '../state/state'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'

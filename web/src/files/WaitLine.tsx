@@ -1,6 +1,6 @@
 /** Puts into words what the node says that files wait for. */
 import type { Chat, ChatFile } from '../api/types'
-import { usePersonName, useStore } from '../shell/context'
+import { usePersonName, useStore } from '../state/context'
 import { hasLinks } from '../state/capabilities'
 import { t } from '../words/words'
 import { isPicture } from './kinds'

@@ -9,7 +9,7 @@ import { MAILED_PHOTO, MAX_MAILED } from './limit'
 import { mayHavePlace, mayTellPlace } from './place'
 import { prepare, type Prepared } from './prepare'
 import { previewBytes, previewRoom } from './preview'
-import { setAskBeforeLeaving } from '../shell/leaving'
+import { setAskBeforeLeaving } from '../ui/leaving'
 import type { Sound } from './waveform'
 
 export interface Upload {

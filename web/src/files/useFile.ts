@@ -2,7 +2,7 @@ import { useCallback, useEffect, useRef, useState } from 'react'
 import { saveInApp } from '../android/android'
 import { problemOf } from '../api/request'
 import type { ChatFile, Problem } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 
 /** A file that the page reads. `url` leads to its content, which only this page can see. */
 export interface Loaded {

@@ -1,4 +1,4 @@
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { laterDialog } from '../ui/later'
 import { MenuChoice, MenuItem } from '../ui/Menu'
 import { inSentence, t } from '../words/words'

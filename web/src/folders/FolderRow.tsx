@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { formatUnread } from '../text/time'
 import { IconButton } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'

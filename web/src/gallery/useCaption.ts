@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import type { GalleryItem } from './types'
 
 /** Returns who sent an item, and its message once that is loaded. */

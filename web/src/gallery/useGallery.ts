@@ -3,7 +3,7 @@ import type { Api } from '../api/client'
 import { problemOf } from '../api/request'
 import type { Problem } from '../api/types'
 import { importChanges } from '../imports/useImports'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import type { GalleryItem, GalleryKind, GalleryPage } from './types'
 
 /** `setTimeout` takes no more. */

@@ -1,5 +1,5 @@
 /** Reads HEIC, the photos of phones, for browsers that cannot. The decoder is loaded when it is needed. */
-import { HEIC_WORKER, trusted } from '../shell/workers'
+import { HEIC_WORKER, trusted } from '../ui/workers'
 
 export interface Task {
   code: ArrayBuffer

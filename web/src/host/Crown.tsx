@@ -1,6 +1,6 @@
 import { useContext } from 'react'
 import type { Chat } from '../api/types'
-import { useKnowsPresence } from '../shell/presence'
+import { useKnowsPresence } from '../state/presence'
 import { showsHost } from '../state/host'
 import { isSamePerson } from '../state/people'
 import { displayName } from '../text/namesakes'

@@ -1,4 +1,4 @@
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import type { HostChange } from '../state/host'
 import { isSamePerson } from '../state/people'
 import { displayName } from '../text/namesakes'

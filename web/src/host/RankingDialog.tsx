@@ -1,7 +1,7 @@
 import type { Chat } from '../api/types'
 import { Diagram } from '../members/Diagram'
 import { Ranking } from '../members/Succession'
-import { useNames } from '../shell/context'
+import { useNames } from '../state/context'
 import { fullTime, listTime } from '../text/time'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'

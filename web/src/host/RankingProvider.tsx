@@ -1,6 +1,6 @@
 import { createContext, type ReactNode, useCallback, useState } from 'react'
 import type { Chat } from '../api/types'
-import { useKnowsPresence } from '../shell/presence'
+import { useKnowsPresence } from '../state/presence'
 import { laterDialog } from '../ui/later'
 
 const RankingDialog = laterDialog(async () => (await import('./RankingDialog')).RankingDialog)

@@ -1,5 +1,5 @@
 import type { Import } from '../api/imports'
-import { usePersonName, useStore } from '../shell/context'
+import { usePersonName, useStore } from '../state/context'
 import { Icon } from '../ui/Icon'
 import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'

@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
-import { useCan } from '../shell/context'
+import { useCan } from '../state/context'
 import { isGroup } from '../state/partner'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'

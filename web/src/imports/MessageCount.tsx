@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Chat } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { t } from '../words/words'
 import { wholeOf } from './describe'
 import { useImports } from './useImports'

@@ -1,5 +1,5 @@
 import type { Message } from '../api/types'
-import { usePersonName, useSession } from '../shell/context'
+import { usePersonName, useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Import } from '../api/imports'
 import type { Chat } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { accountOf } from '../state/people'
 import { harmlessName } from '../text/harmless'
 import { formatNumber } from '../text/time'

@@ -1,7 +1,7 @@
 import { useCallback, useState } from 'react'
 import type { Chat } from '../api/types'
 import { attach } from '../files/uploads'
-import { useCan } from '../shell/context'
+import { useCan } from '../state/context'
 import { laterDialog } from '../ui/later'
 import { useLastValue } from '../ui/useLastValue'
 import { looksLikeExport, mayBeExport } from './kinds'

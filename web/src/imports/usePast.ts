@@ -4,7 +4,7 @@
  */
 import { useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import type { Import, PastPage, PastRange } from '../api/imports'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import type { Room } from '../state/state'
 import { extended, isOfDeletedImport, withStars } from './pastWindow'
 import { useImports } from './useImports'

@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Browser, Pairing, PairingCode, Push } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { keptKey } from '../state/browserKey'
 import { countdown, formatDate } from '../text/time'
 import { Button } from '../ui/Button'

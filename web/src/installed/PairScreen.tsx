@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from 'react'
 import type { Problem } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { fragmentOf } from '../shell/SignInScreen'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'

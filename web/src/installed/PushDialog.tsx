@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react'
 import type { PushSubscription } from '../api/types'
 import { useRequest } from '../account/useRequest'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { storedAnswers } from '../state/storage'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'

@@ -2,7 +2,7 @@
 import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
 import type { Push, PushSubscription } from '../api/types'
-import { closeByTag } from '../shell/notify'
+import { closeByTag } from '../notifications/notify'
 import { keptKey } from '../state/browserKey'
 import { isRemote } from '../state/desktop'
 import { currentLanguage, t } from '../words/words'

@@ -1,5 +1,5 @@
 /** Registers the page's service worker, and gets out from under another program's. */
-import { SERVICE_WORKER, trusted } from '../shell/workers'
+import { SERVICE_WORKER, trusted } from '../ui/workers'
 import { hasIcon, isRemote } from '../state/desktop'
 import type { Store } from '../state/store'
 import { isInstalled } from './homeScreen'

@@ -1,5 +1,5 @@
 import { useEffect } from 'react'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { closePushes, refreshPush } from './push'
 
 /** Renews the push subscription whenever the page comes into view, and closes the notifications of the chat that it shows. */

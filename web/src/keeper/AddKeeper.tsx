@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
-import { useCan, useStore } from '../shell/context'
+import { useCan, useStore } from '../state/context'
 import { usesMailbox } from '../state/mailbox'
 import { isGroup } from '../state/partner'
 import { Button } from '../ui/Button'

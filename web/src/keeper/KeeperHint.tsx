@@ -1,6 +1,6 @@
-import { useKnowsPresence } from '../shell/presence'
+import { useKnowsPresence } from '../state/presence'
 import { useState } from 'react'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { usesMailbox } from '../state/mailbox'
 import type { Room } from '../state/state'
 import { storedAnswers } from '../state/storage'

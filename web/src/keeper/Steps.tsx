@@ -1,5 +1,5 @@
 import { useId, useState } from 'react'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { downloadsAt, home } from '../text/project'
 import { CopyButton } from '../ui/Copy'
 import { OutsideLink } from '../ui/OutsideLink'

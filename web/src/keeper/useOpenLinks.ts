@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Chat, OpenInvite } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import type { Session } from '../state/session'
 import { t } from '../words/words'
 

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { chooseTheme } from '../shell/theme'
+import { chooseTheme } from '../state/theme'
 import { storedLanguage, storedTheme } from '../state/storage'
 import { IconButton } from '../ui/Button'
 import { Logo } from '../ui/Logo'

@@ -1,6 +1,6 @@
 /** Starts the lab's page. */
 import { createRoot } from 'react-dom/client'
-import { applyTheme } from '../shell/theme'
+import { applyTheme } from '../state/theme'
 import { storedLanguage, storedTheme } from '../state/storage'
 import { preferredLanguage, setLanguage } from '../words/words'
 import { App } from './App'

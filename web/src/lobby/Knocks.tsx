@@ -1,5 +1,5 @@
 import type { Chat, Knock } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
 import { Button } from '../ui/Button'

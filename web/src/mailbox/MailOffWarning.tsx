@@ -1,4 +1,4 @@
-import { useCan, useSession, useStore } from '../shell/context'
+import { useCan, useSession, useStore } from '../state/context'
 import { changeNetwork, isUnasked, needsConsent, usesOwnMailbox } from '../state/mailbox'
 import type { State } from '../state/state'
 import { Button } from '../ui/Button'

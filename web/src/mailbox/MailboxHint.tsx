@@ -1,6 +1,6 @@
 import { type ReactNode, useEffect, useState } from 'react'
 import type { Message } from '../api/types'
-import { useCan, useSession, useStore } from '../shell/context'
+import { useCan, useSession, useStore } from '../state/context'
 import { isUnasked, needsConsent, turnOn, undelivered } from '../state/mailbox'
 import type { Room } from '../state/state'
 import { storedAnswers } from '../state/storage'

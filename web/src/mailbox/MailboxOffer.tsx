@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { turnOn, usesMailbox } from '../state/mailbox'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'

@@ -1,5 +1,5 @@
 import { type KeyboardEvent, useId, useState } from 'react'
-import { useCan, useSession, useStore } from '../shell/context'
+import { useCan, useSession, useStore } from '../state/context'
 import { changeNetwork, isUnasked, usesOwnMailbox } from '../state/mailbox'
 import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'

@@ -1,7 +1,7 @@
 /** Says that chats may lack what others have written, because their mailboxes have not been read. */
 import { type ReactNode, useSyncExternalStore } from 'react'
 import type { Chat } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { usesMailbox } from '../state/mailbox'
 import type { State } from '../state/state'
 import { useLasting } from '../ui/useLasting'

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
 import { someNames } from '../files/LeftOut'
-import { usePersonName, useSession } from '../shell/context'
+import { usePersonName, useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'

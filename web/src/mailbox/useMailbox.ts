@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Chat, Mailbox } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 
 /** The states of relays come as no event. */
 const LOOK_MS = 3_000

@@ -1,5 +1,5 @@
 import type { Chat } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { t } from '../words/words'
 import { KnownPeople } from './KnownPeople'
 

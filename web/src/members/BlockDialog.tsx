@@ -1,5 +1,5 @@
 import type { Named } from '../api/types'
-import { useSession, usePersonName } from '../shell/context'
+import { useSession, usePersonName } from '../state/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
 

@@ -1,4 +1,4 @@
-import { QrButton } from '../shell/QrButton'
+import { QrButton } from '../account/QrButton'
 import { isWebLink, shortInvitation } from '../text/invitation'
 import { t } from '../words/words'
 

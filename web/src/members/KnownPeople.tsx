@@ -1,6 +1,6 @@
 import { type KeyboardEvent, useState } from 'react'
 import type { Chat, Named } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { everybody, sharedChats } from '../state/directory'
 import { knownPeople } from '../state/people'
 import { directionOfField } from '../text/direction'

@@ -1,5 +1,5 @@
 import type { Chat } from '../api/types'
-import { useSession, useChatTitle } from '../shell/context'
+import { useSession, useChatTitle } from '../state/context'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
 

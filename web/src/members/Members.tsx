@@ -1,6 +1,6 @@
 import { type ReactNode, useContext } from 'react'
 import type { Chat, Named } from '../api/types'
-import { useHasLinks, useKnowsPresence } from '../shell/presence'
+import { useHasLinks, useKnowsPresence } from '../state/presence'
 import { isGroup } from '../state/partner'
 import { people, type Person } from '../state/people'
 import { displayName } from '../text/namesakes'

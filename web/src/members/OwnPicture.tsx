@@ -1,4 +1,4 @@
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { PictureButtons } from './PictureButtons'
 import { readNode } from './useOwnPicture'
 

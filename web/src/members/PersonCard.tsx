@@ -1,8 +1,8 @@
 /** The card of a person: who they are, and all that the user can do with them. */
 import { type ReactNode, useState } from 'react'
 import type { Chat, Member, Named } from '../api/types'
-import { usePersonName, useSession, useStore } from '../shell/context'
-import { useIsConnected, useKnowsPresence } from '../shell/presence'
+import { usePersonName, useSession, useStore } from '../state/context'
+import { useIsConnected, useKnowsPresence } from '../state/presence'
 import { isGroup, partnerOf } from '../state/partner'
 import { knownPeople, people, type Person } from '../state/people'
 import { canChangeRole, canRemove } from '../state/rights'

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Api } from '../api/client'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { pictureOf } from '../state/pictures'
 
 /** So many pictures stay in the page's memory, which is about 10 MB. */

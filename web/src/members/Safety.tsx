@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react'
 import { problemOf } from '../api/request'
 import type { Problem, Safety as SafetyNumber } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { ProblemText } from '../ui/ProblemText'

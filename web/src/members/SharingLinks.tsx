@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { OpenInvite } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'

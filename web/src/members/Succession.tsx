@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
 import { noHostText } from '../host/noHost'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { displayName } from '../text/namesakes'
 import { formatDelay } from '../text/time'
 import { Button } from '../ui/Button'

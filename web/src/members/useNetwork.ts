@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Network } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 
 /** How often to check who can reach this node, which can change while the dialog is open. */
 const CHECK_MS = 15_000

@@ -1,5 +1,5 @@
 import { useEffect } from 'react'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import type { Session } from '../state/session'
 
 export const readNode = async (session: Session) => session.store.dispatch({ type: 'node', node: await session.api.node() })

@@ -2,7 +2,7 @@
 import { useCallback, useEffect, useRef, useState } from 'react'
 import { problemOf } from '../api/request'
 import type { Place, Problem } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 
 /** A text is read when the user stops typing for this long. */
 export const PAUSE_MS = 400

@@ -1,6 +1,6 @@
 import { useEffect, useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 

@@ -1,7 +1,7 @@
 /** Fetches the preview for the link in the field, if the user has turned that on. */
 import { useEffect, useState } from 'react'
 import type { LinkPreview } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 
 /** A page is fetched when the user stops typing for this long. */
 export const PAUSE_MS = 600

@@ -1,6 +1,6 @@
 import { useRef } from 'react'
 import { withEmoji } from '../chat/useCompletion'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'
 import { TimeForm } from './TimeForm'

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { harmlessText } from '../text/harmless'
 import { fullTime } from '../text/time'
 import { Button } from '../ui/Button'

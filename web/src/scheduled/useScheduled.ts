@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Chat, Message } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 
 /** A message becomes overdue without an event, so the node is asked this often while one is past its time. */
 const AGAIN_MS = 30_000

@@ -1,5 +1,5 @@
 import type { SearchQuery } from '../api/types'
-import { usePersonName, useStore } from '../shell/context'
+import { usePersonName, useStore } from '../state/context'
 import { people } from '../state/people'
 import { ownDevice, selectedRoom } from '../state/state'
 import { dayKey } from '../text/time'

@@ -1,5 +1,5 @@
 import type { Problem, Skipped } from '../api/types'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { harmlessName } from '../text/harmless'
 import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'

@@ -1,7 +1,7 @@
 import { createElement } from 'react'
 import type { Hit } from '../api/types'
 import { ImportedMark } from '../imports/ImportedMark'
-import { usePersonName, useStore } from '../shell/context'
+import { usePersonName, useStore } from '../state/context'
 import { chatTitle } from '../state/directory'
 import { directionOf } from '../text/direction'
 import { shortTime } from '../text/time'

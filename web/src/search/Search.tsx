@@ -1,7 +1,7 @@
 /** Finds messages in this chat or in all. The hits are beside the chat; on a phone they fill the screen, and a bar steps through them. */
 import { type KeyboardEvent, useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { useStore } from '../shell/context'
-import { ONE_COLUMN, useMedia } from '../shell/useMedia'
+import { useStore } from '../state/context'
+import { ONE_COLUMN, useMedia } from '../ui/useMedia'
 import { IconButton } from '../ui/Button'
 import { isComposing } from '../ui/composing'
 import { Dialog } from '../ui/Dialog'

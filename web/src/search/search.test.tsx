@@ -1,7 +1,7 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Chat, Hit, SearchQuery, Skipped } from '../api/types'
-import { ONE_COLUMN } from '../shell/useMedia'
+import { ONE_COLUMN } from '../ui/useMedia'
 import { draw } from '../testing/draw'
 import { chat, node, who } from '../testing/samples'
 import { Search } from './Search'

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { Hit } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { NO_FILTERS, queryOf } from './Filters'
 import { useSearch } from './useSearch'
 

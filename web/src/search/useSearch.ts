@@ -2,7 +2,7 @@ import { useEffect, useState } from 'react'
 import { problemOf } from '../api/request'
 import type { Hit, Problem, SearchQuery, Skipped } from '../api/types'
 import { importChanges } from '../imports/useImports'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 
 /** Searches start when the user stops typing for this long. */
 const PAUSE_MS = 120

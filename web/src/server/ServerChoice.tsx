@@ -1,6 +1,6 @@
 import { useId, useState } from 'react'
 import type { Chat, Mailbox, Server } from '../api/types'
-import { useCan, useSession } from '../shell/context'
+import { useCan, useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { ProblemText } from '../ui/ProblemText'

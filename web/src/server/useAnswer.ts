@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Mailbox, Server, ServerAnswer } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 
 /** Sends the user's decision about a server. The node tests the server before it accepts `on`, which takes seconds. */
 export function useAnswer(chat: Chat, server: Server, onDone: (mailbox: Mailbox) => void) {

@@ -1,6 +1,6 @@
 import { useId, useState } from 'react'
 import { AutostartSetting } from '../desktop/Autostart'
-import { chooseTheme } from '../shell/theme'
+import { chooseTheme } from '../state/theme'
 import { storedLanguage, storedTheme, type Theme } from '../state/storage'
 import { Button } from '../ui/Button'
 import type { IconName } from '../ui/Icon'

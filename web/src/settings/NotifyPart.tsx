@@ -11,9 +11,9 @@ import { later } from '../ui/later'
 import { ProblemText } from '../ui/ProblemText'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
-import { chime } from '../shell/chime'
-import { useSession } from '../shell/context'
-import { canNotify } from '../shell/notify'
+import { chime } from '../notifications/chime'
+import { useSession } from '../state/context'
+import { canNotify } from '../notifications/notify'
 
 const WakePart = later(async () => (await import('../webapp/WakePart')).WakePart)
 

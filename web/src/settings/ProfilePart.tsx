@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react'
 import type { Node } from '../api/types'
 import { OwnPictureButtons } from '../members/OwnPicture'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { harmlessName } from '../text/harmless'
 import { Avatar } from '../ui/Avatar'
 import { Button } from '../ui/Button'

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'react'
-import { ONE_COLUMN, useMedia } from '../shell/useMedia'
+import { ONE_COLUMN, useMedia } from '../ui/useMedia'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Icon } from '../ui/Icon'

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'react'
 import { exchangeCode } from '../api/signIn'
 import { CopyButton } from '../ui/Copy'
 import { t } from '../words/words'
-import { useSession } from './context'
+import { useSession } from '../state/context'
 
 const POLL_MS = 1_000
 /** The node identifies a code by this many bytes of its SHA-256. */

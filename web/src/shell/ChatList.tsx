@@ -10,14 +10,14 @@ import { Logo } from '../ui/Logo'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 import { ChatListItem } from './ChatListItem'
-import { useStore } from './context'
+import { useStore } from '../state/context'
 import { ListSearch } from './ListSearch'
 import { UserMenu } from './UserMenu'
 import type { DialogName } from './useShortcuts'
 
-const Returning = soon(async () => (await import('./Returning')).Returning)
+const Returning = soon(async () => (await import('../welcome/Returning')).Returning)
 const ListStaleness = soon(async () => (await import('../mailbox/Staleness')).ListStaleness)
-const WaitingJoins = soon(async () => (await import('./WaitingJoins')).WaitingJoins)
+const WaitingJoins = soon(async () => (await import('../welcome/WaitingJoins')).WaitingJoins)
 
 export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (dialog: DialogName) => void }) {
   const rooms = useStore((state) => state.rooms)

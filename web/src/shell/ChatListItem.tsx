@@ -22,8 +22,8 @@ import { type Anchor, AnchoredMenu } from '../ui/Menu'
 import { OwnWords } from '../ui/OwnWords'
 import { useLastValue } from '../ui/useLastValue'
 import { tRich, t } from '../words/words'
-import { useNames, useSession, useStore, useChatTitle } from './context'
-import { useHasLinks, useIsConnected } from './presence'
+import { useNames, useSession, useStore, useChatTitle } from '../state/context'
+import { useHasLinks, useIsConnected } from '../state/presence'
 
 function usePresence(chat: Chat, me: string): string {
   const isConnected = useIsConnected()

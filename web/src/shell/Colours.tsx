@@ -2,7 +2,7 @@ import { type ReactNode, useEffect, useMemo } from 'react'
 import type { Chat } from '../api/types'
 import { storedHues } from '../state/storage'
 import { hashOf, Hues, huesOf } from '../ui/Avatar'
-import { useStore } from './context'
+import { useStore } from '../state/context'
 
 const accounts = new WeakMap<Chat['members'], string>()
 

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'react'
 import { hasIcon } from '../state/desktop'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'
-import { useSession, useStore } from './context'
+import { useSession, useStore } from '../state/context'
 
 /** Shorter interruptions are not shown. */
 const PATIENCE_MS = 700

@@ -1,6 +1,6 @@
 import { Icon } from '../ui/Icon'
 import { t, tRich } from '../words/words'
-import { useStore } from './context'
+import { useStore } from '../state/context'
 
 /** Warns, above every screen, for as long as the node writes the keys of its connections to a file. */
 export function KeyLogWarning() {

@@ -14,8 +14,8 @@ import { ProblemText } from '../ui/ProblemText'
 import { isTouchScreen } from '../ui/touchScreen'
 import { PersonWords } from '../welcome/People'
 import { t } from '../words/words'
-import { matching } from './ChatSearch'
-import { useSession, useStore } from './context'
+import { matching } from '../chat/ChatSearch'
+import { useSession, useStore } from '../state/context'
 
 /** More chats or people would push the messages out of sight. */
 const SHOWN_LIMIT = 6

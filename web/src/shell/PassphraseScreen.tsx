@@ -7,7 +7,7 @@ import { Fold } from '../ui/Fold'
 import { Logo } from '../ui/Logo'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
-import { useSession } from './context'
+import { useSession } from '../state/context'
 import { StartAgain } from './StartAgain'
 
 /** Asks for the passphrase of a locked node. */

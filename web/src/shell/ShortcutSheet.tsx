@@ -1,6 +1,6 @@
 import { Dialog } from '../ui/Dialog'
 import { t, type Text } from '../words/words'
-import { useCan } from './context'
+import { useCan } from '../state/context'
 
 const GROUPS: { title: Text; keys: [string[], Text][] }[] = [
   {

@@ -8,7 +8,7 @@ import { later } from '../ui/later'
 import { Logo } from '../ui/Logo'
 import { ProblemText } from '../ui/ProblemText'
 import { tRich, t } from '../words/words'
-import { useSession } from './context'
+import { useSession } from '../state/context'
 
 const AllowCommand = later(async () => (await import('./AllowCommand')).AllowCommand)
 

@@ -5,7 +5,7 @@ import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
-import { useSession, useStore } from './context'
+import { useSession, useStore } from '../state/context'
 
 const GOOD_MS = 4_000
 const PROBLEM_MS = 12_000

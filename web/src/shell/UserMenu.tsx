@@ -15,10 +15,10 @@ import { Menu, MenuItem, MenuLine } from '../ui/Menu'
 import { later, laterDialog, soon } from '../ui/later'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
-import { useCan, useSession, useStore } from './context'
+import { useCan, useSession, useStore } from '../state/context'
 import type { DialogName } from './useShortcuts'
 
-const NotifyHint = soon(async () => (await import('./NotifyHint')).NotifyHint)
+const NotifyHint = soon(async () => (await import('../notifications/NotifyHint')).NotifyHint)
 const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
 const EvictionHint = later(async () => (await import('../webapp/EvictionHint')).EvictionHint)
 const QuitDialog = laterDialog(async () => (await import('../desktop/Quit')).QuitDialog)

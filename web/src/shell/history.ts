@@ -4,7 +4,7 @@
  */
 import type { Session } from '../state/session'
 import { layers } from '../ui/layers'
-import { ONE_COLUMN } from './useMedia'
+import { ONE_COLUMN } from '../ui/useMedia'
 
 interface Entry {
   /** How many of the page's entries are before this one. */

@@ -7,7 +7,7 @@ import { Avatar } from '../ui/Avatar'
 import { ChatListItem } from './ChatListItem'
 import { Colours } from './Colours'
 import { ListSearch } from './ListSearch'
-import { NotifyHint } from './NotifyHint'
+import { NotifyHint } from '../notifications/NotifyHint'
 
 afterEach(() => {
   cleanup()

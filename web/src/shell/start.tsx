@@ -11,7 +11,7 @@ import { Boundary } from '../ui/Boundary'
 import { preloadParts } from '../ui/later'
 import { App } from './App'
 import { Colours } from './Colours'
-import { SessionContext } from './context'
+import { SessionContext } from '../state/context'
 import { followHistory } from './history'
 
 /** The icon replaces its old window meanwhile. Chromium keeps one for good that reloads while it is being closed. */

@@ -5,7 +5,7 @@ import { chosenFolder, inFolder, shownFolder } from '../folders/folders'
 import type { Session } from '../state/session'
 import { looksUnread, unarchivedRooms } from '../state/state'
 import { isComposing } from '../ui/composing'
-import { useSession } from './context'
+import { useSession } from '../state/context'
 
 export type DialogName = 'shortcuts' | 'find' | 'new' | 'search'
 

@@ -1,7 +1,7 @@
 import { useEffect } from 'react'
 import { whileVisible } from '../api/watch'
 import { isWebapp } from '../webapp/site'
-import { useSession } from './context'
+import { useSession } from '../state/context'
 
 /** Tells the node which chat is shown, so that it soon notices a dead host. The browser app has no link to one. */
 export function useWatching(chat: string | undefined): void {

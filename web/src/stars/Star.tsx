@@ -1,5 +1,5 @@
 import type { Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { isReadable } from '../state/rights'
 import { Icon } from '../ui/Icon'
 import { MenuItem } from '../ui/Menu'

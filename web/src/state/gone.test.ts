@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { notificationIn } from '../shell/notify'
+import { notificationIn } from '../notifications/notify'
 import { after, chat, live, loaded, message, roomOf, settled } from '../testing/samples'
 import { isGone } from './gone'
 import { reduce } from './reduce'

@@ -1,6 +1,6 @@
 import { render } from '@testing-library/react'
 import type { ReactNode } from 'react'
-import { SessionContext } from '../shell/context'
+import { SessionContext } from '../state/context'
 import { Session } from '../state/session'
 import type { Action } from '../state/state'
 import { Store } from '../state/store'

@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useMemo, useRef } from 'react'
 import { problemOf } from '../api/request'
 import { MessageList, type MessageListProps } from '../chat/MessageList'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import type { Room, Thread } from '../state/state'
 import { countReplies, idsOf } from '../state/thread'
 import { IconButton } from '../ui/Button'

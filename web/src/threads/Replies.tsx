@@ -1,6 +1,6 @@
 import { createContext, useContext } from 'react'
 import type { Message } from '../api/types'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Icon } from '../ui/Icon'
 import { MenuItem } from '../ui/Menu'
 import { t } from '../words/words'

@@ -1,4 +1,4 @@
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { chatTitle } from '../state/directory'
 import type { State } from '../state/state'
 import { inSentence, t } from '../words/words'

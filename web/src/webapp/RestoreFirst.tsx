@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { useStore } from '../shell/context'
+import { useStore } from '../state/context'
 import { RestoreDialog } from '../welcome/RestoreDialog'
 
 /** Opens the dialog for restoring an account as soon as the node is ready. */

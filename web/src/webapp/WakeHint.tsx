@@ -1,6 +1,6 @@
 import { type ReactNode, useEffect, useState, useSyncExternalStore } from 'react'
 import { useRequest } from '../account/useRequest'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import type { State } from '../state/state'
 import { storedAnswers } from '../state/storage'
 import { Button } from '../ui/Button'

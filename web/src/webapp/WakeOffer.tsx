@@ -1,5 +1,5 @@
 import type { Member } from '../api/types'
-import { usePersonName, useSession } from '../shell/context'
+import { usePersonName, useSession } from '../state/context'
 import { changeNetwork } from '../state/mailbox'
 import { Button } from '../ui/Button'
 import { t } from '../words/words'

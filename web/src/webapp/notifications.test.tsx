@@ -1,7 +1,7 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
-import { show, withdraw } from '../shell/notify'
-import { NotifyHint, WakingHint } from '../shell/NotifyHint'
+import { show, withdraw } from '../notifications/notify'
+import { NotifyHint, WakingHint } from '../notifications/NotifyHint'
 import { chat, member, node } from '../testing/samples'
 import { withApi } from '../testing/withApi'
 

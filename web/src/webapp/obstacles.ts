@@ -1,5 +1,5 @@
 /** Checks whether this browser can be a member, before anything is downloaded or joined. */
-import { STORAGE_PROBE, trusted } from '../shell/workers'
+import { STORAGE_PROBE, trusted } from '../ui/workers'
 import { PROBE_FILE, type ProbeResult } from './probeFile'
 
 export type Obstacle = 'insecure' | 'framed' | 'no wasm' | 'unsupported' | Exclude<ProbeResult, 'ok'>

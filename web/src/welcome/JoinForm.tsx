@@ -1,5 +1,5 @@
 import { type FormEvent, useEffect, useState } from 'react'
-import { useCan, useSession, useStore } from '../shell/context'
+import { useCan, useSession, useStore } from '../state/context'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { t } from '../words/words'

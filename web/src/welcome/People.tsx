@@ -1,6 +1,6 @@
 import { type FormEvent, type ReactNode, useRef, useState } from 'react'
 import type { Named } from '../api/types'
-import { useSession, useStore } from '../shell/context'
+import { useSession, useStore } from '../state/context'
 import { everybody, sharedChats } from '../state/directory'
 import { knownPeople } from '../state/people'
 import { directionOfField } from '../text/direction'

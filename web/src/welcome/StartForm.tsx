@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react'
 import { HistorySwitch } from '../members/HistoryChoice'
 import { KnownPeople } from '../members/KnownPeople'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { t } from '../words/words'

@@ -1,4 +1,4 @@
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 import { hasInviteLink } from '../text/link'
 import { t } from '../words/words'
 

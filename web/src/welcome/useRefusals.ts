@@ -1,5 +1,5 @@
 import { useEffect } from 'react'
-import { useSession } from '../shell/context'
+import { useSession } from '../state/context'
 
 /** Reports a refused request to join, unless the user is looking at its progress. */
 export function useRefusals(progressShown: boolean): void {

@@ -10,7 +10,7 @@ import { later } from '../ui/later'
 import { useLastValue } from '../ui/useLastValue'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
-import { useStore } from './context'
+import { useStore } from '../state/context'
 import { canNotify } from './notify'
 
 const PushHint = later(async () => (await import('../installed/PushHint')).PushHint)

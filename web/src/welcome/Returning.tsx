@@ -5,7 +5,7 @@ import { harmlessName, harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { fromNode, namesFromNode } from '../words/fromNode'
 import { t } from '../words/words'
-import { useSession, useStore } from './context'
+import { useSession, useStore } from '../state/context'
 
 function ReturningChat({ join }: { join: Join }) {
   const session = useSession()

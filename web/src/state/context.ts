@@ -1,10 +1,10 @@
 /** Hooks that give components the state and the session. */
 import { createContext, useContext, useMemo, useSyncExternalStore } from 'react'
 import type { Chat, Member } from '../api/types'
-import { can, type Capability } from '../state/capabilities'
-import { chatTitle, everybody } from '../state/directory'
-import type { Session } from '../state/session'
-import type { State } from '../state/state'
+import { can, type Capability } from './capabilities'
+import { chatTitle, everybody } from './directory'
+import type { Session } from './session'
+import type { State } from './state'
 import { displayNames, displayName } from '../text/namesakes'
 
 export const SessionContext = createContext<Session | null>(null)

@@ -6,7 +6,7 @@ import { httpTransport } from '../api/http'
 import type { Join } from '../api/types'
 import { joinChanged } from '../state/joining'
 import { draw } from '../testing/draw'
-import { JoinProgress } from '../welcome/JoinProgress'
+import { JoinProgress } from './JoinProgress'
 import { WaitingJoins } from './WaitingJoins'
 
 afterEach(() => {

@@ -8,7 +8,7 @@ import { formatDate } from '../text/time'
 import { Button } from '../ui/Button'
 import { fromNode, namesFromNode } from '../words/fromNode'
 import { t, tRich } from '../words/words'
-import { useSession, useStore } from './context'
+import { useSession, useStore } from '../state/context'
 
 function progressOf({ state, code, problem, unreachable, waits_for: names }: Join): string {
   if (state === 'knocking') return `${t('Waiting for a member to let you in.')} ${code ? t('code {code}', { code }) : ''}`

@@ -1,5 +1,5 @@
 import type { Chat } from '../api/types'
-import { hasLinks } from '../state/capabilities'
+import { hasLinks } from './capabilities'
 import { useStore } from './context'
 
 /** Whether the page hears from its node. */

@@ -7,7 +7,7 @@ import { isRemote } from '../state/desktop'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
 import { canChime, chime } from './chime'
-import { useSession } from './context'
+import { useSession } from '../state/context'
 import { mayNotify, notificationIn, show, withdraw } from './notify'
 
 /** The last event of each chat that has asked for a notification or withdrawn it. */

@@ -1,11 +1,11 @@
 import { useEffect, useState } from 'react'
-import { useRequest } from '../account/useRequest'
+import { useRequest } from './useRequest'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { ProblemText } from '../ui/ProblemText'
 import { Qr } from '../ui/Qr'
 import { t } from '../words/words'
-import { useSession } from './context'
+import { useSession } from '../state/context'
 
 function Code({ text, label }: { text: string; label: string }) {
   const session = useSession()

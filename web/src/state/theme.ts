@@ -1,4 +1,4 @@
-import { storedTheme, type Theme } from '../state/storage'
+import { storedTheme, type Theme } from './storage'
 
 /** Sets the theme on the root element. Without it, the style sheet follows the system. */
 export function applyTheme(theme: Theme): void {

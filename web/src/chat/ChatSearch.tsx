@@ -1,5 +1,5 @@
 import { type KeyboardEvent, useId, useMemo, useState } from 'react'
-import { ChatFace } from '../chat/ChatFace'
+import { ChatFace } from './ChatFace'
 import { chatTitle } from '../state/directory'
 import { canPost } from '../state/rights'
 import { sortedRooms, type Room, unreadOf } from '../state/state'
@@ -9,7 +9,7 @@ import { formatUnread } from '../text/time'
 import { isComposing } from '../ui/composing'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
-import { useStore } from './context'
+import { useStore } from '../state/context'
 
 const SHOWN_LIMIT = 9
 
