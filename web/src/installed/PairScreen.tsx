@@ -1,7 +1,7 @@
 import { type FormEvent, useState } from 'react'
 import type { Problem } from '../api/types'
 import { useSession } from '../state/context'
-import { fragmentOf } from '../shell/SignInScreen'
+import { fragmentOf } from '../text/fragment'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { Logo } from '../ui/Logo'

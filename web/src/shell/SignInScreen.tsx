@@ -1,6 +1,7 @@
 import { type FormEvent, useState } from 'react'
 import type { Problem } from '../api/types'
 import { storedChat } from '../state/storage'
+import { fragmentOf } from '../text/fragment'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { Fold } from '../ui/Fold'
@@ -11,12 +12,6 @@ import { tRich, t } from '../words/words'
 import { useSession } from '../state/context'
 
 const AllowCommand = later(async () => (await import('./AllowCommand')).AllowCommand)
-
-/** Returns the fragment of a pasted sign-in address, or one for a token alone. */
-export function fragmentOf(pasted: string): string {
-  const [fragment = ''] = /[\w=&%~+-]+/u.exec(pasted.slice(pasted.indexOf('#') + 1).replace(/\s*[\r\n]\s*/gu, '')) ?? []
-  return /^(token|code|pair)=/u.test(fragment) ? fragment : `token=${fragment}`
-}
 
 const option = (name: string) => <code className="unbroken" dir="ltr">{name}</code>
 

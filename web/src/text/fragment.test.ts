@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { fragmentOf } from './SignInScreen'
+import { fragmentOf } from './fragment'
 
 it('finds the secret in a sign-in address, however it was copied', () => {
   const address = 'http://[::1]:3000/#code=aB3-_x'
