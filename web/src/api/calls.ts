@@ -1,6 +1,6 @@
 /** The routes of voice and video calls. */
 import type { components } from '../api.gen'
-import type { Call as Request } from './request'
+import type { Send } from './request'
 
 type Schemas = components['schemas']
 
@@ -12,16 +12,15 @@ export type CallOffer = Schemas['JoinCallInputBody']
 export type CallChange = Schemas['ChangeCallInputBody']
 export type CallPicture = NonNullable<CallChange['picture']>
 
-const path = (chat: string) => `/chats/${encodeURIComponent(chat)}/call`
-
-export function callRoutes(send: <T>(path: string, request?: Request) => Promise<T>) {
+export function callRoutes(send: Send) {
   return {
-    list: async () => (await send<{ calls: CallView[] | null }>('/calls')).calls ?? [],
-    get: (chat: string) => send<CallView>(path(chat)),
-    join: (chat: string, body: CallOffer) => send<CallAnswer>(path(chat), { method: 'POST', body }),
-    feed: (chat: string, session: string, offer: string) => send<CallAnswer>(`${path(chat)}/feeds`, { method: 'POST', body: { session, offer } }),
-    change: (chat: string, body: CallChange) => send<CallView>(path(chat), { method: 'PATCH', body }),
-    leave: (chat: string, session: string) => send<void>(`${path(chat)}?${new URLSearchParams({ session })}`, { method: 'DELETE', keepalive: true }),
-    decline: (chat: string) => send<void>(`${path(chat)}/decline`, { method: 'POST' }),
+    list: async () => (await send('get', '/calls')).calls ?? [],
+    get: (chat: string) => send('get', '/chats/{chat}/call', { path: { chat } }),
+    join: (chat: string, body: CallOffer) => send('post', '/chats/{chat}/call', { path: { chat }, body }),
+    feed: (chat: string, session: string, offer: string) =>
+      send('post', '/chats/{chat}/call/feeds', { path: { chat }, body: { session, offer } }),
+    change: (chat: string, body: CallChange) => send('patch', '/chats/{chat}/call', { path: { chat }, body }),
+    leave: (chat: string, session: string) => send('delete', '/chats/{chat}/call', { path: { chat }, query: { session }, keepalive: true }),
+    decline: (chat: string) => send('post', '/chats/{chat}/call/decline', { path: { chat } }),
   }
 }

@@ -1,4 +1,5 @@
 /** The transport to an installed node: HTTP requests and a WebSocket. */
+import { urlOf } from './routes'
 import { BASE, type LiveListener, type Transport, type UploadOptions, type UploadResponse } from './transport'
 import type { BriefEvent } from './types'
 
@@ -23,7 +24,7 @@ function upload(url: string, body: Blob, { headers, onProgress, signal }: Upload
 }
 
 function openSocket(token: string, query: string, listener: LiveListener): () => void {
-  const url = new URL(BASE + '/live', location.href)
+  const url = new URL(BASE + urlOf('get', '/live', {}), location.href)
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:'
   url.search = query
   const socket = new WebSocket(url, ['demes.v1', `token.${base64url(token)}`])

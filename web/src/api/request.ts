@@ -1,5 +1,6 @@
 /** One request to the node, and its errors. */
 import { t } from '../words/words'
+import { type AnyInput, expandRoute, type Input, type Method, type Result, type Route } from './routes'
 import type { Transport } from './transport'
 import type { Problem } from './types'
 
@@ -54,11 +55,7 @@ export function readProblem(response: { status: number; statusText: string }, te
   }
 }
 
-export interface Call {
-  method?: string
-  /** JSON, unless it is a Blob. */
-  body?: unknown
-  headers?: Record<string, string>
+interface SendOptions {
   timeoutMs?: number
   /** Ends the request, in place of a time limit. */
   signal?: AbortSignal
@@ -66,15 +63,27 @@ export interface Call {
   keepalive?: boolean
 }
 
-export async function send<T>(transport: Transport, path: string, call: Call): Promise<T> {
-  const headers: Record<string, string> = { Accept: 'application/json', ...call.headers }
+/** The last argument of `send`. It can be left out if the route requires nothing. */
+type Options<M extends Method, R extends Route<M>> =
+  object extends Input<M, R> ? [options?: Input<M, R> & SendOptions] : [options: Input<M, R> & SendOptions]
+
+/** `send`, bound to a transport. */
+export type Send = <M extends Method, R extends Route<M>>(method: M, route: R, ...options: Options<M, R>) => Promise<Result<M, R>>
+
+/** Calls a route and returns its JSON, or throws an ApiError. The body is sent as JSON, unless it is a Blob. */
+export async function send<M extends Method, R extends Route<M>>(
+  transport: Transport, method: M, route: R, ...options: Options<M, R>
+): Promise<Result<M, R>> {
+  const call: AnyInput & SendOptions = options[0] ?? {}
+  const path = expandRoute(route, call)
+  const headers: Record<string, string> = { Accept: 'application/json', ...call.header }
   if (call.body !== undefined) headers['Content-Type'] = call.body instanceof Blob ? 'application/octet-stream' : 'application/json'
   const body = call.body === undefined || call.body instanceof Blob ? call.body : JSON.stringify(call.body)
   let response: Response
   let text: string
   try {
     response = await transport.fetch(path, {
-      method: call.method ?? 'GET',
+      method: method.toUpperCase(),
       headers,
       body,
       keepalive: call.keepalive ?? (typeof body === 'string' && body.length < KEEPALIVE_CHARACTERS),
@@ -85,7 +94,7 @@ export async function send<T>(transport: Transport, path: string, call: Call): P
     throw new ApiError(error instanceof DOMException && error.name === 'TimeoutError' ? timedOut() : unreachable())
   }
   if (!response.ok) throw new ApiError(readProblem(response, text))
-  return (text === '' ? undefined : JSON.parse(text)) as T
+  return (text === '' ? undefined : JSON.parse(text)) as Result<M, R>
 }
 
 /** Returns the name that the node has chosen for a file. */

@@ -27,5 +27,6 @@ it('gives the reason of the node for a file that broke off', async () => {
 
 it('does not say that nothing happened after its own time limit', async () => {
   vi.stubGlobal('fetch', () => Promise.reject(new DOMException('late', 'TimeoutError')))
-  await expect(send(httpTransport('token'), '/history', { method: 'DELETE' })).rejects.toMatchObject({ problem: { detail: expect.stringContaining('may have done') as string } })
+  const clearing = send(httpTransport('token'), 'delete', '/chats/{chat}/history', { path: { chat: 'c' } })
+  await expect(clearing).rejects.toMatchObject({ problem: { detail: expect.stringContaining('may have done') as string } })
 })

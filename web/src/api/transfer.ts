@@ -1,30 +1,41 @@
 /** Sends and reads files, with progress. */
 import type { Prepared } from '../files/prepare'
 import { ApiError, readProblem, unreachable } from './request'
+import { expandRoute, type Input, type Result, type Route } from './routes'
 import type { OnProgress, Transport, UploadOptions } from './transport'
 import type { ChatFile } from './types'
 
-type PostOptions = Partial<UploadOptions> & Pick<UploadOptions, 'onProgress'>
+type PostOptions<R extends Route<'post'>> = Input<'post', R> & { body: Blob } & Omit<UploadOptions, 'headers'>
+
+/** `post`, bound to a transport. */
+export type Post = <R extends Route<'post'>>(route: R, options: PostOptions<R>) => Promise<Result<'post', R>>
 
 /** Sends a file to the node, for a message. */
 export function upload(transport: Transport, file: Prepared, onProgress: OnProgress, signal: AbortSignal): Promise<ChatFile> {
-  const query = new URLSearchParams({ name: file.name, type: file.type })
-  if (file.original !== true) query.set('remove_place', 'true')
-  for (const name of ['width', 'height', 'duration_ms', 'voice', 'waveform'] as const) {
-    if (file[name] !== undefined) query.set(name, String(file[name]))
-  }
+  const { name, type, width, height, duration_ms, voice, waveform } = file
   // The preview is in the body, because proxies refuse long headers.
   const preview = Uint8Array.from(atob(file.preview ?? ''), (letter) => letter.charCodeAt(0))
-  if (preview.length > 0) query.set('preview_size', String(preview.length))
-  return post(transport, `/uploads?${query}`, new Blob([preview, file.content]), { onProgress, signal })
+  return post(transport, '/uploads', {
+    query: {
+      name, type,
+      remove_place: file.original === true ? undefined : true,
+      width, height, duration_ms, voice, waveform,
+      preview_size: preview.length > 0 ? preview.length : undefined,
+    },
+    body: new Blob([preview, file.content]),
+    onProgress,
+    signal,
+  })
 }
 
 /** Posts bytes, and returns the response's JSON, if it has any. */
-export async function post<T>(transport: Transport, path: string, body: Blob, { headers, onProgress, signal }: PostOptions): Promise<T> {
-  const response = await transport.upload(path, body, { headers: { ...headers, 'Content-Type': 'application/octet-stream' }, onProgress, signal })
+export async function post<R extends Route<'post'>>(transport: Transport, route: R, options: PostOptions<R>): Promise<Result<'post', R>> {
+  const { header, body, onProgress, signal } = options
+  const headers = { ...header, 'Content-Type': 'application/octet-stream' }
+  const response = await transport.upload(expandRoute(route, options), body, { headers, onProgress, signal })
     .catch((error: unknown) => Promise.reject(signal?.aborted === true ? error : new ApiError(unreachable())))
   if (response.status >= 300) throw new ApiError(readProblem(response, response.text))
-  return (response.text === '' ? undefined : JSON.parse(response.text)) as T
+  return (response.text === '' ? undefined : JSON.parse(response.text)) as Result<'post', R>
 }
 
 /** So much of a file is in the page's memory. The browser can move a blob to the disk. */

@@ -13,7 +13,7 @@ import { useWayBack } from './useWayBack'
 
 /** Returns the first message since a time, which may be an imported one; null if there is none, or if the requests failed. */
 async function firstSince(session: Session, chat: string, since: Date): Promise<Message | null> {
-  const requests = [session.api.messages(chat, { since, limit: 1 }), session.api.imports.past(chat, { since: since.toISOString(), limit: '1' })]
+  const requests = [session.api.messages(chat, { since, limit: 1 }), session.api.imports.past(chat, { since: since.toISOString(), limit: 1 })]
   const found: Message[] = []
   await Promise.all(requests.map((request) => session.attempt(request.then(({ messages }) => void found.push(...messages)))))
   return found.sort((a, b) => Date.parse(a.sent_at) - Date.parse(b.sent_at))[0] ?? null

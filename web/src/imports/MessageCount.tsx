@@ -17,7 +17,7 @@ function useImportedCount(chat: string, onlyShared: boolean): number {
   useEffect(() => {
     if (sum === 0) return undefined
     const stop = new AbortController()
-    void session.api.imports.past(chat, { limit: '1' }).then((page) => stop.signal.aborted || setTotal(page.total ?? 0), () => undefined)
+    void session.api.imports.past(chat, { limit: 1 }).then((page) => stop.signal.aborted || setTotal(page.total ?? 0), () => undefined)
     return () => stop.abort()
   }, [session, chat, sum])
   return Math.min(sum, total)
