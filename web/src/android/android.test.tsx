@@ -104,7 +104,7 @@ it('saves files one after the other, whole, and tells what became of each', asyn
   const bytes = Uint8Array.from({ length: 300_000 }, (_, at) => at % 251)
   const confirmed: string[] = []
   act(() => ['declined', 'full', 'a & b.bin'].forEach((each) => download(each, bytes, () => confirmed.push(each))))
-  await vi.waitFor(() => expect(confirmed).toEqual(['a & b.bin']))
+  await waitFor(() => expect(confirmed).toEqual(['a & b.bin']))
   await waitFor(() => expect(toasts()).toEqual([['full wasn’t saved', 'No space left'], ['a & b.bin is saved', undefined]]))
   expect(asked).toEqual(['save', 'save', 'write', 'abort', 'save', 'write', 'write', 'close'])
   expect(saved.get('a & b.bin') === Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')).toBe(true)
