@@ -144,11 +144,15 @@ step_erasing() { # the files of mls that exist only with this experiment
   staticcheck ./mls
 }
 
+browser_test() { # browser_test RESULTS ARGUMENT…
+  DEMES_BIN="$work/demes" PLAYWRIGHT_JSON_OUTPUT_FILE="$work/results/$1.playwright.json" offline npm run e2e -- --output "test-results/$1" "${@:2}"
+}
+
 step_browser() {
   need tools page relay
   roomy go build -o "$work/demes" ./cmd/demes
   cd web
-  DEMES_BIN="$work/demes" offline npm run e2e | tee "$work/results/browser.e2e.log"
+  browser_test browser --grep-invert webapp/
 }
 
 step_webapp() { # the browser app: through its page, then its worker alone, then the store on its file system
@@ -156,9 +160,9 @@ step_webapp() { # the browser app: through its page, then its worker alone, then
   roomy go build -o "$work/demes" ./cmd/demes
   roomy go run ./cmd/demes-web -out "$work/site"
   cd web
-  DEMES_BIN="$work/demes" DEMES_SITE="$work/site" offline npm run e2e -- --webapp | tee "$work/results/webapp.e2e.log"
-  offline timeout 15m node e2e/wasm/bridge.mjs
-  offline timeout 15m node e2e/wasm/store.mjs
+  DEMES_SITE="$work/site" browser_test webapp --grep webapp/ --workers 2
+  roomy offline timeout 15m node e2e/wasm/bridge.mjs
+  roomy offline timeout 15m node e2e/wasm/store.mjs
 }
 
 step_release() {

@@ -5,7 +5,7 @@
 //	tally steps STEPS RESULTS...                      the same for a part of the run, where a skip is only counted
 //
 // A file of results is the output of "go test -json" (*.go.json), the JSON report of Vitest
-// (*.vitest.json), or the output of web/e2e/run.mjs (*.e2e.log). Its name begins with that of its step.
+// (*.vitest.json), or that of Playwright (*.playwright.json). Its name begins with that of its step.
 // STEPS lists how the steps have ended: see readSteps.
 package main
 

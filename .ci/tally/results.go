@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 )
 
@@ -77,8 +76,8 @@ func (r results) parse(path string) error {
 		return readGo(file, io.Discard, r)
 	case strings.HasSuffix(path, ".vitest.json"):
 		return readVitest(file, r)
-	case strings.HasSuffix(path, ".e2e.log"):
-		return readBrowser(file, r)
+	case strings.HasSuffix(path, ".playwright.json"):
+		return readPlaywright(file, r)
 	}
 	return errors.New("unknown kind of results")
 }
@@ -169,20 +168,4 @@ func readVitest(in io.Reader, r results) error {
 		}
 	}
 	return nil
-}
-
-var browserEnded = regexp.MustCompile(`^ *\d+ ms  (\w+) (?:passed|failed: (.+))$`)
-
-func readBrowser(in io.Reader, r results) error {
-	text, err := io.ReadAll(in)
-	for line := range strings.SplitSeq(string(text), "\n") {
-		if m := browserEnded.FindStringSubmatch(line); m != nil && m[2] == "" {
-			r.add(test{"web/e2e", m[1]}, passed, "")
-		} else if m != nil {
-			r.add(test{"web/e2e", m[1]}, failed, m[2])
-		} else if why, is := strings.CutPrefix(line, "e2e: skipped, "); is {
-			r.add(test{"web/e2e", "all"}, skipped, why)
-		}
-	}
-	return err
 }

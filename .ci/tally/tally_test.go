@@ -52,6 +52,12 @@ func goTest(t *testing.T, source, mode string) string {
 	return string(out)
 }
 
+// playwrightReport returns a report of one test in a group, whose result has the given fields.
+func playwrightReport(status, fields string) string {
+	return fmt.Sprintf(`{"suites":[{"suites":[{"specs":[{"title":"media","file":"media.spec.mjs",
+		"tests":[{"projectName":"firefox","status":%q,"results":[{%s}]}]}]}]}]}`, status, fields)
+}
+
 func TestVerdict(t *testing.T) {
 	short, long := goTest(t, sample, ""), goTest(t, sample, "long")
 	const tool = "sample TestParent/.* | needs a tool | nobody has it\n"
@@ -76,11 +82,14 @@ func TestVerdict(t *testing.T) {
 		{"a step without tests", tool, "go.json", []string{long, ""}, false, "it has no test", "3 passed, 1 failed, 1 skipped"},
 		{"results that are cut off", "", "go.json", []string{`{"Action":`}, false, "unexpected EOF", "0 passed, 1 failed, 0 skipped"},
 		{"Vitest", "", "vitest.json", []string{vitest}, false, "not on the list: web/src/a.test.ts c: todo", "1 passed, 0 failed, 2 skipped"},
-		{"a browser", "", "e2e.log", []string{"   12 ms  a step\n  950 ms  apps passed\n"}, true, "", "1 passed, 0 failed, 0 skipped"},
+		{"a browser", "", "playwright.json", []string{playwrightReport("expected", "")}, true, "", "1 passed, 0 failed, 0 skipped"},
 		{"a failure in Vitest", "", "vitest.json", []string{`{"testResults":[{"name":"/src/a.test.ts","status":"failed","assertionResults":[
 			{"fullName":"a","status":"failed","failureMessages":["\u001b[31mnot 2"]}]}]}`}, false, "FAILED: web/src/a.test.ts a\n    not 2\n", "0 passed, 1 failed, 0 skipped"},
-		{"a failure in a browser", "", "e2e.log", []string{"  950 ms  media_firefox failed: media.mjs:41 no sound\n"}, false, "FAILED: web/e2e media_firefox\n    media.mjs:41 no sound\n", "0 passed, 1 failed, 0 skipped"},
-		{"no browser", "", "e2e.log", []string{"e2e: skipped, there is no Chromium\n"}, false, "web/e2e all: there is no Chromium", "0 passed, 0 failed, 1 skipped"},
+		{"a failure in a browser", "", "playwright.json", []string{playwrightReport("unexpected", `"annotations":[{"type":"last step","description":"a voice"}],
+			"errors":[{"message":"Error: no\nsound\n\n   at ../fixtures/member.mjs:35\n\n> 35 | throw\n    at until (/web/e2e/fixtures/member.mjs:35:9)\n    at /web/e2e/tests/parts/formats.mjs:41:3"}]`)},
+			false, "FAILED: web/e2e/tests/media.spec.mjs media [firefox]\n    parts/formats.mjs:41 Error: no sound\n    last step: a voice\n", "0 passed, 1 failed, 0 skipped"},
+		{"a browser test that does not load", "", "playwright.json", []string{`{"errors":[{"message":"SyntaxError"}]}`}, false, "FAILED: web/e2e\n    SyntaxError\n", "0 passed, 1 failed, 0 skipped"},
+		{"no browser", "", "playwright.json", []string{playwrightReport("skipped", `"annotations":[{"type":"skip","description":"there is no Firefox"}]`)}, false, "media [firefox]: skip: there is no Firefox", "0 passed, 0 failed, 1 skipped"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -117,13 +126,13 @@ func ending(t *testing.T, steps string, files map[string]string) (said string, g
 
 func TestAFailedStepIsExplainedByItsTestsOrElseByItsOutput(t *testing.T) {
 	said, green := ending(t, "web 0 61\nbrowser 1 600\nlint 2 5\n", map[string]string{
-		"browser.e2e.log": "1 ms  apps failed: no frame\n",
-		"browser.log":     "npm error",
-		"lint.log":        strings.Repeat("fine\n", 100) + "a.go:1: unused\n",
+		"browser.playwright.json": playwrightReport("unexpected", `"errors":[{"message":"no frame"}]`),
+		"browser.log":             "npm error",
+		"lint.log":                strings.Repeat("fine\n", 100) + "a.go:1: unused\n",
 	})
 	const want = `    a.go:1: unused
     exit status 2
-FAILED: web/e2e apps
+FAILED: web/e2e/tests/media.spec.mjs media [firefox]
     no frame
 Steps: web 1:01, browser 10:00 FAILED, lint 0:05 FAILED
 0 passed, 2 failed, 0 skipped

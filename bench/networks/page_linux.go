@@ -33,7 +33,7 @@ func page(s *stage) {
 	s.must(err)
 	s.must(carol.call("POST", "/chats/"+c.ID+"/messages", map[string]string{"text": "from Carol's home"}, nil))
 	const written = "from Bob's browser"
-	if !s.browse(filepath.Join(web, "e2e", "networks.mjs"), bob, visit{Read: "from Carol's home", Write: written, Paths: map[string]string{"Ann": "direct", "Carol": "via Ann"}}) {
+	if !s.browse(filepath.Join(web, "e2e", "tools", "networks.mjs"), bob, visit{Read: "from Carol's home", Write: written, Paths: map[string]string{"Ann": "direct", "Carol": "via Ann"}}) {
 		return
 	}
 	s.step("Carol's home has it", stepTimeout, func() error { return carol.settled(map[string]bool{written: true}) })

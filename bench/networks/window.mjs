@@ -1,8 +1,8 @@
 // A page that stays open while a scene plays (window_linux.go).
 // Each line of its input is an action and a text. It answers with "ok", or with what went wrong.
 import { createInterface } from 'node:readline'
-import { launch, watch } from '../../web/e2e/browser.mjs'
-import { composer, row, say, settled } from '../../web/e2e/page.mjs'
+import { launch, watch } from '../../web/e2e/fixtures/browser.mjs'
+import { composer, row, say, settled } from '../../web/e2e/fixtures/page.mjs'
 
 const PATIENT_MS = 120_000
 

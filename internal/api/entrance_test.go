@@ -13,7 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/signin"
 )
 
-// What browsers do with these answers is tested in web/e2e/leftWorker.mjs.
+// What browsers do with these answers is tested in web/e2e/tests/leftWorker.spec.mjs.
 
 func navigate(s *Server, address string) *httptest.ResponseRecorder {
 	r := httptest.NewRequest("GET", address, nil)

@@ -1,12 +1,12 @@
 // The node in its worker, driven through src/webapp/node/bridge.ts without the page: node e2e/wasm/bridge.mjs
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { launchProfile } from '../browser.mjs'
+import { launchProfile } from '../fixtures/browser.mjs'
 import { bundle, scratch, startTrial, until } from './harness.mjs'
 
 const trial = await startTrial()
 const bridge = await bundle('src/webapp/node/bridge.ts', 'bridge')
-const browser = await launchProfile(join(scratch, 'profile'), { serviceWorkers: 'block' })
+const browser = await launchProfile(join(scratch, 'profile'), { serviceWorkers: 'block' }, '--js-flags=--liftoff-only') // webappAlone runs the optimized module
 
 /** Opens the site at an origin of its own, with its policy, and with the bridge in place of the page's scripts. */
 async function open(name) {

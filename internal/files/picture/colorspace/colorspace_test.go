@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// profiles are those of web/e2e/photoSamples.mjs, with their channels.
+// profiles are those of web/e2e/fixtures/photoSamples.mjs, with their channels.
 var profiles = map[string]int{"p3": 3, "tables": 3, "cmyk": 4, "grey": 1}
 
 func sample(t testing.TB, name string) []byte {
