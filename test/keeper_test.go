@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -122,7 +123,7 @@ func holdsNothing(t *testing.T, n *group.Node, word string) {
 		t.Errorf("the keeper has keys of %d kinds", len(saved.Secrets))
 	}
 	events := saved.Tail
-	entries, err := disk.Settled(chats[0], max(firstIndex(saved.Values["first"])+1, 1), 1<<30)
+	entries, err := disk.Settled(chats[0], max(firstIndex(saved.Values[storekey.StoredChat("first")])+1, 1), 1<<30)
 	if err != nil || len(entries) == 0 {
 		t.Fatalf("the keeper's log has %d entries, %v", len(entries), err)
 	}

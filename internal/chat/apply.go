@@ -9,8 +9,12 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
+
+// forkProofs are the storage keys of each device's newest conflicting event.
+var forkProofs = storekey.NewChatPrefix("fork:", storekey.InBackup, storekey.KeptOnRejoin)
 
 // apply applies one committed log entry to the chat's state, and queues the resulting writes and UI notifications.
 // Nothing else modifies the state.
@@ -210,7 +214,7 @@ func (c *Chat) reportFork(rest []*demes.Event) {
 // saveForkProof persists an event that conflicts with an earlier one by the same author, as proof of the fork.
 // Only the newest proof per author is retained.
 func (c *Chat) saveForkProof(e *demes.Event) {
-	c.out.Put("fork:"+e.ID.Device.String(), wire.Marshal(wire.PutEvent(e)))
+	c.out.Put(forkProofs.With(e.ID.Device.String()), wire.Marshal(wire.PutEvent(e)))
 }
 
 // rollBack truncates the committed log to the given index and restores the state at that index. The removed events

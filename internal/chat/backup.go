@@ -5,16 +5,12 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
-	"github.com/demes-chat/demes/internal/chat/mailbox"
-	"github.com/demes-chat/demes/internal/chat/mailraft"
-	"github.com/demes-chat/demes/internal/chat/membership"
-	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // A backup holds a chat in the form that an earlier membership leaves behind: the log, the contents and the
@@ -28,18 +24,11 @@ const backupPageSize = 256
 // that chat.
 var ErrMoved = errors.New("the log has changed while it was read")
 
-// deviceLocalKeys lists the storage keys, or key prefixes, that a backup omits. Their values are meaningful only
-// to the device that wrote them, or only together with its secrets and its unverified entries.
-var deviceLocalKeys = []string{
-	"raft.hard", "raft.config", "raft.mail", "raft.compacted", "raft.applied", "raft.from", "left", "signed", "admission", "sent",
-	"leaf.", "past.", "history.", session.ValueStale, session.ValueRestored, mailbox.Value, mailraft.Value, membership.ValueBases, replication.ValueCarried,
-}
-
 // Backup reads a stored chat as a series of batches that write it into another profile. The chat may keep running:
 // entries that settle later are not included, and contents deleted meanwhile may be missing.
 type Backup struct {
 	copy     *Chat // as the new device will open it; it never runs
-	values   map[string][]byte
+	values   journal.Values
 	held     []*demes.Event
 	contents *contents.Backup
 	next     uint64     // index of the next entry to read
@@ -52,11 +41,7 @@ type Backup struct {
 // until BeginBackup returns. phase tells whether this device is still in the chat.
 func BeginBackup(cfg session.Config, now demes.Now, saved *journal.Saved, phase demes.Phase) (*Backup, error) {
 	values := maps.Clone(saved.Values)
-	maps.DeleteFunc(values, func(name string, _ []byte) bool {
-		return slices.ContainsFunc(deviceLocalKeys, func(own string) bool {
-			return name == own || strings.HasSuffix(own, ".") && strings.HasPrefix(name, own)
-		})
-	})
+	maps.DeleteFunc(values, func(key storekey.Chat, _ []byte) bool { return !key.IsInBackup() })
 	switch {
 	case len(saved.Values[session.ValueRestored]) > 0 || phase == demes.PhaseLive || phase == demes.PhaseLobby:
 		values[session.ValueRestored] = []byte{1}
@@ -90,7 +75,7 @@ func (c *Chat) shownSelf() demes.DeviceID {
 }
 
 // Values returns the chat's persisted key-value pairs that belong in the backup.
-func (b *Backup) Values() map[string][]byte { return b.values }
+func (b *Backup) Values() journal.Values { return b.values }
 
 // Entries returns the approximate number of log entries in the backup.
 func (b *Backup) Entries() uint64 { return b.copy.facts.State().Head.Index }

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -303,7 +304,7 @@ func TestAVoteComesBackByANewerRecordOnly(t *testing.T) {
 		t.Fatalf("it has not voted: %+v", was)
 	}
 	g.turn()
-	if kept := voting.ReadRecords(g.disk.Values["left"])[0]; kept != was {
+	if kept := voting.ReadRecords(g.disk.Values[storekey.StoredChat("left")])[0]; kept != was {
 		t.Errorf("after a restart it remembers %+v, want %+v", kept, was)
 	}
 	named := func(slot uint64) bool {

@@ -6,9 +6,10 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/chat/voting"
-	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -16,9 +17,11 @@ import (
 // keeps running, hidden, while the others need this device to complete its departure. Finally Remnant replaces it
 // with the minimal state that keeps the device from equivocating if it rejoins.
 
-const (
-	valueDeleted = "deleted" // when the user deleted the chat, Unix ms
-	valueRemnant = "remnant" // this device, and the sequence number of its last settled event
+var (
+	// when the user deleted the chat, Unix ms
+	valueDeleted = storekey.NewChat("deleted", storekey.InBackup, storekey.KeptOnRejoin)
+	// this device, and the sequence number of its last settled event
+	valueRemnant = storekey.NewChat("remnant", storekey.InBackup, storekey.DeletedOnRejoin)
 )
 
 // Delete leaves the chat and deletes all its message contents from this device at once. No further contents are
@@ -57,17 +60,16 @@ func Remnant(saved *journal.Saved, log journal.Log, self demes.DeviceID) (*journ
 	if err != nil {
 		return nil, err
 	}
-	votes := voting.ReadRecords(saved.Values["left"])
-	if line := journal.ReadNumber(saved.Values["raft.line"]); len(saved.Values["raft.hard"]) > 0 {
-		term, last := council.VotedTermAndIndex(voting.ReadRaft(saved, line))
-		votes[line] = voting.Record{Term: term, Last: last}
+	votes := voting.ReadRecords(saved.Values[voting.ValueRecords])
+	if line, last, voted := voting.StoredVote(saved); voted {
+		votes[line] = last
 	}
 	// The remnant holds this device's uncommitted encrypted events and a few counters.
 	return &journal.Batch{
 		Chat: saved.Chat, DeleteAll: true,
 		Put: append(session.OwnRoster(saved.Values, self), // so that the user's other devices can follow it back
-			journal.Value{Name: valueRemnant, Data: slices.Concat(self[:], journal.Number(last))},
-			journal.Value{Name: "left", Data: voting.WriteRecords(votes)},
+			journal.Put{Key: valueRemnant, Data: slices.Concat(self[:], journal.Number(last))},
+			journal.Put{Key: voting.ValueRecords, Data: voting.WriteRecords(votes)},
 		),
 		Events: slices.DeleteFunc(slices.Clone(saved.Tail), func(e *demes.Event) bool { return e.ID.Device != self }),
 	}, nil
@@ -81,8 +83,7 @@ func lastSettled(saved *journal.Saved, log journal.Log, d demes.DeviceID) (seq u
 	if number, is := bytes.CutPrefix(saved.Values[valueRemnant], d[:]); is {
 		return journal.ReadNumber(number), nil
 	}
-	state := &wire.State{}
-	_ = wire.Unmarshal(saved.Values["fold"], state) // a corrupt state lists no members
+	state, _ := snapshots.StoredState(saved) // a corrupt state lists no members
 	for _, m := range state.GetMembers() {
 		if wire.Device(m.GetDevice()) == d {
 			seq = m.GetLastSeq()

@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -22,9 +23,9 @@ func TestTheRemnantOfAChatKeepsADeviceFromContradictingItself(t *testing.T) {
 	}
 	vote := voting.Record{Term: 7, Last: 9}
 	err := disk.Apply(&journal.Batch{
-		Put: []journal.Value{
-			{Name: "fold", Data: wire.Marshal(&wire.State{Members: []*wire.MemberState{{Device: self[:], LastSeq: 3}}})},
-			{Name: "left", Data: voting.WriteRecords(map[uint64]voting.Record{1: vote})},
+		Put: []journal.Put{
+			{Key: storekey.StoredChat("fold"), Data: wire.Marshal(&wire.State{Members: []*wire.MemberState{{Device: self[:], LastSeq: 3}}})},
+			{Key: storekey.StoredChat("left"), Data: voting.WriteRecords(map[uint64]voting.Record{1: vote})},
 		},
 		Settled: []journal.Entry{{Index: 8, Event: event(self, 4)}}, Events: []*demes.Event{event(self, 5), event(other, 1)},
 	})
@@ -39,7 +40,7 @@ func TestTheRemnantOfAChatKeepsADeviceFromContradictingItself(t *testing.T) {
 		t.Fatal(err)
 	}
 	saved := disk.Load()
-	if len(saved.Tail) != 1 || saved.Tail[0].ID != event(self, 5).ID || voting.ReadRecords(saved.Values["left"])[1] != vote {
+	if len(saved.Tail) != 1 || saved.Tail[0].ID != event(self, 5).ID || voting.ReadRecords(saved.Values[storekey.StoredChat("left")])[1] != vote {
 		t.Errorf("the remnant has the events %v and the values %v", saved.Tail, saved.Values)
 	}
 	for seq, enters := range map[uint64]bool{3: false, 4: true} {

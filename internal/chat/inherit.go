@@ -3,18 +3,18 @@ package chat
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/keys"
-	"github.com/demes-chat/demes/internal/chat/mailraft"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/chat/voting"
-	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -24,16 +24,12 @@ import (
 // Set stayed if the device was only cut off and never left the chat. Its unsent messages are then queued again.
 func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	b := c.out.Batch()
-	if IsRemnant(saved) {
-		c.out.Put(valueRemnant, nil)
-	}
-	for line, was := range voting.ReadRecords(saved.Values["left"]) {
+	for line, was := range voting.ReadRecords(saved.Values[voting.ValueRecords]) {
 		c.voting.SaveRecord(line, was)
 	}
-	for name := range saved.Values {
-		earlierStart := strings.HasPrefix(name, "start/") || strings.HasPrefix(name, "start.tree/") // the log has a gap after it
-		if (earlierStart || slices.Contains([]string{session.ValueStale, session.ValueRestored, "lies", session.ValueDismissed, valueLeaving, "versions", "unread", "lacks", "ahead", "reads", "raft.hard", "raft.config", "raft.mail", "raft.compacted", "raft.applied", "raft.from", mailraft.Value}, name)) && !c.batchWrites(name) {
-			c.out.Put(name, nil)
+	for key := range saved.Values {
+		if key.IsDeletedOnRejoin() && !c.batchWrites(key) {
+			c.out.Put(key, nil)
 		}
 	}
 	if b.Raft == nil {
@@ -47,19 +43,18 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 		b.Secrets = append([]journal.SecretChange{{Space: space, Reset: true}}, b.Secrets...)
 	}
 	c.keys.LoadPast(saved)
-	before, first := &wire.State{}, &wire.Head{}
-	_ = wire.Unmarshal(saved.Values["fold"], before) // a malformed state counts as line 0
-	_ = wire.Unmarshal(saved.Values["first"], first)
+	before, _ := snapshots.StoredState(saved) // a malformed state counts as line 0
+	first := &wire.Head{}
+	_ = wire.Unmarshal(saved.Values[session.ValueFirst], first)
 	_ = c.roster.RestoreRoster(saved.Values) // what is malformed is learned again
 	c.roster.RecordMembers(before)
 	c.roster.RecordMembers(c.facts.State().WireMembers())
 	c.outbox.ReadMarks().RaiseRead(outbox.StoredRead(saved.Values))
 	c.outbox.ReadMarks().RestoreReadAhead(saved.Values)
-	if len(saved.Values["raft.hard"]) > 0 {
-		term, last := council.VotedTermAndIndex(voting.ReadRaft(saved, journal.ReadNumber(saved.Values["raft.line"])))
-		c.voting.SaveRecord(journal.ReadNumber(saved.Values["raft.line"]), voting.Record{Term: term, Last: last})
+	if line, last, voted := voting.StoredVote(saved); voted {
+		c.voting.SaveRecord(line, last)
 	}
-	if known := (&wire.Lines{}); stayed && wire.Unmarshal(saved.Values["lines"], known) == nil {
+	if known := (&wire.Lines{}); stayed && wire.Unmarshal(saved.Values[session.ValueLines], known) == nil {
 		c.recovery.Inherit(known)
 	}
 	keep := min(c.facts.Lines().SharedUpTo(before.GetLine(), c.facts.State().Head.Line), c.facts.State().Head.Index)
@@ -71,10 +66,10 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	c.metadata.Inherit(saved.Values, keep)
 	c.contents.Features().Restore(saved.Values)
 	c.contents.Features().Unsettle(keep)
-	if c.endOfLog(keep, keep).Hash == c.facts.State().Head.Hash && first.GetIndex() < keep && len(saved.Values["history"]) == 0 { // there is no gap
+	if c.endOfLog(keep, keep).Hash == c.facts.State().Head.Hash && first.GetIndex() < keep && len(saved.Values[history.ValueTarget]) == 0 { // there is no gap
 		c.history.Cancel()
 		c.owner.BeginAfter(wire.GetHead(first))
-		c.out.Put("first", saved.Values["first"])
+		c.out.Put(session.ValueFirst, saved.Values[session.ValueFirst])
 		c.contents.Fetcher().InheritMissing(saved.Values, keep)
 	}
 	settled, end := c.settledAbove(keep)
@@ -265,7 +260,7 @@ func (c *Chat) readMessageHeads(end demes.Head) (last demes.Head, earlier []deme
 	return heads[0], heads[1:]
 }
 
-// batchWrites reports whether a write to the named storage key is already queued.
-func (c *Chat) batchWrites(name string) bool {
-	return slices.ContainsFunc(c.out.Batch().Put, func(v journal.Value) bool { return v.Name == name })
+// batchWrites reports whether a write to the storage key is already queued.
+func (c *Chat) batchWrites(key storekey.Chat) bool {
+	return slices.ContainsFunc(c.out.Batch().Put, func(v journal.Put) bool { return v.Key == key })
 }

@@ -1,6 +1,10 @@
 package chat
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/demes-chat/demes/internal/storekey"
+)
 
 // TestWhoNeverLeftSendsWhatItWrote: somebody writes while nobody is there. The others have gone on without
 // this device, and let it in again.
@@ -28,7 +32,7 @@ func TestWhoNeverLeftSendsWhatItWrote(t *testing.T) {
 			t.Fatalf("%d texts wait to be sent, want 2", len(saved.Outbox))
 		}
 		if c.stale {
-			saved.Values["stale"] = []byte("why")
+			saved.Values[storekey.StoredChat("stale")] = []byte("why")
 		}
 		again, err := Enter(g.config(), r.clock(), base, nil)
 		if err != nil {

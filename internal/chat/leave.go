@@ -4,6 +4,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // Leave removes the user and all their devices from the chat. Their later events have no effect, and the next MLS
@@ -31,11 +32,11 @@ func (c *Chat) Leave(now demes.Now) error {
 
 // valueLeaving is the storage key set when the user leaves on the host, which transfers leadership before it
 // writes the leave event.
-const valueLeaving = "leaving"
+var valueLeaving = storekey.NewChat("leaving", storekey.InBackup, storekey.DeletedOnRejoin)
 
 // resumeLeave continues leaving or deleting the chat if a restart interrupted that, for example while this device
 // was handing over Raft leadership.
-func (c *Chat) resumeLeave(values map[string][]byte) {
+func (c *Chat) resumeLeave(values journal.Values) {
 	c.deletedAt = int64(journal.ReadNumber(values[valueDeleted]))
 	if c.deletedAt != 0 || len(values[valueLeaving]) > 0 {
 		_ = c.Leave(c.facts.Now()) // does nothing if the leave event is already written

@@ -6,9 +6,12 @@ import (
 	"fmt"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/snapshots"
+	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
@@ -119,10 +122,10 @@ func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first 
 	if len(c.facts.Lines().Known) > 0 {
 		c.recovery.SignStand()
 	}
-	c.out.Put("lines", wire.Marshal(c.facts.Lines().Wire()))
-	c.out.Put("left", nil)
+	c.out.Put(session.ValueLines, wire.Marshal(c.facts.Lines().Wire()))
+	c.out.Put(voting.ValueRecords, nil)
 	c.keys.PlanRefresh()
-	c.out.Put("first", wire.Marshal(wire.PutHead(state.Head)))
+	c.out.Put(session.ValueFirst, wire.Marshal(wire.PutHead(state.Head)))
 	c.changes.Begin()
 	c.contents.Timers().BeginSchedule()
 	c.history.Begin()
@@ -141,14 +144,14 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 			return nil, fmt.Errorf("open chat of the first release: %w", err)
 		}
 	}
-	state := &wire.State{}
-	if err := wire.Unmarshal(saved.Values["fold"], state); err != nil {
+	state, err := snapshots.StoredState(saved)
+	if err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
 	if err := checkRules(state, cfg); err != nil {
 		return nil, err
 	}
-	decoded, err := ledger.Decode(state, saved.Values["tree"], true)
+	decoded, err := ledger.Decode(state, saved.Values[snapshots.ValueTree], true)
 	if err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
@@ -199,7 +202,7 @@ func Open(cfg session.Config, now demes.Now, saved *journal.Saved) (*Chat, error
 	if c.isLastMember() || c.facts.IsKeeper() {
 		c.status.MarkChecked()
 	}
-	if err := c.audit.Restore(saved.Values["signed"]); err != nil {
+	if err := c.audit.Restore(saved.Values[audit.ValueSigned]); err != nil {
 		return nil, fmt.Errorf("open chat: %w", err)
 	}
 	c.updatePhase()
@@ -221,7 +224,7 @@ func (c *Chat) ifReadable() (*Chat, error) {
 
 // restoreChanges loads the chat's system messages. If an older release stored none, it rebuilds them from the log,
 // once.
-func (c *Chat) restoreChanges(values map[string][]byte) error {
+func (c *Chat) restoreChanges(values journal.Values) error {
 	if c.changes.Restore(values) {
 		return nil
 	}
@@ -233,7 +236,7 @@ func (c *Chat) restoreChanges(values map[string][]byte) error {
 }
 
 // readValues restores the components' state from the persisted key-value pairs, before the log is replayed.
-func (c *Chat) readValues(values map[string][]byte) error {
+func (c *Chat) readValues(values journal.Values) error {
 	c.voting.Restore(values)
 	c.snapshots.Restore(values)
 	c.retention.restore(values)
@@ -242,7 +245,7 @@ func (c *Chat) readValues(values map[string][]byte) error {
 	c.outbox.ReadMarks().RestoreRead(values)
 	c.outbox.RestoreSent(values)
 	c.contents.Features().Restore(values)
-	c.upgrader.final = readFinal(values["final.indices"])
+	c.upgrader.final = readFinal(values[valueFinal])
 	return errors.Join(c.owner.Restore(values), c.metadata.RestoreTitle(values), c.metadata.Restore(values), c.membership.Restore(values), c.mailRaft.Restore(values), c.mailbox.Restore(values),
 		c.replication.RestoreCarried(values))
 }

@@ -5,7 +5,16 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Keys of the stored values.
+var (
+	// how many bytes a keeper retains
+	valueRetainedSize = storekey.NewChat("shelf", storekey.InBackup, storekey.KeptOnRejoin)
+	// when it last got an event, Unix ms
+	valueLastEventAt = storekey.NewChat("shelf.heard", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // Retention limits of a keeper (keyless storage peer), per chat. Members retain everything.
@@ -41,8 +50,8 @@ func (h *retention) due() int64 {
 }
 
 // restore loads the persisted log size and time of last activity after a restart.
-func (h *retention) restore(values map[string][]byte) {
-	h.size, h.lastEventAt = int(journal.ReadNumber(values["shelf"])), int64(journal.ReadNumber(values["shelf.heard"]))
+func (h *retention) restore(values journal.Values) {
+	h.size, h.lastEventAt = int(journal.ReadNumber(values[valueRetainedSize])), int64(journal.ReadNumber(values[valueLastEventAt]))
 }
 
 // recordActivity persists the arrival time of the latest uncommitted event, if this device is a keeper
@@ -50,7 +59,7 @@ func (h *retention) restore(values map[string][]byte) {
 func (h *retention) recordActivity() {
 	if now := h.facts.Now().Wall; h.facts.IsKeeper() && (now >= h.lastEventAt+PruneInterval || now < h.lastEventAt) {
 		h.lastEventAt = now
-		h.out.Put("shelf.heard", journal.Number(uint64(now)))
+		h.out.Put(valueLastEventAt, journal.Number(uint64(now)))
 	}
 }
 
@@ -76,7 +85,7 @@ func (h *retention) add(size int) {
 		return
 	}
 	h.size += size
-	h.out.Put("shelf", journal.Number(uint64(max(h.size, 0))))
+	h.out.Put(valueRetainedSize, journal.Number(uint64(max(h.size, 0))))
 	if h.size > MaxShelf {
 		h.pruneAt = min(h.pruneAt, h.facts.Now().Mono+pruneRetryDelay)
 	}

@@ -4,13 +4,16 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // rosterFilled is the storage key that marks the roster as backfilled.
-const rosterFilled = "roster.filled"
+var rosterFilled = storekey.NewChat("roster.filled", storekey.InBackup, storekey.KeptOnRejoin)
 
 // rosterFiller backfills the roster of a chat that an earlier release stored without one.
 type rosterFiller struct {
@@ -22,7 +25,7 @@ type rosterFiller struct {
 
 // restoreRoster loads the roster after a restart. Earlier releases stored none, so it is backfilled once from
 // their data.
-func (rf *rosterFiller) restoreRoster(values map[string][]byte) error {
+func (rf *rosterFiller) restoreRoster(values journal.Values) error {
 	if err := rf.roster.RestoreRoster(values); err != nil {
 		return err
 	}
@@ -37,8 +40,8 @@ func (rf *rosterFiller) restoreRoster(values map[string][]byte) error {
 
 // fillRoster backfills the roster from stored data. It adds the devices that were members when this device joined,
 // and every device added in the local log.
-func (rf *rosterFiller) fillRoster(values map[string][]byte) {
-	for _, raw := range append([][]byte{values["history.fold"]}, rf.snapshots.Starts()...) {
+func (rf *rosterFiller) fillRoster(values journal.Values) {
+	for _, raw := range append([][]byte{values[history.ValueState]}, rf.snapshots.Starts()...) {
 		if state := (&wire.State{}); wire.Unmarshal(raw, state) == nil {
 			rf.roster.RecordMembers(state)
 		}

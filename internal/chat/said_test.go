@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -68,7 +69,9 @@ func (g *guest) shows(id demes.EventID) demes.MessageView {
 }
 
 // waitsFrom is the index of the first settled event for whose keys a guest waits; 0: none.
-func (g *guest) waitsFrom() uint64 { return journal.ReadNumber(g.disk.Values["unread"]) }
+func (g *guest) waitsFrom() uint64 {
+	return journal.ReadNumber(g.disk.Values[storekey.StoredChat("unread")])
+}
 
 // others are all guests but some.
 func (r *room) others(but ...*guest) (out []*guest) {

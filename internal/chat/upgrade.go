@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/recovery"
@@ -16,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -24,6 +26,18 @@ import (
 // whose council is lost (docs/compatibility.md#chats-of-the-first-release).
 //
 // All changes are written in the chat's first batch. Until that is stored, the disk retains the old format.
+
+// Keys of the stored values.
+var (
+	// see setFinal
+	valueFinal = storekey.NewChat("final.indices", storekey.InBackup, storekey.KeptOnRejoin)
+	// what only the first release wrote, and the upgrade deletes
+	oldChain   = storekey.NewChat("chain", storekey.InBackup, storekey.KeptOnRejoin)
+	oldFinal   = storekey.NewChat("final", storekey.InBackup, storekey.KeptOnRejoin)
+	oldRekey   = storekey.NewChat("rekey", storekey.InBackup, storekey.KeptOnRejoin)
+	oldTitle   = storekey.NewChat("title", storekey.InBackup, storekey.KeptOnRejoin)
+	oldTitleAt = storekey.NewChat("title.at", storekey.InBackup, storekey.KeptOnRejoin)
+)
 
 // upgrader migrates a chat saved by the first release to the current format.
 type upgrader struct {
@@ -44,21 +58,21 @@ type upgrader struct {
 }
 
 // isFirstRelease reports whether saved is in the storage format of the first release.
-func isFirstRelease(saved *journal.Saved) bool { return len(saved.Values["raft.line"]) == 0 }
+func isFirstRelease(saved *journal.Saved) bool { return len(saved.Values[voting.ValueLine]) == 0 }
 
 // upgradeValues converts the chat state snapshots in values from the first release's format to the current one, in
 // place.
-func upgradeValues(values map[string][]byte) error {
+func upgradeValues(values journal.Values) error {
 	found := &wire.Event{}
-	if err := wire.Unmarshal(values["found"], found); err != nil {
+	if err := wire.Unmarshal(values[session.ValueFound], found); err != nil {
 		return err
 	}
 	first, err := wire.ReadEvent(found)
 	if err != nil {
 		return err
 	}
-	for _, name := range []string{"fold", "start"} {
-		if values[name], err = upgradeState(values[name], first.ID.Device); err != nil {
+	for _, key := range []storekey.Chat{snapshots.ValueState, snapshots.ValueStart} {
+		if values[key], err = upgradeState(values[key], first.ID.Device); err != nil {
 			return err
 		}
 	}
@@ -118,7 +132,7 @@ func (up *upgrader) upgrade(saved *journal.Saved) error {
 	if err := up.upgradeKeys(saved); err != nil {
 		return fmt.Errorf("upgrade keys: %w", err)
 	}
-	if err := up.upgradeTitle(string(saved.Values["title"])); err != nil {
+	if err := up.upgradeTitle(string(saved.Values[oldTitle])); err != nil {
 		return fmt.Errorf("upgrade title: %w", err)
 	}
 	up.upgradeHistory(saved.Values, start)
@@ -126,8 +140,8 @@ func (up *upgrader) upgrade(saved *journal.Saved) error {
 		return err
 	}
 	up.setFinal(up.finalIndices(saved.Values, start.Head.Index)...)
-	for _, name := range []string{"chain", "final", "rekey", "title", "title.at"} {
-		up.out.Put(name, nil)
+	for _, key := range []storekey.Chat{oldChain, oldFinal, oldRekey, oldTitle, oldTitleAt} {
+		up.out.Put(key, nil)
 	}
 	up.snapshots.PutStart()
 	up.snapshots.SaveState(true)
@@ -142,7 +156,7 @@ func (up *upgrader) upgradeKeys(saved *journal.Saved) error {
 	// That release delayed key updates, so every member's keys may lag and no peer can supply current ones.
 	end := up.facts.State()
 	defer up.owner.SetState(end, up.facts.Pending())
-	if from := journal.ReadNumber(saved.Values["rekey"]); from != 0 {
+	if from := journal.ReadNumber(saved.Values[oldRekey]); from != 0 {
 		before, err := up.snapshots.StateAt(from - 1)
 		if err != nil {
 			return err
@@ -185,20 +199,20 @@ func (up *upgrader) upgradeTitle(text string) error {
 
 // upgradeHistory converts an unfinished download of the chat's history from the first release's storage format to
 // the current one. Entries that were fetched but not verified will be fetched again.
-func (up *upgrader) upgradeHistory(values map[string][]byte, start *ledger.State) {
-	if len(values["history"]) == 0 {
+func (up *upgrader) upgradeHistory(values journal.Values, start *ledger.State) {
+	if len(values[history.ValueTarget]) == 0 {
 		return
 	}
 	// Add the log position and state hash against which the finished download is verified.
 	replayed := *start
 	replayed.Council = []demes.DeviceID{start.Host} // the log does not name the electors
 	hash := replayed.Hash()
-	values["history"] = wire.Marshal(&wire.HistoryEnd{Head: wire.PutHead(start.Head), StateHash: hash[:]})
-	values["history.fold"], values["history.tree"] = nil, nil
-	for _, name := range []string{"history", "history.fold", "history.tree"} {
-		up.out.Put(name, values[name])
+	values[history.ValueTarget] = wire.Marshal(&wire.HistoryEnd{Head: wire.PutHead(start.Head), StateHash: hash[:]})
+	values[history.ValueState], values[history.ValueTree] = nil, nil
+	for _, key := range []storekey.Chat{history.ValueTarget, history.ValueState, history.ValueTree} {
+		up.out.Put(key, values[key])
 	}
-	up.out.Batch().DropPast = len(values["history.proven"]) == 0
+	up.out.Batch().DropPast = len(values[history.ValueProven]) == 0
 }
 
 // startAtFound makes log replay start at the chat's founding (first) event, so that this device can roll back to
@@ -222,11 +236,11 @@ func (up *upgrader) startAtFound() error {
 
 // finalIndices returns the safe rollback points of a chat saved by the app's first release, newest first. They are
 // the log indexes that this release had marked as final (irreversible).
-func (up *upgrader) finalIndices(values map[string][]byte, start uint64) []uint64 {
+func (up *upgrader) finalIndices(values journal.Values, start uint64) []uint64 {
 	proof := &wire.HeadBody{}
-	_ = wire.Unmarshal(wire.MessageIn(wire.MessageIn(values["final"], proofReceipts), receiptBody), proof) // there may be none
+	_ = wire.Unmarshal(wire.MessageIn(wire.MessageIn(values[oldFinal], proofReceipts), receiptBody), proof) // there may be none
 	indices, oldest := []uint64{start, proof.GetHead().GetIndex()}, start
-	for _, cert := range wire.FieldsIn(values["chain"], chainCerts, protowire.BytesType) {
+	for _, cert := range wire.FieldsIn(values[oldChain], chainCerts, protowire.BytesType) {
 		cert, _ = protowire.ConsumeBytes(cert)
 		if value := (&wire.Continuation{}); wire.Unmarshal(wire.MessageIn(cert, certValue), value) == nil {
 			indices = append(indices, value.GetBase().GetIndex())
@@ -249,7 +263,7 @@ func (up *upgrader) setFinal(indices ...uint64) {
 		value = append(value, journal.Number(index)...)
 	}
 	up.final = indices
-	up.out.Put("final.indices", value)
+	up.out.Put(valueFinal, value)
 }
 
 // readFinal decodes the persisted list of log indexes that the first release had marked as final.

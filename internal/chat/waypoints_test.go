@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // firstRead notes the lowest index from which a log is read in bulk.
@@ -54,7 +55,8 @@ func TestGoingBackDoesNotReplayTheWholeChat(t *testing.T) {
 	}
 	values := host.disk.Load().Values
 	all := snapshots.New(host.chat.facts, host.chat.hosts, host.chat.out)
-	all.Restore(map[string][]byte{"start": values["start"], "start.tree": values["start.tree"]})
+	start, tree := storekey.StoredChat("start"), storekey.StoredChat("start.tree")
+	all.Restore(journal.Values{start: values[start], tree: values[tree]})
 	if want, err := all.StateAt(end - 10); err != nil || !bytes.Equal(near.Encode(), want.Encode()) {
 		t.Errorf("the state differs from the one that the whole log gives: %v", err)
 	}

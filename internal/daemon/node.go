@@ -27,10 +27,11 @@ import (
 	"github.com/demes-chat/demes/internal/platform/publicnet"
 	"github.com/demes-chat/demes/internal/project"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // valuePort is where the profile keeps its p2p port, because other members know it.
-const valuePort = "p2p-port"
+var valuePort = storekey.NewProfile("p2p-port", storekey.NotInBackup, storekey.KeptOnRestore)
 
 // opener opens the node of a data folder: openNode, or a fake in tests.
 type opener func(Config, keystore.KeySource) (*openedNode, error)
@@ -128,7 +129,7 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 		close: func(ctx context.Context) error {
 			cfg.reserve.SetStore(nil)
 			if kept.Restored() {
-				_ = kept.SetValue("restored", nil) // the user was told; if this fails, once more
+				_ = kept.SetValue(store.RestoredValue, nil) // the user was told; if this fails, once more
 			}
 			return n.Close(ctx)
 		},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -64,7 +65,7 @@ func (m Message) Text() string {
 // Feature receives the callbacks of one chat. Embed Base, and override the methods that you need.
 type Feature interface {
 	// Restore loads the values that the feature has persisted, after a restart.
-	Restore(values map[string][]byte)
+	Restore(values journal.Values)
 	// Settled applies a settled (committed) change. A change that was decrypted late arrives out of order.
 	Settled(c Change)
 	// Unsettle rolls the feature's state back to a log index. The changes above it may settle again.
@@ -83,7 +84,7 @@ type Feature interface {
 // Base is a Feature that does nothing.
 type Base struct{}
 
-func (Base) Restore(map[string][]byte)               {}
+func (Base) Restore(journal.Values)                  {}
 func (Base) Settled(Change)                          {}
 func (Base) Unsettle(uint64)                         {}
 func (Base) Deleted(demes.EventID)                   {}
@@ -100,7 +101,7 @@ type Writer interface {
 	// Submit queues a change by the user.
 	Submit(change *wire.Amend) error
 	// Persist stores a named value, and refreshes the chat's view. An empty value deletes the name.
-	Persist(name string, value []byte)
+	Persist(name storekey.Chat, value []byte)
 }
 
 // Log is what a feature may read of the chat.

@@ -8,7 +8,10 @@
 // This package defines the types and interfaces. Package store implements them on disk.
 package journal
 
-import "github.com/demes-chat/demes"
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
+)
 
 // Batch holds all changes that one turn of a chat persists in one transaction. Applying it is idempotent.
 type Batch struct {
@@ -30,7 +33,7 @@ type Batch struct {
 	DeleteAll      bool
 
 	// Put sets small named values of the chat. An empty value deletes the name.
-	Put []Value
+	Put []Put
 
 	// Raft changes the council's Raft log; nil: no change.
 	Raft *RaftChange
@@ -98,7 +101,16 @@ type Content struct {
 	SentMs    int64 // when the event was sent, Unix ms; Search orders by it
 }
 
-// Value is a small named value.
+// Put sets one of a chat's values.
+type Put struct {
+	Key  storekey.Chat
+	Data []byte
+}
+
+// Values are the small values of one chat.
+type Values map[storekey.Chat][]byte
+
+// Value is a named record of key material.
 type Value struct {
 	Name string
 	Data []byte
@@ -147,10 +159,10 @@ type OutboxItem struct {
 // Saved is the persisted state from which a chat resumes after a restart.
 type Saved struct {
 	Chat   demes.ChatID
-	Values map[string][]byte // as written by Batch.Put
-	Raft   []RaftEntry       // in index order, without the compacted part
-	Tail   []*demes.Event    // not settled, by device and sequence number
-	Outbox []OutboxItem      // by sequence number
+	Values Values         // as written by Batch.Put
+	Raft   []RaftEntry    // in index order, without the compacted part
+	Tail   []*demes.Event // not settled, by device and sequence number
+	Outbox []OutboxItem   // by sequence number
 	// Secrets are the records that hold key material, by namespace, each sorted by name.
 	Secrets map[string][]Value
 }

@@ -1,6 +1,9 @@
 package journal
 
-import "github.com/demes-chat/demes"
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
+)
 
 // Store persists one profile. It is safe for concurrent use. If Commit fails, nothing of that call is stored, and
 // the caller acknowledges nothing (promise D1). internal/store is the production implementation, and
@@ -48,12 +51,12 @@ type Store interface {
 	Erase() error
 
 	// Value and SetValue load and store small values of the profile itself. An empty value deletes the name. A value
-	// with a chat's id in its name is deleted with that chat.
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	// with a chat's id in its name is deleted with that chat (storekey.PerChat).
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 
 	// ValueNames returns the names of the profile's values, sorted.
-	ValueNames() ([]string, error)
+	ValueNames() ([]storekey.Profile, error)
 
 	Close() error
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -131,7 +132,7 @@ func TestDeviceOfAnAccountWithoutItsSeed(t *testing.T) {
 func put(t *testing.T, store node.Store, values map[string][]byte) {
 	t.Helper()
 	for name, data := range values {
-		if err := store.SetValue(name, data); err != nil {
+		if err := store.SetValue(storekey.StoredProfile(name), data); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -188,7 +189,7 @@ func TestExportedAccountCanBeImported(t *testing.T) {
 		if strings.Contains(string(content), "canary") || strings.Contains(string(file), id.String()) {
 			t.Errorf("the export holds a message, or can be read without its passphrase: %s", content)
 		}
-		device, err := ann.store.Value("device")
+		device, err := ann.store.Value(storekey.StoredProfile("device"))
 		if err != nil || len(device) != 32 || strings.Contains(string(content), base64.StdEncoding.EncodeToString(device)) {
 			t.Errorf("the export holds the device's key: %v", err)
 		}
@@ -203,7 +204,7 @@ func TestExportedAccountCanBeImported(t *testing.T) {
 		if is.Account != was.Account || is.Device == was.Device || p.Describe().Name != "Ann" {
 			t.Errorf("imported %+v of %+v as %q", is, was, p.Describe().Name)
 		}
-		if held, err := fresh.Value("verified"); err != nil || len(held) == 0 {
+		if held, err := fresh.Value(storekey.StoredProfile("verified")); err != nil || len(held) == 0 {
 			t.Errorf("who was verified: %q, %v", held, err)
 		}
 	})
@@ -248,7 +249,7 @@ func openExport(t *testing.T, content string) (*profile.Exported, error) {
 // accountOf is a party's account.
 func accountOf(p *party) (a demes.AccountID) {
 	p.w.t.Helper()
-	raw, err := p.store.Value("account")
+	raw, err := p.store.Value(storekey.StoredProfile("account"))
 	if err != nil || len(raw) != 32 {
 		p.w.t.Fatalf("account %x, %v", raw, err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 func writable(p *nodetest.Person, chat demes.ChatID) func() bool {
@@ -144,7 +145,7 @@ func TestTheDoorTakesOnlyRevocationsOfKnownPeople(t *testing.T) {
 		ana.Kill()
 		must(t, restoreBackup(t, w, "new", file).RevokeDevice(t.Context(), ana.DeviceID))
 		time.Sleep(time.Minute)
-		if stored, _ := ben.Store.Value("revocations"); len(stored) > 0 {
+		if stored, _ := ben.Store.Value(storekey.StoredProfile("revocations")); len(stored) > 0 {
 			t.Error("Ben stores the revocation of somebody who is in none of his chats")
 		}
 	})

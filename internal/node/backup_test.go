@@ -20,6 +20,7 @@ import (
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 const backupPassphrase = "correct horse battery"
@@ -225,13 +226,15 @@ func TestABackupHasNoKeysAndNothingThatDisappears(t *testing.T) {
 		letNodesFinish()
 		ann.Cut()
 		ann.Say(chat, "fleeting and unsent")
+		returnKeys := []byte("what a restored device stores while it waits to be let in by mail")
+		must(t, ann.Store.SetValue(storekey.StoredProfile("return-keys/"+chat.String()), returnKeys))
 		file := saveBackup(t, ann)
 
 		plain, err := decodeBackup(file, backupPassphrase)
 		must(t, err)
 		saved, err := ann.Store.Load(chat)
 		must(t, err)
-		device, err := ann.Store.Value("device")
+		device, err := ann.Store.Value(storekey.StoredProfile("device"))
 		must(t, err)
 		forbidden := map[string][]byte{"the device's key": device, "a disappearing message": []byte("fleeting"), "its file": []byte("files/")}
 		for space, records := range saved.Secrets {
@@ -244,6 +247,7 @@ func TestABackupHasNoKeysAndNothingThatDisappears(t *testing.T) {
 		if len(forbidden) < 4 || !bytes.Contains(plain, []byte("lasting")) {
 			t.Fatal("the test sees no secrets, or not into the backup")
 		}
+		forbidden["the secrets of a key package"] = returnKeys
 		for what, data := range forbidden {
 			if bytes.Contains(plain, data) {
 				t.Errorf("the backup has %s", what)
@@ -388,7 +392,7 @@ func TestTheScheduleKeepsTheLastAndCatchesUp(t *testing.T) {
 		if bytes.Equal(backupFileKey(t, older, backupPassphrase), backupFileKey(t, newer, backupPassphrase)) {
 			t.Error("two backups have the same key")
 		}
-		if stored, _ := ann.Store.Value("backups"); len(stored) == 0 || bytes.Contains(stored, []byte(backupPassphrase)) || bytes.Contains(stored, []byte("AGE-SECRET")) {
+		if stored, _ := ann.Store.Value(storekey.StoredProfile("backups")); len(stored) == 0 || bytes.Contains(stored, []byte(backupPassphrase)) || bytes.Contains(stored, []byte("AGE-SECRET")) {
 			t.Errorf("the schedule is stored as %s", stored)
 		}
 		if restoreBackup(t, w, "new", newer).AccountID != ann.AccountID {

@@ -4,96 +4,65 @@ import (
 	"bytes"
 	"crypto/ed25519"
 	"errors"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
 	"io"
-	"io/fs"
-	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
-// What a restore does with a value of the profile.
-const (
-	comesBack  = "comes back as it was, from a backup and from an exported account"
-	inAccount  = "is a part of the account, which has tests of its own"
-	withChat   = "comes back with its chat"
-	isToldLost = "stays behind, and the user is told"
-	ofDevice   = "stays behind: it is of the device, and no choice that protects its user"
-	passedOn   = "is one of the others, passed on"
+var (
+	publicOfChat  = storekey.NewChat("test: public", storekey.InBackup, storekey.KeptOnRejoin)
+	secretOfChat  = storekey.NewChat("test: secret", storekey.NotInBackup, storekey.KeptOnRejoin)
+	ofMembership  = storekey.NewChat("test: membership", storekey.InBackup, storekey.DeletedOnRejoin)
+	publicPerChat = storekey.NewPerChat("test: public ", storekey.InBackup)
+	newSetting    = storekey.NewProfile("test: setting", storekey.InExport, storekey.KeptOnRestore)
+	ofDevice      = storekey.NewProfile("test: device", storekey.NotInBackup, storekey.KeptOnRestore)
+	ofAccount     = storekey.NewProfile("test: account", storekey.NotInBackup, storekey.DeletedOnRestore)
 )
 
-// fates has every first argument of SetValue: its text if it is a constant, else with its package.
-var fates = map[string]string{
-	"file limit": comesBack, "hide times": comesBack, "notifications": comesBack, "network settings": comesBack,
-	"consent": comesBack, "verified": comesBack,
-
-	"account": inAccount, "name": inAccount, "portrait": inAccount, "returns": inAccount, "revocations": inAccount, "device names": inAccount,
-
-	"view: prefsName(d.id)": withChat, "miniapp: name": withChat, "imports": withChat,
-
-	"backups": isToldLost,
-
-	"addresses": ofDevice, "backup-saved": ofDevice, "cert": ofDevice, "device": ofDevice, "dht nodes": ofDevice, "invite addresses": ofDevice,
-	"keeper": ofDevice, "link previews": ofDevice, "mailboxes": ofDevice, "last seen": ofDevice, "name-guessed": ofDevice, "name chosen": ofDevice, "offers": ofDevice, "open-lobby": ofDevice, "p2p-port": ofDevice,
-	"push": ofDevice, "recovered": ofDevice, "renaming": ofDevice, "replace": ofDevice, "restore begun": ofDevice, "restored": ofDevice, "restoring": ofDevice,
-	"web app": ofDevice, "wake": ofDevice, "words-saved": ofDevice, "join: valuePrefix + id": ofDevice, "join: valuePrefix + j.id": ofDevice, "node: m.name(chat)": ofDevice,
-	"join: failurePrefix + id": ofDevice, "join: failurePrefix + j.id": ofDevice,
-	"device link": ofDevice, "enrolment key": ofDevice, "join: returnKeysPrefix + chat": ofDevice, "join: returnKeysPrefix + j.chat.String()": ofDevice,
-	"imports: tombstonesValue(chat)": ofDevice, "mailed file bytes": ofDevice, "mailbox: filesValue(chat)": ofDevice, "mailbox: filesValue(m.chat)": ofDevice,
-
-	"backup: name": passedOn, "reserve: name": passedOn, "profile: name": passedOn, "profile: record": passedOn, "profile: value": passedOn,
-}
-
-func TestEveryStoredValueHasAFateInARestore(t *testing.T) {
-	texts, stored := map[string]string{}, map[string]string{}
-	must(t, filepath.WalkDir("..", func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.HasSuffix(filepath.Dir(path), "test") {
-			return err
+func TestADeclarationAloneDecidesWhatHappensToAValue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := nodetest.ForTest(t)
+		ann, fresh := w.Add("Ann"), w.Add("Fresh")
+		chat := w.Group("Ducks", ann, w.Add("Bo"))
+		wantOfChat := map[storekey.Chat]string{publicOfChat: "Ann's", secretOfChat: "", ofMembership: "", storekey.StoredChat("undeclared"): ""}
+		for key := range wantOfChat {
+			must(t, ann.Store.Commit([]*journal.Batch{{Chat: chat, Put: []journal.Put{{Key: key, Data: []byte("Ann's")}}}}))
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		wantOfProfile := map[storekey.Profile]string{publicPerChat.Of(chat): "Ann's", newSetting: "Ann's", ofDevice: "its own", ofAccount: ""}
+		for key := range wantOfProfile {
+			must(t, ann.Store.SetValue(key, []byte("Ann's")))
+			must(t, fresh.Store.SetValue(key, []byte("its own")))
+		}
+
+		_, err := fresh.RestoreFile(t.Context(), bytes.NewReader(saveBackup(t, ann)), backupPassphrase)
 		must(t, err)
-		named := func(e ast.Expr) string { return file.Name.Name + ": " + types.ExprString(e) }
-		note := func(name, value ast.Expr) {
-			if text, is := value.(*ast.BasicLit); is {
-				texts[named(name)] = strings.Trim(text.Value, `"`)
+		must(t, fresh.Store.Commit([]*journal.Batch{{Chat: chat}})) // this store does not sync chats along with values
+		fresh.Stop()
+		fresh.Start()
+		w.Until("the restored device is in the chat", func() bool { return fresh.View(chat).Problem == nil && fresh.View(chat).Me == fresh.Describe().Device })
+
+		saved, err := fresh.Store.Load(chat)
+		must(t, err)
+		for key, want := range wantOfChat {
+			if got := saved.Values[key]; string(got) != want {
+				t.Errorf("the chat's %q is %q, want %q", key, got, want)
 			}
 		}
-		for n := range ast.Preorder(file) {
-			if spec, is := n.(*ast.ValueSpec); is && len(spec.Values) > 0 {
-				note(spec.Names[0], spec.Values[0])
-			}
-			if call, is := n.(*ast.CallExpr); is && len(call.Args) == 2 && strings.HasSuffix(types.ExprString(call.Fun), ".SetValue") {
-				note(call.Args[0], call.Args[0])
-				stored[named(call.Args[0])] = path
+		for key, want := range wantOfProfile {
+			if got, _ := fresh.Store.Value(key); string(got) != want {
+				t.Errorf("the profile's %q is %q, want %q", key, got, want)
 			}
 		}
-		return nil
-	}))
-	found := map[string]bool{}
-	for name, path := range stored {
-		if text, is := texts[name]; is {
-			name = text
-		}
-		found[name] = true
-		if fates[name] == "" {
-			t.Errorf("%s stores %q: add it to fates, and to profile.settings if the user chooses it", path, name)
-		}
-	}
-	for name, fate := range fates {
-		if fate == comesBack && !found[name] {
-			t.Errorf("nothing stores %q any more", name)
-		}
-	}
+	})
 }
 
 func TestProtectionsAreBackBeforeTheNetworkOpens(t *testing.T) {
@@ -104,7 +73,7 @@ func TestProtectionsAreBackBeforeTheNetworkOpens(t *testing.T) {
 		_, err := ann.ChangeNotifySettings(demes.NotifyChange{Show: new(demes.ShowNothing)})
 		must(t, errors.Join(err, ann.SetStorage(ctx, 1<<30), ann.SetVerified(ctx, bo.AccountID, true),
 			ann.SetPrivacy(ctx, demes.PrivacyChange{HideTimes: new(true), HideRead: new(true)}),
-			ann.Store.SetValue("network settings", []byte(`{"dht":true,"port_mapping":false}`))))
+			ann.Store.SetValue(storekey.StoredProfile("network settings"), []byte(`{"dht":true,"port_mapping":false}`))))
 		exported, err := ann.ExportAccount(ctx, backupPassphrase)
 		must(t, err)
 		for kind, file := range map[string][]byte{"backup": saveBackup(t, ann), "exported account": exported} {
@@ -114,9 +83,9 @@ func TestProtectionsAreBackBeforeTheNetworkOpens(t *testing.T) {
 			p.Stop()
 			open := p.Config.OpenTransport
 			p.Config.OpenTransport = func(key ed25519.PrivateKey, h node.Handler) (node.Transport, error) {
-				for name, fate := range fates {
-					want, _ := ann.Store.Value(name)
-					if got, _ := p.Store.Value(name); fate == comesBack && (len(want) == 0 || !bytes.Equal(got, want)) {
+				for _, name := range []string{"file limit", "hide times", "notifications", "network settings", "consent", "verified"} {
+					want, _ := ann.Store.Value(storekey.StoredProfile(name))
+					if got, _ := p.Store.Value(storekey.StoredProfile(name)); len(want) == 0 || !bytes.Equal(got, want) {
 						t.Errorf("from the %s, %q is %q; Ann has chosen %q", kind, name, got, want)
 					}
 				}
@@ -131,14 +100,14 @@ func TestARestoreTurnsNothingOnThatWasTurnedOffJustBefore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, fresh := w.Add("Ann"), w.Add("Fresh")
-		must(t, errors.Join(ann.Store.SetValue("network settings", []byte(`{"dht":true,"port_mapping":false}`)),
-			fresh.Store.SetValue("network settings", []byte(`{"dht":false,"port_mapping":true}`)),
+		must(t, errors.Join(ann.Store.SetValue(storekey.StoredProfile("network settings"), []byte(`{"dht":true,"port_mapping":false}`)),
+			fresh.Store.SetValue(storekey.StoredProfile("network settings"), []byte(`{"dht":false,"port_mapping":true}`)),
 			fresh.SetPrivacy(t.Context(), demes.PrivacyChange{HideTimes: new(true)})))
 		_, err := fresh.RestoreFile(t.Context(), bytes.NewReader(saveBackup(t, ann)), backupPassphrase)
 		must(t, err)
 		fresh.Stop()
 		fresh.Start()
-		if got, _ := fresh.Store.Value("network settings"); bytes.Contains(got, []byte("true")) || !fresh.Privacy().HideTimes {
+		if got, _ := fresh.Store.Value(storekey.StoredProfile("network settings")); bytes.Contains(got, []byte("true")) || !fresh.Privacy().HideTimes {
 			t.Errorf("the profile has %s and %+v", got, fresh.Privacy())
 		}
 	})

@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -125,11 +123,9 @@ func (r *runner) beginBackup(phase demes.Phase) (*backup.Chat, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A backup omits the idempotency keys of sent messages.
-	maps.DeleteFunc(saved.Values, func(name string, _ []byte) bool { return strings.HasPrefix(name, idempotencyPrefix) })
 	begun := &backup.Chat{Files: map[demes.EventID]backup.Message{}}
 	for event, files := range filesOf(saved) {
-		m := backup.Message{Value: filePrefix + event.String(), Files: map[demes.Hash]int64{}}
+		m := backup.Message{Value: filePrefix.With(event.String()), Files: map[demes.Hash]int64{}}
 		for _, f := range files {
 			m.Files[f.id] = f.size
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -93,7 +94,7 @@ func TestAChatOfOneIsDeletedWithAllThatBelongsToIt(t *testing.T) {
 		if snapshot, _ := ann.AppDatabases(ctx, id, message); snapshot != "" {
 			t.Errorf("left over: the app's databases %s", snapshot)
 		}
-		draft, _ := ann.store.Value("desk " + id.String())
+		draft, _ := ann.store.Value(storekey.StoredProfile("desk " + id.String()))
 		if len(files) > 0 || space.Used > 0 || len(items) > 0 || len(draft) > 0 || !ann.isPurged(id) {
 			t.Errorf("left over: files %v, %+v, app storage %v, draft %q; purged: %v", files, space, items, draft, ann.isPurged(id))
 		}
@@ -234,7 +235,7 @@ func TestAChatThatCannotBeOpenedCanBeDeleted(t *testing.T) {
 	id := ann.lobby("Ducks")
 	ann.close()
 	ann.store.Reopen()
-	if err := ann.store.Commit([]*journal.Batch{{Chat: id, Put: []journal.Value{{Name: "fold", Data: []byte("damaged")}}}}); err != nil {
+	if err := ann.store.Commit([]*journal.Batch{{Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("fold"), Data: []byte("damaged")}}}}); err != nil {
 		t.Fatal(err)
 	}
 	ann.open()

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -285,8 +286,8 @@ func (r *runner) storedJoinInfo() (*wire.AddedChat, error) {
 	if err != nil {
 		return nil, err
 	}
-	state := &wire.State{}
-	if err := wire.Unmarshal(saved.Values["fold"], state); err != nil {
+	state, err := snapshots.StoredState(saved)
+	if err != nil {
 		return nil, err
 	}
 	one := &wire.AddedChat{Chat: r.id[:], Suite: state.GetSuite(), Title: r.feed.Last().Title}

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -33,7 +34,7 @@ type Enrolment struct {
 }
 
 // valueEnrolKey names the profile value that holds the seed of the device key while a request waits at relays.
-const valueEnrolKey = "enrolment key"
+var valueEnrolKey = storekey.NewProfile("enrolment key", storekey.NotInBackup, storekey.KeptOnRestore)
 
 // Enrol adds an empty profile to an existing account as a further device. It polls the device that issued the
 // pairing link e.Link until the user confirms the pairing on that device. Enrol then stores the new device

@@ -22,6 +22,7 @@ import (
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/files/thumbnail"
 	"github.com/demes-chat/demes/internal/node/outgoing"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -83,14 +84,17 @@ func replicationInfo(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
 // driveStore persists the drive's knowledge of which files other devices hold. It implements replicate.Store.
 type driveStore struct{ Store }
 
-func (m driveStore) name(chat demes.ChatID) string { return "files of others:" + chat.String() }
+// valueFileState holds that knowledge, which quickly becomes stale.
+var valueFileState = storekey.NewPerChat("files of others:", storekey.NotInBackup)
 
 // LoadFileState loads the encoded record of which devices hold which of a chat's files.
-func (m driveStore) LoadFileState(chat demes.ChatID) ([]byte, error) { return m.Value(m.name(chat)) }
+func (m driveStore) LoadFileState(chat demes.ChatID) ([]byte, error) {
+	return m.Value(valueFileState.Of(chat))
+}
 
 // SaveFileState persists the encoded record of which devices hold which of a chat's files.
 func (m driveStore) SaveFileState(chat demes.ChatID, known []byte) error {
-	return m.SetValue(m.name(chat), known)
+	return m.SetValue(valueFileState.Of(chat), known)
 }
 
 // Want asks the connection manager to connect to a device soon.

@@ -19,6 +19,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // secretChat is a chat in which everything that has to go contains the word "secret".
@@ -185,7 +186,7 @@ type unreadable struct{ node.Store }
 func (u unreadable) Load(id demes.ChatID) (*journal.Saved, error) {
 	saved, err := u.Store.Load(id)
 	if err == nil {
-		saved.Values["fold"] = []byte("of a newer release")
+		saved.Values[storekey.StoredChat("fold")] = []byte("of a newer release")
 	}
 	return saved, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -115,7 +116,7 @@ type damaged struct {
 func (d damaged) Load(id demes.ChatID) (*journal.Saved, error) {
 	saved, err := d.Store.Load(id)
 	if err == nil && id == d.id {
-		saved.Values["fold"] = []byte("damaged")
+		saved.Values[storekey.StoredChat("fold")] = []byte("damaged")
 	}
 	return saved, err
 }

@@ -3,9 +3,9 @@ package node
 import (
 	"encoding/binary"
 	"fmt"
-	"strings"
 
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // maxIdempotencyKeys is how many idempotency keys a chat retains: a client that retries a request does so within
@@ -13,7 +13,7 @@ import (
 const maxIdempotencyKeys = 1024
 
 // idempotencyPrefix starts the names of the chat's values that hold an idempotency key.
-const idempotencyPrefix = "key:"
+var idempotencyPrefix = storekey.NewChatPrefix("key:", storekey.NotInBackup, storekey.KeptOnRejoin)
 
 // idempotencyKeys maps idempotency keys to the messages stored for them, so that a retried request does not send a
 // message twice. A key is persisted in the same transaction as its message. Keys form a ring buffer indexed by the
@@ -58,7 +58,7 @@ func (k *idempotencyKeys) addTo(b *journal.Batch) {
 	for _, key := range k.fresh {
 		if seq, known := k.seqs[key]; known {
 			data := append(binary.BigEndian.AppendUint64(nil, seq), key...)
-			b.Put = append(b.Put, journal.Value{Name: fmt.Sprintf("%s%d", idempotencyPrefix, seq%maxIdempotencyKeys), Data: data})
+			b.Put = append(b.Put, journal.Put{Key: idempotencyPrefix.With(fmt.Sprint(seq % maxIdempotencyKeys)), Data: data})
 		}
 	}
 	k.fresh = nil
@@ -67,7 +67,7 @@ func (k *idempotencyKeys) addTo(b *journal.Batch) {
 // restore loads the idempotency keys from a chat's persisted state.
 func (k *idempotencyKeys) restore(saved *journal.Saved) {
 	for name, data := range saved.Values {
-		if strings.HasPrefix(name, idempotencyPrefix) && len(data) > 8 {
+		if idempotencyPrefix.Has(name) && len(data) > 8 {
 			k.put(string(data[8:]), binary.BigEndian.Uint64(data))
 		}
 	}

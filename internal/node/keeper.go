@@ -5,15 +5,15 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
-const (
-	// valueKeeper marks the profile of a keeper. Otherwise the node would become a member,
-	// with keys, if it was once started without the flag.
-	valueKeeper = "keeper"
-	// maxKeeperChats limits the chats of a keeper. At each chat's storage limit, that is 4 GiB.
-	maxKeeperChats = 32
-)
+// valueKeeper marks the profile of a keeper. Otherwise the node would become a member,
+// with keys, if it was once started without the flag.
+var valueKeeper = storekey.NewProfile("keeper", storekey.NotInBackup, storekey.KeptOnRestore)
+
+// maxKeeperChats limits the chats of a keeper. At each chat's storage limit, that is 4 GiB.
+const maxKeeperChats = 32
 
 // Role is the initial role of a new profile. The zero Role is a member with its user's name.
 type Role struct {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // openLobby lets anybody on this machine or the local network join one chat without an invite. It creates that
@@ -37,7 +38,7 @@ func (cs *chats) openLobby() error {
 }
 
 // valueOpen is the store key for the id of the chat that openLobby has opened.
-const valueOpen = "open-lobby"
+var valueOpen = storekey.NewProfile("open-lobby", storekey.NotInBackup, storekey.KeptOnRestore)
 
 // findLobbyToOpen selects the chat that the --open-lobby flag makes joinable without an invite. It returns nil if
 // no chat is suitable.

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 func TestAMembersFullDiskDoesNotEndAJoin(t *testing.T) {
@@ -41,7 +42,7 @@ func TestAChatThatHasStoppedIsNotTakenForAnEmptyOne(t *testing.T) {
 		stopped, running := ann.Found("Ducks"), ann.Found("Geese")
 		ann.Stop()
 		ann.Store.Reopen()
-		if err := ann.Store.Commit([]*journal.Batch{{Chat: stopped, Put: []journal.Value{{Name: "fold", Data: []byte("damaged")}}}}); err != nil {
+		if err := ann.Store.Commit([]*journal.Batch{{Chat: stopped, Put: []journal.Put{{Key: storekey.StoredChat("fold"), Data: []byte("damaged")}}}}); err != nil {
 			t.Fatal(err)
 		}
 		ann.Start()
@@ -62,7 +63,7 @@ func TestRenewingADeviceKeepsTheWayIntoAChatThatHasStopped(t *testing.T) {
 		chat := w.Group("Ducks", ann, w.Add("Bo"))
 		ann.Stop()
 		ann.Store.Reopen()
-		if err := ann.Store.Commit([]*journal.Batch{{Chat: chat, Put: []journal.Value{{Name: mailbox.Value, Data: []byte("damaged")}}}}); err != nil {
+		if err := ann.Store.Commit([]*journal.Batch{{Chat: chat, Put: []journal.Put{{Key: mailbox.Value, Data: []byte("damaged")}}}}); err != nil {
 			t.Fatal(err)
 		}
 		ann.Start()
@@ -70,7 +71,7 @@ func TestRenewingADeviceKeepsTheWayIntoAChatThatHasStopped(t *testing.T) {
 			t.Fatal("the chat has not stopped")
 		}
 		err := ann.RenewDevice(t.Context())
-		if returns, _ := ann.Store.Value("returns"); err != nil || !strings.Contains(string(returns), chat.String()) {
+		if returns, _ := ann.Store.Value(storekey.StoredProfile("returns")); err != nil || !strings.Contains(string(returns), chat.String()) {
 			t.Errorf("the new device returns to %s: %v", returns, err)
 		}
 	})

@@ -116,8 +116,8 @@ func (p *party) forgetsRoster(id demes.ChatID) {
 	p.ok(err)
 	batch := &journal.Batch{Chat: id}
 	for name := range saved.Values {
-		if strings.HasPrefix(name, "roster") {
-			batch.Put = append(batch.Put, journal.Value{Name: name})
+		if strings.HasPrefix(name.String(), "roster") {
+			batch.Put = append(batch.Put, journal.Put{Key: name})
 		}
 	}
 	p.ok(p.store.Commit([]*journal.Batch{batch}))

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -217,7 +218,7 @@ func TestAStarFollowsItsPersonAndGoesWithItsMessage(t *testing.T) {
 		}
 		want()
 		for _, p := range []*party{ann, laptop} {
-			stored, _ := p.store.Value("desk " + id.String())
+			stored, _ := p.store.Value(storekey.StoredProfile("desk " + id.String()))
 			for _, message := range []demes.EventID{cleared, deleted, unstarred, expired} {
 				if bytes.Contains(stored, []byte(message.String())) {
 					t.Errorf("%s still stores %s", p.name, stored)

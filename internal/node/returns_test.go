@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // imports starts a new device with an exported account.
@@ -218,7 +219,7 @@ func TestAChatThatBrokeReturnsOnAnotherDevice(t *testing.T) {
 		ann := all[0]
 		ann.close()
 		ann.store.Reopen()
-		if err := ann.store.Commit([]*journal.Batch{{Chat: id, Put: []journal.Value{{Name: "tree", Data: []byte("damaged")}}}}); err != nil {
+		if err := ann.store.Commit([]*journal.Batch{{Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("tree"), Data: []byte("damaged")}}}}); err != nil {
 			t.Fatal(err)
 		}
 		ann.open()

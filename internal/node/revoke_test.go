@@ -16,6 +16,7 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -295,7 +296,7 @@ func TestARevokedDeviceTellsItsOtherContacts(t *testing.T) {
 		time.Sleep(15 * time.Second)
 		dora.open()
 		w.until("dora knows", func() bool { return dora.memberOf(pair, lost).Revoked })
-		if raw, _ := eve.store.Value("revocations"); len(raw) > 0 {
+		if raw, _ := eve.store.Value(storekey.StoredProfile("revocations")); len(raw) > 0 {
 			t.Error("Eve, who does not know Ben, was told of his devices")
 		}
 		if v := eve.join(made, ""); v.State != demes.JoinRefused {

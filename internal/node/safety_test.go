@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 func (p *party) safety(id demes.ChatID, with demes.AccountID) demes.SafetyView {
@@ -60,7 +61,7 @@ func TestSafetyNumbersAreVerifiedUntilADeviceIsNew(t *testing.T) {
 			t.Errorf("after a restart: %+v", v)
 		}
 
-		seed, err := bo.store.Value("account")
+		seed, err := bo.store.Value(storekey.StoredProfile("account"))
 		if err != nil {
 			t.Fatal(err)
 		}

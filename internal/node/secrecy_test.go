@@ -15,6 +15,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/miniapp/archive"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -106,7 +107,7 @@ func TestWhatANewDeviceIsSent(t *testing.T) {
 
 		confirmed := newLink()
 		confirmed()
-		seed, err := ann.store.Value("account")
+		seed, err := ann.store.Value(storekey.StoredProfile("account"))
 		if err := errors.Join(err, ann.ConfirmDevice(t.Context())); err != nil || len(seed) != 32 {
 			t.Fatalf("the account's key has %d bytes: %v", len(seed), err)
 		}

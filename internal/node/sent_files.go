@@ -4,17 +4,17 @@ import (
 	"encoding/binary"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // filePrefix starts the names of the chat's values that list a message's files.
-const filePrefix = "file:"
+var filePrefix = storekey.NewChatPrefix("file:", storekey.InBackup, storekey.KeptOnRejoin)
 
 // sentFiles indexes the files of one chat by message, so that the log need not be searched for them. It derives
 // the index from the chat's write batches, and adds its updates to them: a message and its index entry are
@@ -59,7 +59,7 @@ func (s *sentFiles) restore(saved *journal.Saved) {
 func filesOf(saved *journal.Saved) map[demes.EventID][]sentFile {
 	all := map[demes.EventID][]sentFile{}
 	for name, data := range saved.Values {
-		text, is := strings.CutPrefix(name, filePrefix)
+		text, is := filePrefix.Cut(name)
 		event, err := demes.ParseEventID(text)
 		if !is || err != nil {
 			continue
@@ -111,7 +111,7 @@ func (s *sentFiles) set(b *journal.Batch, event demes.EventID, files []sentFile)
 		s.changed[event] = before
 	}
 	s.imports.update(event, files)
-	value := journal.Value{Name: filePrefix + event.String()}
+	value := journal.Put{Key: filePrefix.With(event.String())}
 	if len(files) == 0 {
 		delete(s.known, event)
 		// If the attachment was a mini app, the data that it saved is deleted too.

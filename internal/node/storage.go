@@ -5,10 +5,11 @@ import (
 	"encoding/binary"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // valueFileLimit is the store key for the user's limit on the disk space for files, if one is set.
-const valueFileLimit = "file limit"
+var valueFileLimit = storekey.NewProfile("file limit", storekey.InExport|storekey.InBackup, storekey.KeptOnRestore)
 
 // openFileLimit loads and applies the user's limit on the disk space for files.
 func (n *Node) openFileLimit() error {

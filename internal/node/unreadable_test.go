@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // flaky is a store in which some reads fail.
@@ -38,8 +39,8 @@ func (f *flaky) check(read string) error {
 	return nil
 }
 
-func (f *flaky) Value(name string) ([]byte, error) {
-	if err := f.check(name); err != nil {
+func (f *flaky) Value(name storekey.Profile) ([]byte, error) {
+	if err := f.check(name.String()); err != nil {
 		return nil, err
 	}
 	return f.Store.Value(name)

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // guest is a person with a join that may have to wait.
@@ -56,7 +57,7 @@ func (g guest) isOver() {
 	g.t.Helper()
 	synctest.Wait()
 	names, _ := g.Store.ValueNames()
-	if slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, g.join) }) {
+	if slices.ContainsFunc(names, func(name storekey.Profile) bool { return strings.Contains(name.String(), g.join) }) {
 		g.t.Errorf("%s still stores the join: %v", g.Name, names)
 	}
 	g.restart()

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -82,7 +83,7 @@ func TestWhatIsSaidLeavesSealed(t *testing.T) {
 	}
 	for _, n := range w.Nodes {
 		for name, data := range n.disk.Values {
-			if bytes.Contains(data, canary) && name != "retitled" { // the title is handed on to newcomers
+			if bytes.Contains(data, canary) && name != storekey.StoredChat("retitled") { // the title is handed on to newcomers
 				t.Errorf("%s keeps what was said in the value %q", n.Name, name)
 			}
 		}

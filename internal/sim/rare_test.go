@@ -124,7 +124,7 @@ func (r *rare) kept(w *World, n *Node, b *journal.Batch) {
 			r.mark("a member renamed")
 		}
 	}
-	moved := slices.ContainsFunc(b.Put, func(v journal.Value) bool { return v.Name == "left" })
+	moved := slices.ContainsFunc(b.Put, func(v journal.Put) bool { return v.Key.String() == "left" })
 	if moved && r.trap && w.Rand.IntN(3) == 0 {
 		r.crashSoon(w, n, "a crash at the begin of a line", 0)
 	}

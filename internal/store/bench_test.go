@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -82,7 +83,7 @@ func BenchmarkTurn(b *testing.B) {
 	b.ResetTimer()
 	for i, e := range events {
 		commit(b, s, &journal.Batch{
-			Chat: chatID, Put: []journal.Value{{Name: "hard state", Data: []byte{1, 2, byte(i)}}},
+			Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("hard state"), Data: []byte{1, 2, byte(i)}}},
 			Raft: &journal.RaftChange{
 				Line: 1, CompactedTo: e.ID.Seq - min(e.ID.Seq, 100),
 				Entries: []journal.RaftEntry{{Index: e.ID.Seq, Term: 1, Data: e.Body}},
@@ -186,7 +187,7 @@ func BenchmarkSealedTurn(b *testing.B) {
 	b.ResetTimer()
 	for i, e := range events {
 		commit(b, s, &journal.Batch{
-			Chat: chatID, Put: []journal.Value{{Name: "hard state", Data: []byte{1, 2, byte(i)}}},
+			Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("hard state"), Data: []byte{1, 2, byte(i)}}},
 			Raft: &journal.RaftChange{
 				Line: 1, CompactedTo: e.ID.Seq - min(e.ID.Seq, 100),
 				Entries: []journal.RaftEntry{{Index: e.ID.Seq, Term: 1, Data: e.Body}},

@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // children are what the test binary does when a test starts it again as a
@@ -75,9 +76,9 @@ func anySeed() uint64 {
 func stepBatches(n uint64) []*journal.Batch {
 	e := newEvents(int(n), 1)
 	return []*journal.Batch{
-		{Chat: chatID, Events: e, Put: []journal.Value{{Name: "n", Data: binary.BigEndian.AppendUint64(nil, n)}}},
+		{Chat: chatID, Events: e, Put: []journal.Put{{Key: storekey.StoredChat("n"), Data: binary.BigEndian.AppendUint64(nil, n)}}},
 		{
-			Chat: chatID, Settled: newEntries(e), Put: []journal.Value{{Name: "ballast", Data: bytes.Repeat([]byte{byte(n)}, 64<<10)}},
+			Chat: chatID, Settled: newEntries(e), Put: []journal.Put{{Key: storekey.StoredChat("ballast"), Data: bytes.Repeat([]byte{byte(n)}, 64<<10)}},
 			Raft: &journal.RaftChange{Line: 1, Entries: []journal.RaftEntry{{Index: n, Term: 1, Data: e[0].Body}}, CompactedTo: n - 1},
 		},
 	}
@@ -93,12 +94,12 @@ func lastStep(s *store.Store) (n uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	n = binary.BigEndian.Uint64(saved.Values["n"])
+	n = binary.BigEndian.Uint64(saved.Values[storekey.StoredChat("n")])
 	log, err := s.Settled(chatID, 1, 1<<30)
 	if err != nil {
 		return n, err
 	}
-	ballast := saved.Values["ballast"]
+	ballast := saved.Values[storekey.StoredChat("ballast")]
 	if uint64(len(log)) != n || len(saved.Raft) != 1 || saved.Raft[0].Index != n || len(saved.Tail) != 0 ||
 		len(ballast) != 64<<10 || ballast[0] != byte(n) {
 		return n, fmt.Errorf("torn: step %d, %d settled, council's log %v, %d in the tail", n, len(log), saved.Raft, len(saved.Tail))

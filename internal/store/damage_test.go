@@ -20,6 +20,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // richProfile makes a closed profile with something in every table.
@@ -28,7 +29,7 @@ func richProfile(t *testing.T) (dir string) {
 	s := openStore(t, dir)
 	record := journal.Entry{Index: 61, Record: []byte("record"), Hash: demes.Hash{1}}
 	commit(t, s, &journal.Batch{
-		Chat: chatID, Put: []journal.Value{{Name: "vote", Data: []byte("v")}, {Name: "base", Data: make([]byte, 20_000)}},
+		Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("vote"), Data: []byte("v")}, {Key: storekey.StoredChat("base"), Data: make([]byte, 20_000)}},
 		Raft:    &journal.RaftChange{Line: 1, Entries: []journal.RaftEntry{{Index: 1, Term: 1, Data: []byte("entry")}}},
 		Settled: append(newEntries(newEvents(1, 60)), record), Events: newEvents(61, 5),
 		Outbox: []journal.OutboxItem{{Seq: 66, Kind: demes.KindMessage, Payload: []byte("unsent")}},
@@ -43,7 +44,7 @@ func richProfile(t *testing.T) (dir string) {
 			{Space: "old", Put: []journal.Value{{Name: "a", Data: []byte("key c")}}},
 		},
 	})
-	if err := errors.Join(s.SetValue("account", []byte("seed")), s.Close()); err != nil {
+	if err := errors.Join(s.SetValue(storekey.StoredProfile("account"), []byte("seed")), s.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -81,7 +82,7 @@ func everything(s *store.Store) (parts map[string]any, err error) {
 		amends, failed := s.Amends(chatID, targets)
 		keep(name, amends, failed)
 	}
-	account, failed := s.Value("account")
+	account, failed := s.Value(storekey.StoredProfile("account"))
 	keep("account", account, failed)
 	return parts, err
 }

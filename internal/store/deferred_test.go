@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // busyChat returns the batches of a voter for n messages. The last one has not settled.
@@ -19,7 +20,7 @@ func busyChat(n int) (batches []*journal.Batch) {
 			Chat: chatID, Events: events[i : i+1], Contents: contents[i : i+1], Secrets: secrets[i : i+1],
 			Raft: &journal.RaftChange{Line: 1, Entries: []journal.RaftEntry{{Index: index, Term: 1, Data: events[i].Body}}},
 		}, &journal.Batch{
-			Chat: chatID, Relaxed: true, Settled: []journal.Entry{entry}, Put: []journal.Value{{Name: "applied", Data: journal.Number(index)}},
+			Chat: chatID, Relaxed: true, Settled: []journal.Entry{entry}, Put: []journal.Put{{Key: storekey.StoredChat("applied"), Data: journal.Number(index)}},
 			Raft: &journal.RaftChange{Line: 1, CompactedTo: index},
 		})
 	}
@@ -53,7 +54,7 @@ func TestLateStatementsAreNotLost(t *testing.T) {
 		"a refused batch": func(s *store.Store, _ string) *store.Store {
 			again := newEntries(newEvents(5, 1))
 			again[0].Index, again[0].Position = 100, 100
-			if s.Commit([]*journal.Batch{{Chat: chatID, Put: []journal.Value{{Name: "applied"}}, Settled: again}}) == nil {
+			if s.Commit([]*journal.Batch{{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("applied")}}, Settled: again}}) == nil {
 				t.Error("an event has settled twice")
 			}
 			return s

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -15,7 +16,7 @@ func TestADeletedChatIsNowhere(t *testing.T) {
 	dir := t.TempDir()
 	s := openStore(t, dir)
 	b := &journal.Batch{
-		Chat: chatID, Put: []journal.Value{{Name: "fold", Data: canary("state", 3)}},
+		Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("fold"), Data: canary("state", 3)}},
 		Raft:   &journal.RaftChange{Entries: []journal.RaftEntry{{Index: 1, Data: canary("state", 1)}}},
 		Outbox: []journal.OutboxItem{{Seq: 1, Payload: canary("state", 2)}}, Settled: []journal.Entry{{Index: 1, Record: canary("state", 4)}},
 	}
@@ -24,7 +25,7 @@ func TestADeletedChatIsNowhere(t *testing.T) {
 		b.Contents = append(b.Contents, journal.Content{Event: canaryEvent(n), Plain: plain})
 	}
 	commit(t, s, b)
-	if err := s.SetValue("desk "+chatID.String(), canary("draft", 1)); err != nil {
+	if err := s.SetValue(storekey.StoredProfile("desk "+chatID.String()), canary("draft", 1)); err != nil {
 		t.Fatal(err)
 	}
 	if hits, err := s.Search(journal.Query{Terms: []string{"aazq"}, Limit: 1}); err != nil || len(hits) != 1 {

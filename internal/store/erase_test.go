@@ -15,6 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // canary returns bytes that stand nowhere else, and the same for the same
@@ -288,7 +289,7 @@ func TestEraseEmptiesTheLogOnlyWhenSomethingIsToGo(t *testing.T) {
 		{"a reset space", &journal.Batch{Secrets: []journal.SecretChange{{Space: "mls", Reset: true}}}, true},
 	} {
 		step.batch.Chat = chatID
-		step.batch.Put = []journal.Value{{Name: "step", Data: []byte{byte(i + 1)}}} // each writes something
+		step.batch.Put = []journal.Put{{Key: storekey.StoredChat("step"), Data: []byte{byte(i + 1)}}} // each writes something
 		commit(t, s, step.batch)
 		settle(t, s)
 		if err := s.Erase(); err != nil {

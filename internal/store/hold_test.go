@@ -7,12 +7,13 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 func TestHeldProfileIsInUse(t *testing.T) {
 	dir, key := t.TempDir(), store.WithKey(keystore.Passphrase{Text: "correct horse battery"})
 	s := openStore(t, dir, key)
-	if err := errors.Join(s.SetValue("test-value", []byte("here")), s.Close()); err != nil {
+	if err := errors.Join(s.SetValue(storekey.StoredProfile("test-value"), []byte("here")), s.Close()); err != nil {
 		t.Fatal(err)
 	}
 	hold, err := store.HoldProfile(dir)
@@ -26,7 +27,7 @@ func TestHeldProfileIsInUse(t *testing.T) {
 	if err := hold.Release(); err != nil {
 		t.Fatal(err)
 	}
-	if value, err := openStore(t, dir, key).Value("test-value"); err != nil || string(value) != "here" {
+	if value, err := openStore(t, dir, key).Value(storekey.StoredProfile("test-value")); err != nil || string(value) != "here" {
 		t.Errorf("the released profile holds %q, %v", value, err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/platform/atomicfile"
 	"github.com/demes-chat/demes/internal/platform/datadir"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // The mark is a random token, renewed at every start, that detects a restored or copied database. It is stored in
@@ -19,12 +20,14 @@ import (
 // retains the hash of the mark that is still in the file, because the program may stop between the two writes.
 
 // Names of profile values.
-const (
-	markValue     = "mark"     // hash of the mark, then of the one before it
-	restoredValue = "restored" // set to a new random id each time the database is found restored
+var (
+	// hash of the mark, then of the one before it
+	markValue = storekey.NewProfile("mark", storekey.NotInBackup, storekey.KeptOnRestore)
+	// set to a new random id each time the database is found restored
+	RestoredValue = storekey.NewProfile("restored", storekey.NotInBackup, storekey.KeptOnRestore)
 )
 
-// copyIDSize is the size of the id in restoredValue, in bytes.
+// copyIDSize is the size of the id in RestoredValue, in bytes.
 const copyIDSize = 8
 
 // detectRestore reports whether the database was restored from a backup or copied. It compares a random token in a
@@ -54,7 +57,7 @@ func (p *profile) detectRestore(c *conn) (restored bool, err error) {
 	if err := p.writeMark(next); err != nil {
 		return false, err
 	}
-	noted, err := c.profileValue(restoredValue)
+	noted, err := c.profileValue(RestoredValue)
 	if errors.Is(err, errDamaged) {
 		return true, nil
 	}
@@ -93,7 +96,7 @@ func (c *conn) storeMark(newToken, oldToken []byte, restored bool) error {
 	return c.transact("BEGIN IMMEDIATE", func() error {
 		if restored {
 			// Each detected restore gets a new random id.
-			if err := c.setProfileValue(restoredValue, randomBytes(copyIDSize)); err != nil {
+			if err := c.setProfileValue(RestoredValue, randomBytes(copyIDSize)); err != nil {
 				return err
 			}
 		}

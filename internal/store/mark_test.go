@@ -12,13 +12,14 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // run opens a profile, uses it and closes it again.
 func run(t *testing.T, dir string) (restored bool) {
 	t.Helper()
 	s := openStore(t, dir)
-	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "used", Data: []byte("x")}}})
+	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("used"), Data: []byte("x")}}})
 	restored = s.Restored()
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
@@ -96,7 +97,7 @@ func TestCrashIsNotRestoring(t *testing.T) {
 		if s.Restored() {
 			t.Fatal("restored after a crash")
 		}
-		commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "used", Data: []byte("x")}}})
+		commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("used"), Data: []byte("x")}}})
 	}
 }
 
@@ -165,7 +166,7 @@ func TestRestoredDatabaseIsNoticed(t *testing.T) {
 			if !s.Restored() {
 				t.Error("forgotten at the next start")
 			}
-			if err := errors.Join(s.SetValue("restored", nil), s.Close()); err != nil {
+			if err := errors.Join(s.SetValue(storekey.StoredProfile("restored"), nil), s.Close()); err != nil {
 				t.Fatal(err)
 			}
 			if run(t, dir) {
@@ -189,7 +190,7 @@ func TestMarkThatIsLostTwiceIsNoticedTwice(t *testing.T) {
 		if !s.Restored() {
 			t.Error("not noticed")
 		}
-		if err := errors.Join(s.SetValue("restored", nil), s.Close()); err != nil {
+		if err := errors.Join(s.SetValue(storekey.StoredProfile("restored"), nil), s.Close()); err != nil {
 			t.Fatal(err)
 		}
 	}

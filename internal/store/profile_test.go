@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // wantProblem fails the test unless err is the problem, with words on what to
@@ -132,7 +133,7 @@ func TestSecondOpenIsRefused(t *testing.T) {
 func TestNewerProfileIsLeftAlone(t *testing.T) {
 	dir := someProfile(t)
 	s := openStore(t, dir)
-	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "in the log", Data: []byte("x")}}})
+	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("in the log"), Data: []byte("x")}}})
 	err := s.MigrateWith(store.Formats+1, func(int) (string, error) { return "CREATE TABLE novelty (x)", nil })
 	if err != nil {
 		t.Fatal(err)
@@ -183,7 +184,7 @@ func TestMigrationIsAllOrNothing(t *testing.T) {
 func TestAMissingLogIsNoticed(t *testing.T) {
 	dir := someProfile(t)
 	s := openStore(t, dir)
-	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "in the log", Data: []byte("x")}}})
+	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("in the log"), Data: []byte("x")}}})
 	crashed := copyProfile(t, dir)
 	s.Close()
 	if err := os.Remove(filepath.Join(crashed, "demes.db-wal")); err != nil {
@@ -293,7 +294,7 @@ func TestNothingReadableOnDisk(t *testing.T) {
 	s := openStore(t, dir)
 	const secret = "the word that must not be found"
 	commit(t, s, &journal.Batch{
-		Chat: chatID, Put: []journal.Value{{Name: secret, Data: []byte(secret)}},
+		Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat(secret), Data: []byte(secret)}},
 		Outbox: []journal.OutboxItem{{Seq: 1, Payload: []byte(secret), Key: secret}},
 		Raft:   &journal.RaftChange{Line: 1, Entries: []journal.RaftEntry{{Index: 1, Data: []byte(secret)}}},
 	})
@@ -314,9 +315,9 @@ func TestDeletedIsGone(t *testing.T) {
 	dir := t.TempDir()
 	s := openStore(t, dir)
 	secret := bytes.Repeat([]byte("used up key "), 20)
-	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "key", Data: secret}}})
-	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "key", Data: bytes.Repeat([]byte("next key "), 20)}}})
-	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "key"}}})
+	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("key"), Data: secret}}})
+	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("key"), Data: bytes.Repeat([]byte("next key "), 20)}}})
+	commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("key")}}})
 	if err := s.Checkpoint(); err != nil {
 		t.Fatal(err)
 	}

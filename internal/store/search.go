@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -28,12 +29,13 @@ import (
 // which forces a rebuild: a row can only be deleted with the terms that it was inserted with.
 const searchVersion = "8 " + tokenize.Tables
 
+var searchValue = storekey.NewProfile("search", storekey.NotInBackup, storekey.KeptOnRestore) // profile value: the version, once the index is complete
+
 const (
-	searchValue = "search" // profile value: the version, once the index is complete
-	rowsBits    = 6        // 64 row numbers per second: denser numbers make the index smaller
-	freshBatch  = 64       // queued texts indexed per batch, in about 5 ms
-	searchBatch = 256      // the same while a search waits; a commit waits for at most one batch
-	maxScanned  = 1 << 12  // queued texts that an edit scans; a longer queue gets an index
+	rowsBits    = 6       // 64 row numbers per second: denser numbers make the index smaller
+	freshBatch  = 64      // queued texts indexed per batch, in about 5 ms
+	searchBatch = 256     // the same while a search waits; a commit waits for at most one batch
+	maxScanned  = 1 << 12 // queued texts that an edit scans; a longer queue gets an index
 
 	// indexIdle is how long the store must be unused before queued texts are indexed, since indexing blocks other
 	// callers.

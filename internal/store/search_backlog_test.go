@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -215,7 +216,7 @@ func TestAResetDuringARebuildLosesNothing(t *testing.T) {
 	dir := t.TempDir()
 	s := openStore(t, dir)
 	commitNeedles(t, s, chatID, 0, texts)
-	if err := s.SetValue("search", []byte("of another release")); err != nil {
+	if err := s.SetValue(storekey.StoredProfile("search"), []byte("of another release")); err != nil {
 		t.Fatal(err)
 	}
 	s.Close()

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/text/tokenize"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -225,7 +226,7 @@ func TestIndexOfAReleaseIsBuiltAnew(t *testing.T) {
 	for n := range uint64(2) {
 		old += fmt.Sprintf("INSERT INTO terms (rowid, text) SELECT number, 'łodz straße%s' FROM found ORDER BY number LIMIT 1 OFFSET %d;", strings.ToLower(needle(n)), n)
 	}
-	if err := errors.Join(s.ExecWriter(old), s.SetValue("search", []byte{4})); err != nil {
+	if err := errors.Join(s.ExecWriter(old), s.SetValue(storekey.StoredProfile("search"), []byte{4})); err != nil {
 		t.Fatal(err)
 	}
 	if got := find(t, s, "lodz"); got != 0 {

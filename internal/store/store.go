@@ -26,7 +26,7 @@
 // Erase truncates the write-ahead log, which also deletes old keys of the redo log.
 //
 // None of this detects a rollback of a whole file to an earlier state. If only the database was restored or
-// copied, the file mark reveals it (mark.go), and Restored reports true until SetValue("restored", nil). If the
+// copied, the file mark reveals it (mark.go), and Restored reports true until SetValue(RestoredValue, nil). If the
 // whole folder was restored, only the peers can detect it, from the events of this device that they hold
 // (spec/README.md).
 //
@@ -50,6 +50,7 @@ import (
 	"github.com/demes-chat/demes/internal/platform/datadir"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store/redo"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // Store is an open profile. It is safe for concurrent use.
@@ -183,7 +184,7 @@ func open(dir string, o options) (_ *Store, err error) {
 // Restored reports whether the database was restored from a backup or copied from elsewhere. If so, another copy
 // may have used the same keys in the meantime.
 //
-// The flag persists across restarts. To clear it, call SetValue("restored", nil) and reopen the store.
+// The flag persists across restarts. To clear it, call SetValue(RestoredValue, nil) and reopen the store.
 func (s *Store) Restored() bool { return s.restored }
 
 // CopyID returns the random id that was assigned when the database was last found to be restored or copied, or ""
@@ -290,7 +291,7 @@ func errClosed() error {
 }
 
 // Value returns the data stored under name in the profile's key-value table, or nil if there is none.
-func (s *Store) Value(name string) (data []byte, err error) {
+func (s *Store) Value(name storekey.Profile) (data []byte, err error) {
 	err = s.read("read profile value", func(c *conn) (err error) {
 		data, err = c.profileValue(name)
 		return err
@@ -300,26 +301,25 @@ func (s *Store) Value(name string) (data []byte, err error) {
 
 // profileValue reads name from the profile's key-value table and verifies the row's checksum. It returns nil if
 // there is no such row.
-func (c *conn) profileValue(name string) (data []byte, err error) {
+func (c *conn) profileValue(name storekey.Profile) (data []byte, err error) {
 	err = c.each(sqlProfileValue, func(r row) (err error) {
-		data, err = r.verifiedColumn(0, rowKey{table: tableProfile, name: []byte(name)})
+		data, err = r.verifiedColumn(0, rowKey{table: tableProfile, name: []byte(name.String())})
 		return err
-	}, name)
+	}, name.String())
 	return data, err
 }
 
-// SetValue persists data under name in the profile's key-value table. Empty data deletes the entry. The names
-// "mark", "restored" and "redo" are reserved for the store (mark.go, writer.go).
-func (s *Store) SetValue(name string, data []byte) error {
+// SetValue persists data under name in the profile's key-value table. Empty data deletes the entry.
+func (s *Store) SetValue(name storekey.Profile, data []byte) error {
 	return s.write("keep profile value", false, func(c *conn) error { return c.setProfileValue(name, data) })
 }
 
 // setProfileValue writes data under name in the profile's key-value table. Empty data deletes the entry.
-func (c *conn) setProfileValue(name string, data []byte) error {
+func (c *conn) setProfileValue(name storekey.Profile, data []byte) error {
 	if len(data) == 0 {
-		return c.execSensitive(sqlProfileDelete, name)
+		return c.execSensitive(sqlProfileDelete, name.String())
 	}
-	return c.exec(sqlProfilePut, name, appendChecksum(rowKey{table: tableProfile, name: []byte(name)}, slices.Clip(data)))
+	return c.exec(sqlProfilePut, name.String(), appendChecksum(rowKey{table: tableProfile, name: []byte(name.String())}, slices.Clip(data)))
 }
 
 const (

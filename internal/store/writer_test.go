@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/store/redo"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // patient makes changes wait in the redo log until something else moves them.
@@ -23,7 +24,7 @@ func TestWhatWaitsReachesTheDatabaseInTime(t *testing.T) {
 		s := openStore(t, dir)
 		commit(t, s, &journal.Batch{Chat: chatID}) // begins the log
 		for range 2 {
-			commit(t, s, &journal.Batch{Chat: chatID, Relaxed: true, Put: []journal.Value{{Name: "a", Data: []byte("b")}}})
+			commit(t, s, &journal.Batch{Chat: chatID, Relaxed: true, Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("b")}}})
 			if !s.Waits() {
 				t.Error("a relaxed batch does not wait: this test cannot fail")
 			}
@@ -112,7 +113,7 @@ func TestErasedIsNotInTheRedoLog(t *testing.T) {
 	dir := t.TempDir()
 	s := openStore(t, dir, patient)
 	commit(t, s, &journal.Batch{Chat: chatID}) // begins the log
-	key, err := s.Value("redo")
+	key, err := s.Value(storekey.StoredProfile("redo"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +126,7 @@ func TestErasedIsNotInTheRedoLog(t *testing.T) {
 		}
 		defer file.Close()
 		database, log := deciphered(t, dir)
-		now, err := s.Value("redo")
+		now, err := s.Value(storekey.StoredProfile("redo"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -159,7 +160,7 @@ func TestATransferThatFailedHidesNothing(t *testing.T) {
 		dir := t.TempDir()
 		s := openStore(t, dir, append(disk.options(), patient)...)
 		put := func(n byte) {
-			commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: "n", Data: []byte{n}}}})
+			commit(t, s, &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat("n"), Data: []byte{n}}}})
 		}
 		put(1)
 		put(2)
@@ -170,8 +171,8 @@ func TestATransferThatFailedHidesNothing(t *testing.T) {
 		}
 		put(3)
 		saved, err := openStore(t, disk.cutPower(t, dir, nil)).Load(chatID)
-		if err != nil || !bytes.Equal(saved.Values["n"], []byte{3}) {
-			t.Fatalf("change %d of a transfer fails (%v): after a power cut, the value is %v, %v, want 3", failAt, failed, saved.Values["n"], err)
+		if err != nil || !bytes.Equal(saved.Values[storekey.StoredChat("n")], []byte{3}) {
+			t.Fatalf("change %d of a transfer fails (%v): after a power cut, the value is %v, %v, want 3", failAt, failed, saved.Values[storekey.StoredChat("n")], err)
 		}
 	}
 }
@@ -180,7 +181,7 @@ func TestAPanicTakesTheBatchBack(t *testing.T) {
 	dir := t.TempDir()
 	s := openStore(t, dir)
 	put := func(name string, events ...*demes.Event) *journal.Batch {
-		return &journal.Batch{Chat: chatID, Put: []journal.Value{{Name: name, Data: []byte("x")}}, Events: events}
+		return &journal.Batch{Chat: chatID, Put: []journal.Put{{Key: storekey.StoredChat(name), Data: []byte("x")}}, Events: events}
 	}
 	commit(t, s, put("a"))
 	func() {
@@ -194,7 +195,7 @@ func TestAPanicTakesTheBatchBack(t *testing.T) {
 	commit(t, s, put("c"))
 	for range 2 {
 		saved, err := s.Load(chatID)
-		if err != nil || len(saved.Values) != 2 || saved.Values["b"] != nil {
+		if err != nil || len(saved.Values) != 2 || saved.Values[storekey.StoredChat("b")] != nil {
 			t.Fatalf("got the values %q, %v, want a and c", saved.Values, err)
 		}
 		s.Close()
@@ -209,7 +210,7 @@ func TestVirtualTimeGoesOnWhileAReaderWaitsForTheWriter(t *testing.T) {
 		s, began, wrote := openStore(t, dir), time.Now(), make(chan error, 1)
 		go func() { wrote <- s.SleepInWrite(time.Millisecond) }()
 		synctest.Wait()
-		if _, err := s.Value("a"); err != nil || <-wrote != nil || time.Since(began) < time.Millisecond {
+		if _, err := s.Value(storekey.StoredProfile("a")); err != nil || <-wrote != nil || time.Since(began) < time.Millisecond {
 			t.Errorf("the read ended after %v: %v", time.Since(began), err)
 		}
 	})

@@ -5,7 +5,16 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Keys of the stored values.
+var (
+	// the heads that hosts have signed
+	ValueSigned = storekey.NewChat("signed", storekey.NotInBackup, storekey.KeptOnRejoin)
+	// followed by a device: the proof that it has lied
+	lieProofs = storekey.NewChatPrefix("lie:", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // HeadForBeat returns the index and hash of the committed log's end, to announce in heartbeats. It returns nil
@@ -153,7 +162,7 @@ func (a *Audit) SaveSigned() {
 	a.checkSigned()
 	if a.signed.raw != a.saved {
 		a.saved = a.signed.raw
-		a.out.Put("signed", wire.Marshal(a.saved))
+		a.out.Put(ValueSigned, wire.Marshal(a.saved))
 	}
 }
 
@@ -208,7 +217,7 @@ func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
 	}
 	a.hosts.SetLie(session.Lie{Host: liar, Term: a.facts.State().Term})
 	if head != nil {
-		a.out.Put("lie:"+liar.String(), wire.Marshal(head)) // the proof
+		a.out.Put(lieProofs.With(liar.String()), wire.Marshal(head)) // the proof
 	}
 	for _, d := range a.peers.ConnectedPeers() {
 		for _, one := range []*wire.SignedHead{head, a.signed.raw, a.newSigned.raw} {

@@ -14,20 +14,22 @@ import (
 	"iter"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature/memberlog"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Keys of the stored values.
-const (
-	valueComplete = "changes" // set once the changes of the whole log are stored; older releases did not store them
-	valueRecord   = "change:" // followed by a log index: one record
+var (
+	// set once the changes of the whole log are stored; older releases did not store them
+	valueComplete = storekey.NewChat("changes", storekey.InBackup, storekey.KeptOnRejoin)
+	// followed by a log index: one record
+	valueRecord = storekey.NewChatPrefix("change:", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // Changes holds the membership and settings changes of one chat that this device may see.
@@ -97,16 +99,16 @@ func (c *Changes) recordOwnJoin(state *ledger.State) {
 
 // Restore loads the chat's membership and settings changes after a restart. It returns false if they are
 // incomplete or damaged; the caller must then call Rebuild.
-func (c *Changes) Restore(values map[string][]byte) (complete bool) {
+func (c *Changes) Restore(values journal.Values) (complete bool) {
 	c.records, complete = c.read(values)
 	return complete && len(values[valueComplete]) > 0
 }
 
 // read decodes the stored membership and settings changes, sorted by log index. ok is false if one is damaged.
-func (c *Changes) read(values map[string][]byte) (records []record, ok bool) {
+func (c *Changes) read(values journal.Values) (records []record, ok bool) {
 	ok = true
 	for name, data := range values {
-		if number, is := strings.CutPrefix(name, valueRecord); is {
+		if number, is := valueRecord.Cut(name); is {
 			index, err := strconv.ParseUint(number, 10, 64)
 			r := record{index: index}
 			ok = err == nil && json.Unmarshal(data, &r) == nil && ok
@@ -119,7 +121,7 @@ func (c *Changes) read(values map[string][]byte) (records []record, ok bool) {
 
 // Inherit merges this device's old record of membership and settings changes into the current one, after it has
 // rejoined the chat. Old changes above the given log index are discarded.
-func (c *Changes) Inherit(values map[string][]byte, upTo uint64) {
+func (c *Changes) Inherit(values journal.Values, upTo uint64) {
 	fresh := c.records
 	c.records, _ = c.read(values)
 	c.Unsettle(upTo)
@@ -297,4 +299,4 @@ func (c *Changes) find(index uint64) int {
 }
 
 // recordKey returns the storage key of the record at a log index.
-func recordKey(index uint64) string { return valueRecord + strconv.FormatUint(index, 10) }
+func recordKey(index uint64) storekey.Chat { return valueRecord.With(strconv.FormatUint(index, 10)) }

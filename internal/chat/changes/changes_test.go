@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // settle passes the entries that a device lacks to its changes, and ends the turn.
@@ -90,7 +91,7 @@ func TestOnlyAnEventWithEffectIsAnnouncedAsAChange(t *testing.T) {
 
 func TestDamagedChangesAreRebuiltFromTheLog(t *testing.T) {
 	d, _ := visit(t)
-	d.Put(fmt.Sprint("change:", d.State().Head.Index), []byte("damaged"))
+	d.Put(storekey.StoredChat(fmt.Sprint("change:", d.State().Head.Index)), []byte("damaged"))
 
 	c := d.NewChanges()
 	if c.Restore(d.Saved().Values) {

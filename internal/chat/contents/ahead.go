@@ -4,9 +4,12 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
+
+var aheadValue = storekey.NewChat("ahead", storekey.InBackup, storekey.DeletedOnRejoin)
 
 // ahead is the log range that covers the settled events whose epoch has not begun in this line (log branch). Their
 // authors came from another line, in which the commit of that epoch had settled. Other members may supply the
@@ -36,7 +39,7 @@ func (c *Contents) saveAhead() {
 	if !c.ahead.Empty() {
 		value = slices.Concat(journal.Number(c.ahead.From), journal.Number(c.ahead.To), journal.Number(c.ahead.epoch))
 	}
-	c.out.Put("ahead", value)
+	c.out.Put(aheadValue, value)
 }
 
 // restoreAhead loads the index range of the committed events that are encrypted for a future MLS epoch, after a

@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature/activity"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -186,7 +187,7 @@ func (c *Contents) applyStoredBoard() error {
 }
 
 // historyAppliedValue is the storage key that is set once applyStoredHistorySetting has run.
-const historyAppliedValue = "applied-history-setting"
+var historyAppliedValue = storekey.NewChat("applied-history-setting", storekey.InBackup, storekey.KeptOnRejoin)
 
 // applyStoredHistorySetting is a migration that applies the changes of the history setting and of the browser app's
 // address which an earlier release has stored without knowing them.

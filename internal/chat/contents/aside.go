@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -20,11 +21,15 @@ import (
 // like all others. But they are not pending, and have no position (spec/members.md#entering-again).
 
 // Keys of the stored values.
-const (
-	asideValue   = "aside"         // the anchor of the first event, then all IDs
-	asideAnchors = "aside.anchors" // the anchor of each event; if absent, all share the first one's
-	asideName    = "aside.name:"   // followed by a device: the name of its person
-	settledValue = "aside.settled" // for each device, its last event that had settled before a rollback
+var (
+	// the anchor of the first event, then all IDs
+	asideValue = storekey.NewChat("aside", storekey.InBackup, storekey.KeptOnRejoin)
+	// the anchor of each event; if absent, all share the first one's
+	asideAnchors = storekey.NewChat("aside.anchors", storekey.InBackup, storekey.KeptOnRejoin)
+	// followed by a device: the name of its person
+	asideName = storekey.NewChatPrefix("aside.name:", storekey.InBackup, storekey.KeptOnRejoin)
+	// for each device, its last event that had settled before a rollback
+	settledValue = storekey.NewChat("aside.settled", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // asideEvents are the events that were set aside.
@@ -70,7 +75,7 @@ func (a *asideEvents) has(id demes.EventID) bool {
 //
 // The events must be in display order. The unsettled set marks those that were never committed. The first two
 // arguments are the chat's stored values and state from before the rejoin.
-func (as *Aside) Inherit(values map[string][]byte, before *wire.State, events []*demes.Event, unsettled map[demes.EventID]bool) {
+func (as *Aside) Inherit(values journal.Values, before *wire.State, events []*demes.Event, unsettled map[demes.EventID]bool) {
 	if as.contents.restoreStored(values) != nil {
 		as.contents.timers.expireMs = as.facts.Now().Wall // DeleteExpired retries
 	}
@@ -86,7 +91,7 @@ func (as *Aside) Inherit(values map[string][]byte, before *wire.State, events []
 		as.events.add(e.ID, as.currentAnchor(), values)
 		if d := e.ID.Device; names[d] != "" && as.events.names[d] != names[d] {
 			as.events.names[d] = names[d]
-			as.out.Put(asideName+d.String(), []byte(names[d]))
+			as.out.Put(asideName.With(d.String()), []byte(names[d]))
 		}
 	}
 	as.saveAside()
@@ -170,7 +175,7 @@ func (as *Aside) HadSettled(e *demes.Event) bool {
 }
 
 // readSettled decodes, for each device, the last sequence number that was committed before a rollback.
-func readSettled(values map[string][]byte) map[demes.DeviceID]uint64 {
+func readSettled(values journal.Values) map[demes.DeviceID]uint64 {
 	last := map[demes.DeviceID]uint64{}
 	for _, id := range readIDs(values[settledValue]) {
 		last[id.Device] = id.Seq
@@ -180,7 +185,7 @@ func readSettled(values map[string][]byte) map[demes.DeviceID]uint64 {
 
 // add records that an event was dropped from the log but stays visible at the given place in the message list. It
 // also caches the author's name, which it reads from the chat's stored values.
-func (a *asideEvents) add(id demes.EventID, at anchor, values map[string][]byte) {
+func (a *asideEvents) add(id demes.EventID, at anchor, values journal.Values) {
 	if a.at == nil {
 		a.at, a.names = map[demes.EventID]anchor{}, map[demes.DeviceID]string{}
 	}
@@ -190,7 +195,7 @@ func (a *asideEvents) add(id demes.EventID, at anchor, values map[string][]byte)
 	a.at[id] = at
 	a.stranded.isValid = false
 	if _, known := a.names[id.Device]; !known {
-		a.names[id.Device] = string(values[asideName+id.Device.String()])
+		a.names[id.Device] = string(values[asideName.With(id.Device.String())])
 	}
 }
 
@@ -223,14 +228,14 @@ func readIDs(value []byte) (ids []demes.EventID) {
 
 // AsideIn returns the IDs of the events that stay visible although they were dropped from the log, in display
 // order. It decodes them from a chat's stored values.
-func AsideIn(values map[string][]byte) []demes.EventID {
+func AsideIn(values journal.Values) []demes.EventID {
 	value := values[asideValue]
 	return readIDs(value[min(len(value), anchorSize):])
 }
 
 // RestoreAside reloads, after a restart, which events are set aside: dropped from the log, but still displayed. It
 // takes all stored uncommitted events and returns those that are not set aside.
-func (as *Aside) RestoreAside(values map[string][]byte, held []*demes.Event) (pending []*demes.Event) {
+func (as *Aside) RestoreAside(values journal.Values, held []*demes.Event) (pending []*demes.Event) {
 	as.events.settled = readSettled(values)
 	for i, id := range AsideIn(values) {
 		at := readAnchor(values[asideValue])

@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -14,7 +15,7 @@ import (
 // (spec/contents.md#deleting-on-one-device).
 
 // clearedValue is the storage key of upTo, position and next.
-const clearedValue = "cleared"
+var clearedValue = storekey.NewChat("cleared", storekey.InBackup, storekey.KeptOnRejoin)
 
 // cleared records how far the user has cleared the history.
 type cleared struct {

@@ -25,8 +25,17 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
+)
+
+// Keys of the stored values.
+var (
+	// the index from which entries wait for their keys
+	unreadValue = storekey.NewChat("unread", storekey.InBackup, storekey.DeletedOnRejoin)
+	// set once the chat has an amend
+	amendedValue = storekey.NewChat("amended", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // Contents decrypts the messages and amends (edits, deletions, reactions) of a chat, stores their plaintext, and
@@ -124,7 +133,7 @@ func (c *Contents) Unsettle(to uint64) {
 	c.aside.clampAnchors()
 	if c.waitingFrom > to {
 		c.waitingFrom = 0
-		c.out.Put("unread", nil)
+		c.out.Put(unreadValue, nil)
 	}
 	c.ahead.truncate(to)
 	c.saveAhead()
@@ -284,7 +293,7 @@ func (c *Contents) put(e *demes.Event) {
 	}
 	if content.Amends && !c.hasAmends {
 		c.hasAmends = true
-		c.out.Put("amended", []byte{amendedWithBoard})
+		c.out.Put(amendedValue, []byte{amendedWithBoard})
 	}
 	b := c.out.Batch()
 	if n := len(b.Contents); n > 0 && b.Contents[n-1].Event == e.ID {
@@ -381,7 +390,7 @@ func (c *Contents) settleLate(entry *journal.Entry) {
 func (c *Contents) markWaiting(index uint64) {
 	if c.waitingFrom == 0 {
 		c.waitingFrom = index
-		c.out.Put("unread", journal.Number(index))
+		c.out.Put(unreadValue, journal.Number(index))
 	}
 }
 
@@ -448,7 +457,7 @@ func (c *Contents) openNextBatch() (more bool) {
 		c.newKeys = true
 	}
 	c.waitingFrom = next
-	c.out.Put("unread", numberOrNone(next))
+	c.out.Put(unreadValue, numberOrNone(next))
 	return more
 }
 
@@ -476,15 +485,15 @@ func numberOrNone(n uint64) []byte {
 }
 
 // Restore loads the persisted decryption, request and expiry state after a restart.
-func (c *Contents) Restore(values map[string][]byte) error {
-	c.waitingFrom, c.newKeys = journal.ReadNumber(values["unread"]), true
+func (c *Contents) Restore(values journal.Values) error {
+	c.waitingFrom, c.newKeys = journal.ReadNumber(values[unreadValue]), true
 	c.fetcher.restore(values)
-	c.restoreAhead(values["ahead"])
+	c.restoreAhead(values[aheadValue])
 	c.timers.restoreSchedule(values[scheduleValue])
 	err := c.restoreStored(values)
 	c.timers.startPendingTimers()
-	if err == nil && c.hasAmends && values["amended"][0] != amendedWithBoard {
-		c.out.Put("amended", []byte{amendedWithBoard})
+	if err == nil && c.hasAmends && values[amendedValue][0] != amendedWithBoard {
+		c.out.Put(amendedValue, []byte{amendedWithBoard})
 		err = c.applyStoredBoard()
 	}
 	if err == nil && len(values[historyAppliedValue]) == 0 {
@@ -495,8 +504,8 @@ func (c *Contents) Restore(values map[string][]byte) error {
 
 // restoreStored loads the persisted bookkeeping for a chat's message contents: how much history the user has
 // cleared, unfinished background work, the next expiry time, and whether the chat has any edits or reactions.
-func (c *Contents) restoreStored(values map[string][]byte) (err error) {
-	c.hasAmends, c.fetcher.unopened.revealed = len(values["amended"]) > 0, len(values[revealedValue]) > 0
+func (c *Contents) restoreStored(values journal.Values) (err error) {
+	c.hasAmends, c.fetcher.unopened.revealed = len(values[amendedValue]) > 0, len(values[revealedValue]) > 0
 	c.fetcher.restoreMissed(values)
 	c.prologue.restore(values)
 	c.restoreCleared(values[clearedValue])

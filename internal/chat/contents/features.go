@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/feature/all"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -43,7 +44,7 @@ func (w writer) Submit(change *wire.Amend) error {
 }
 
 // Persist stores value under name and has the UI refresh the chat. An empty value deletes the entry.
-func (w writer) Persist(name string, value []byte) {
+func (w writer) Persist(name storekey.Chat, value []byte) {
 	w.out.Put(name, value)
 	w.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/mls"
 )
 
@@ -14,9 +15,11 @@ import (
 // and decrypts or requests their contents (spec/members.md#revealing).
 
 // The storage keys of the scan. A browser may never run long enough for a whole one.
-const (
-	healedValue   = "healed"      // set once it is complete
-	healNextValue = "healed.next" // the index at which it goes on
+var (
+	// set once it is complete
+	healedValue = storekey.NewChat("healed", storekey.InBackup, storekey.KeptOnRejoin)
+	// the index at which it goes on
+	healNextValue = storekey.NewChat("healed.next", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // healing is the progress of the scan for wrong Unreadable tombstones.
@@ -34,7 +37,7 @@ func mayBeMisjudged(e *demes.Event, plain []byte) bool {
 
 // restoreHealing schedules a one-time scan for messages that an old release wrongly marked as unreadable. It does
 // nothing if the scan is complete or the chat is too short to need it.
-func (c *Contents) restoreHealing(values map[string][]byte) {
+func (c *Contents) restoreHealing(values journal.Values) {
 	events := c.facts.State().Head.Index + uint64(c.facts.Pending().Len())
 	if len(values[healedValue]) == 0 && events > mls.MaxForward && !c.facts.IsKeeper() {
 		c.healing = healing{next: max(1, journal.ReadNumber(values[healNextValue])), nextAt: 1}

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -17,9 +18,9 @@ import (
 // nothing else (spec/members.md#missed-deletions).
 
 // The storage keys of the outstanding request, and of the heads for the requests that follow it.
-const (
-	missedValue        = "missed"
-	missedEarlierValue = "missed.earlier"
+var (
+	missedValue        = storekey.NewChat("missed", storekey.InBackup, storekey.KeptOnRejoin)
+	missedEarlierValue = storekey.NewChat("missed.earlier", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // maxMissed limits the deletions in one response, and the messages that a request names.
@@ -117,7 +118,7 @@ func (fr *Fetcher) finishMissed() {
 
 // restoreMissed reloads an unanswered request after a restart. The request asks which messages were deleted before
 // this device rejoined the chat.
-func (fr *Fetcher) restoreMissed(values map[string][]byte) {
+func (fr *Fetcher) restoreMissed(values journal.Values) {
 	if ask := (&wire.DeletionsAsk{}); wire.Unmarshal(values[missedValue], ask) == nil && ask.GetFrom() != 0 {
 		fr.missed = missed{request: ask, requestedAt: map[demes.DeviceID]int64{}}
 		_ = json.Unmarshal(values[missedEarlierValue], &fr.missed.earlier) // fails only if there is none

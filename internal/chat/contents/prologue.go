@@ -7,6 +7,8 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -15,9 +17,10 @@ import (
 // (spec/members.md#the-prologue). This file tracks who is entitled; prologue_serve.go selects the messages,
 // prologue_fetch.go requests and stores them, and prologue_state.go does both for their amends.
 
+// prologueValue is the storage key of prologueState.
+var prologueValue = storekey.NewChat("prologue", storekey.InBackup, storekey.KeptOnRejoin)
+
 const (
-	// prologueValue is the storage key of prologueState.
-	prologueValue = "prologue"
 	// maxGrantingInvites is how many invite keys are retained before those of closed invites are deleted. It is twice
 	// what a chat can have open, because a rollback can reopen an invite.
 	maxGrantingInvites = 512
@@ -61,7 +64,7 @@ func (p *Prologue) save() {
 }
 
 // restore loads the persisted state. On a device that has just entered again, it only takes the lists of messages.
-func (p *Prologue) restore(values map[string][]byte) {
+func (p *Prologue) restore(values journal.Values) {
 	var old prologueState
 	if json.Unmarshal(values[prologueValue], &old) != nil {
 		return

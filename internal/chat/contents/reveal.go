@@ -11,8 +11,12 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
+
+// lacksValue is the storage key of the range of the log whose contents are missing.
+var lacksValue = storekey.NewChat("lacks", storekey.InBackup, storekey.DeletedOnRejoin)
 
 // RevealTimeout is how long a member may take to supply contents before the request goes to the next member, in
 // ms.
@@ -423,14 +427,14 @@ func (fr *Fetcher) saveNoKeys() {
 	if missing := fr.missing(); !missing.Empty() {
 		value = append(journal.Number(missing.From), journal.Number(missing.To)...)
 	}
-	fr.out.Put("lacks", value)
+	fr.out.Put(lacksValue, value)
 }
 
 // InheritMissing resumes fetching missing plaintext, up to log index upTo, after this device has rejoined the
 // chat. values is the chat's stored state from before the rejoin.
-func (fr *Fetcher) InheritMissing(values map[string][]byte, upTo uint64) {
-	from := journal.ReadNumber(values["unread"])
-	if lacks := values["lacks"]; len(lacks) == 16 && (from == 0 || journal.ReadNumber(lacks) < from) {
+func (fr *Fetcher) InheritMissing(values journal.Values, upTo uint64) {
+	from := journal.ReadNumber(values[unreadValue])
+	if lacks := values[lacksValue]; len(lacks) == 16 && (from == 0 || journal.ReadNumber(lacks) < from) {
 		from = journal.ReadNumber(lacks)
 	}
 	if from != 0 && from <= upTo {
@@ -451,8 +455,8 @@ func (fr *Fetcher) unsettle(to uint64) {
 }
 
 // restore loads the index range of the events whose plaintext is missing, after a restart.
-func (fr *Fetcher) restore(values map[string][]byte) {
-	if lacks := values["lacks"]; len(lacks) == 16 {
+func (fr *Fetcher) restore(values journal.Values) {
+	if lacks := values[lacksValue]; len(lacks) == 16 {
 		fr.noKeys = Span{journal.ReadNumber(lacks), journal.ReadNumber(lacks[8:])}
 		fr.noKeysTotal = fr.noKeys.To - fr.noKeys.From + 1
 	}

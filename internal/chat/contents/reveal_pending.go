@@ -9,12 +9,16 @@ import (
 	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
 
 // Two members who connect without a working host may be in different epochs, and neither can adopt the order from
 // the other. So they request the plaintext of pending events from each other, by ID (spec/members.md#revealing).
+
+// revealedValue is the storage key that is set while revealed pending events may have an unconsumed message key.
+var revealedValue = storekey.NewChat("revealed-pending", storekey.InBackup, storekey.KeptOnRejoin)
 
 const (
 	// pendingIndex is the From and To of such a request and its response. No log reaches it, so earlier releases
@@ -24,8 +28,6 @@ const (
 	maxRequestedPending = 1024
 	// maxPendingTries is how often a request is sent without any result.
 	maxPendingTries = 3
-	// revealedValue is the storage key that is set while revealed pending events may have an unconsumed message key.
-	revealedValue = "revealed-pending"
 )
 
 // unopened is the state of the requests for the plaintext of pending events.

@@ -4,11 +4,12 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
-const (
+var (
 	// scheduleValue is the storage key of the timer schedule.
-	scheduleValue = "timers"
+	scheduleValue = storekey.NewChat("timers", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // BeginSchedule persists the disappearing-message timer that is in effect when this device joins the chat.

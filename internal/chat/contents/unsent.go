@@ -20,7 +20,7 @@ var noChat = demes.ChatID(demes.Sum([]byte("DeMes 1 unsent")))
 // SetAsideUnsent prepares a device's unsent messages, edits and reactions for a backup, and returns them as
 // unsigned events. It also records them in the backup's key-value map, values, so that they are displayed after a
 // restore.
-func (as *Aside) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxItem, values map[string][]byte) (events []*demes.Event, _ error) {
+func (as *Aside) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxItem, values journal.Values) (events []*demes.Event, _ error) {
 	for i, item := range items {
 		if !item.Kind.HasContent() || len(item.Payload) <= 1 {
 			continue
@@ -39,7 +39,7 @@ func (as *Aside) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxIte
 		e.Plain, e.Signature = item.Payload, make([]byte, 64)
 		events = append(events, e)
 		if e.Kind == demes.KindAmend {
-			values["amended"] = []byte{amendedWithBoard}
+			values[amendedValue] = []byte{amendedWithBoard}
 		}
 	}
 	if len(events) == 0 {
@@ -48,8 +48,8 @@ func (as *Aside) SetAsideUnsent(device demes.DeviceID, items []journal.OutboxIte
 	as.SetAside(events)
 	as.SaveAside()
 	for _, put := range as.out.Batch().Put {
-		if strings.HasPrefix(put.Name, asideValue) {
-			values[put.Name] = put.Data
+		if strings.HasPrefix(put.Key.String(), asideValue.String()) {
+			values[put.Key] = put.Data
 		}
 	}
 	return events, nil

@@ -9,15 +9,16 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-const (
-	// value is the storage key of the results.
-	value = "elections"
-	// maxResults bounds the results that are retained, because each view of the chat includes them all.
-	maxResults = 8
-)
+// value is the storage key of the results.
+var value = storekey.NewChat("elections", storekey.InBackup, storekey.KeptOnRejoin)
+
+// maxResults bounds the results that are retained, because each view of the chat includes them all.
+const maxResults = 8
 
 // Elections holds the results of a chat's latest elections.
 type Elections struct {
@@ -58,7 +59,7 @@ func New(facts *session.Facts, roster *session.Roster, peers *session.Peers, out
 }
 
 // Restore loads the stored results. Damaged ones are discarded, since they are only displayed.
-func (e *Elections) Restore(values map[string][]byte) {
+func (e *Elections) Restore(values journal.Values) {
 	if json.Unmarshal(values[value], &e.results) != nil {
 		e.results = nil
 	}

@@ -5,11 +5,13 @@ import (
 
 	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/feature/memberlog"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // valueMembers is the storage key of the member snapshot at the start of the visible history.
-const valueMembers = "history.lineup"
+var valueMembers = storekey.NewChat("history.lineup", storekey.NotInBackup, storekey.KeptOnRejoin)
 
 // readBatch is how many entries are scanned for membership changes in one turn: about a tenth of a second's work.
 const readBatch = 10_000
@@ -21,7 +23,7 @@ type visible struct {
 }
 
 // restore loads the stored member list as of the oldest log entry that this device may read.
-func (v *visible) restore(values map[string][]byte) {
+func (v *visible) restore(values journal.Values) {
 	if r := (&memberlog.Snapshot{}); json.Unmarshal(values[valueMembers], r) == nil {
 		v.before = r
 	}

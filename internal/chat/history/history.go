@@ -22,6 +22,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -102,7 +103,7 @@ func (h *History) Begin() {
 	}
 	state := h.facts.State().Hash()
 	h.target = &wire.HistoryEnd{Head: wire.PutHead(h.facts.State().Head), StateHash: state[:]}
-	h.out.Put("history", wire.Marshal(h.target))
+	h.out.Put(ValueTarget, wire.Marshal(h.target))
 	h.out.Batch().DropPast = true // the same
 }
 
@@ -110,29 +111,29 @@ func (h *History) Begin() {
 // rejoined the chat.
 func (h *History) Cancel() {
 	h.target = nil
-	for _, name := range []string{"history", "history.proven", "history.fold", "history.tree", valueMembers} {
-		h.out.Put(name, nil)
+	for _, key := range []storekey.Chat{ValueTarget, ValueProven, ValueState, ValueTree, valueMembers} {
+		h.out.Put(key, nil)
 	}
 }
 
 // Restore loads the progress of an unfinished history fetch after a restart.
-func (h *History) Restore(values map[string][]byte) error {
-	if len(values["history"]) == 0 {
+func (h *History) Restore(values journal.Values) error {
+	if len(values[ValueTarget]) == 0 {
 		return nil
 	}
 	h.target = &wire.HistoryEnd{}
-	if err := wire.Unmarshal(values["history"], h.target); err != nil {
+	if err := wire.Unmarshal(values[ValueTarget], h.target); err != nil {
 		return err
 	}
 	h.visible.restore(values)
-	h.proven = len(values["history.proven"]) > 0
-	if h.proven || len(values["history.fold"]) == 0 {
+	h.proven = len(values[ValueProven]) > 0
+	if h.proven || len(values[ValueState]) == 0 {
 		return nil
 	}
 	state := &wire.State{}
-	err := wire.Unmarshal(values["history.fold"], state)
+	err := wire.Unmarshal(values[ValueState], state)
 	if err == nil {
-		h.replayed, err = ledger.DecodeWith(h.facts.Checker(), state, values["history.tree"], true)
+		h.replayed, err = ledger.DecodeWith(h.facts.Checker(), state, values[ValueTree], true)
 	}
 	if err != nil {
 		return fmt.Errorf("history: %w", err)
@@ -289,10 +290,10 @@ func (h *History) Step(from demes.DeviceID, m *wire.Settled) error {
 	if h.replayed.Head.Index == h.target.GetHead().GetIndex() {
 		return h.verifyTarget(from)
 	}
-	h.out.Put("history.fold", h.replayed.Encode())
+	h.out.Put(ValueState, h.replayed.Encode())
 	if h.tree != h.replayed.Group {
 		h.tree = h.replayed.Group
-		h.out.Put("history.tree", h.replayed.Group.Tree())
+		h.out.Put(ValueTree, h.replayed.Group.Tree())
 	}
 	h.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	return nil
@@ -358,9 +359,9 @@ func (h *History) verifyTarget(from demes.DeviceID) error {
 		return fmt.Errorf("the history that %s told does not lead to where this device began: %w", from.Short(), wire.ErrInvalid)
 	}
 	h.replayed, h.tree, h.proven, h.senders, h.skipped = nil, nil, true, nil, nil
-	h.out.Put("history.proven", []byte{1})
-	h.out.Put("history.fold", nil)
-	h.out.Put("history.tree", nil)
+	h.out.Put(ValueProven, []byte{1})
+	h.out.Put(ValueState, nil)
+	h.out.Put(ValueTree, nil)
 	return nil
 }
 
@@ -383,8 +384,8 @@ func (h *History) reset() {
 	b := h.out.Batch()
 	b.Past, b.DropPast = nil, true
 	h.contents.Timers().DiscardTimersBefore(h.target.GetHead().GetIndex())
-	h.out.Put("history.fold", nil)
-	h.out.Put("history.tree", nil)
+	h.out.Put(ValueState, nil)
+	h.out.Put(ValueTree, nil)
 }
 
 // adopt moves the next batch of downloaded, verified history into the committed log, newest entries first. After
@@ -406,8 +407,8 @@ func (h *History) adopt() {
 	h.contents.Aside().ApplyAdopted()
 	h.contents.Fetcher().AddNoKeysRange(from, h.target.GetHead().GetIndex())
 	h.out.Batch().DropPast = true // this device may not see the rest
-	h.out.Put("history", nil)
-	h.out.Put("history.proven", nil)
+	h.out.Put(ValueTarget, nil)
+	h.out.Put(ValueProven, nil)
 	h.out.Put(valueMembers, nil)
 	*h = *New(h.facts, h.roster, h.peers, h.verifier, h.status, h.out, h.contents, h.changes)
 	h.out.Notify(session.Notice{Kind: session.NoticeMembers})

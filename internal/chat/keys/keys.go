@@ -279,7 +279,7 @@ func (k *Keys) retainPast(group *mls.Group) {
 		name = fmt.Sprintf("%d-%d", epoch, n)
 	}
 	k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: until, group: group.Freeze(), changed: true})
-	k.out.Put("past."+name, journal.Number(uint64(until)))
+	k.out.Put(pastDeadlines.With(name), journal.Number(uint64(until)))
 	for len(k.past) > MaxPastEpochs {
 		k.DeleteOldestPast()
 	}
@@ -291,7 +291,7 @@ func (k *Keys) DeleteOldestPast() {
 	name := k.past[0].name
 	k.past = k.past[1:]
 	k.changes = append(k.changes, journal.SecretChange{Space: SpacePast + name, Reset: true})
-	k.out.Put("past."+name, nil)
+	k.out.Put(pastDeadlines.With(name), nil)
 }
 
 // Prune deletes the keys of past epochs whose retention time has expired.

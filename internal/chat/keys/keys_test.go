@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -149,7 +150,7 @@ func TestRetainedKeysExpireInTimeAfterARestartWhateverTheirEpochs(t *testing.T) 
 	d.CatchUp()
 	k.Save()
 	saved, first := d.Saved(), k.PruneAt()
-	saved.Values[fmt.Sprintf("past.%d-0", lower)] = journal.Number(uint64(first + 3_600_000))
+	saved.Values[storekey.StoredChat(fmt.Sprintf("past.%d-0", lower))] = journal.Number(uint64(first + 3_600_000))
 
 	restarted := d.NewKeys()
 	restarted.Load(saved)

@@ -64,8 +64,8 @@ func (k *Keys) ResumeRefresh() {
 	k.leaf.hurries = isOverdue && position != k.leaf.position
 	if k.leaf.hurries {
 		k.leaf.lateStarts, k.leaf.position = min(k.leaf.lateStarts+1, maxLateStarts), position
-		k.out.Put("leaf.late", journal.Number(k.leaf.lateStarts))
-		k.out.Put("leaf.position", journal.Number(position))
+		k.out.Put(valueLeafLate, journal.Number(k.leaf.lateStarts))
+		k.out.Put(valueLeafPosition, journal.Number(position))
 	}
 	k.PlanRefresh()
 }
@@ -83,10 +83,10 @@ type leafAge struct {
 // loadLeafAge loads the time at which this device got its current MLS leaf key.
 func loadLeafAge(saved *journal.Saved) leafAge {
 	return leafAge{
-		sum:        journal.ReadNumber(saved.Values["leaf.sum"]),
-		sinceMs:    int64(journal.ReadNumber(saved.Values["leaf.since"])),
-		lateStarts: journal.ReadNumber(saved.Values["leaf.late"]),
-		position:   journal.ReadNumber(saved.Values["leaf.position"]),
+		sum:        journal.ReadNumber(saved.Values[valueLeafSum]),
+		sinceMs:    int64(journal.ReadNumber(saved.Values[valueLeafSince])),
+		lateStarts: journal.ReadNumber(saved.Values[valueLeafLate]),
+		position:   journal.ReadNumber(saved.Values[valueLeafPosition]),
 	}
 }
 
@@ -97,11 +97,11 @@ func (k *Keys) ageOf(leaf *mls.LeafNode) int64 {
 	// The age also restarts at 0 if the clock was set back to before the creation time.
 	if sum != k.leaf.sum || now < k.leaf.sinceMs {
 		if k.leaf.lateStarts > 0 {
-			k.out.Put("leaf.late", nil)
+			k.out.Put(valueLeafLate, nil)
 		}
 		k.leaf = leafAge{sum: sum, sinceMs: now, position: k.leaf.position}
-		k.out.Put("leaf.sum", journal.Number(sum))
-		k.out.Put("leaf.since", journal.Number(uint64(now)))
+		k.out.Put(valueLeafSum, journal.Number(sum))
+		k.out.Put(valueLeafSince, journal.Number(uint64(now)))
 	}
 	return now - k.leaf.sinceMs
 }

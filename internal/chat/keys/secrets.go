@@ -47,7 +47,7 @@ func (k *Keys) LoadPast(saved *journal.Saved) {
 			k.changes = append(k.changes, journal.SecretChange{Space: space, Reset: true})
 			continue
 		}
-		k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: int64(journal.ReadNumber(saved.Values["past."+name])), group: group})
+		k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: int64(journal.ReadNumber(saved.Values[pastDeadlines.With(name)])), group: group})
 	}
 	slices.SortFunc(k.past, func(a, b PastKeys) int { // Prune relies on the order of expiry
 		return cmp.Or(cmp.Compare(a.untilMs, b.untilMs), cmp.Compare(a.epoch, b.epoch))

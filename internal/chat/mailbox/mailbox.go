@@ -51,11 +51,13 @@ import (
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Value is the key under which the mailbox's state is stored, as JSON.
-const Value = "mailbox"
+var Value = storekey.NewChat("mailbox", storekey.NotInBackup, storekey.KeptOnRejoin)
 
 const (
 	hour = 3_600_000
@@ -261,7 +263,7 @@ func (m *Mailbox) IsEnabled() bool { return m.enabled }
 func (m *Mailbox) IsOn() bool { return m.enabled && len(m.Relays()) > 0 }
 
 // Restore loads the persisted state of the mailbox after a restart.
-func (m *Mailbox) Restore(values map[string][]byte) error {
+func (m *Mailbox) Restore(values journal.Values) error {
 	if len(values[Value]) == 0 {
 		return nil
 	}

@@ -26,12 +26,14 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/council"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Value is the key under which this package's state is stored, as JSON.
-const Value = "mailraft"
+var Value = storekey.NewChat("mailraft", storekey.NotInBackup, storekey.DeletedOnRejoin)
 
 // A voter that sees another one's state change while both are online delays its campaign, in ms.
 const (
@@ -97,7 +99,7 @@ func New(
 }
 
 // Restore loads the persisted state after a restart.
-func (r *Raft) Restore(values map[string][]byte) error {
+func (r *Raft) Restore(values journal.Values) error {
 	if len(values[Value]) == 0 {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -16,7 +17,7 @@ import (
 // signs an admission, which the device presents to members who do not know it (spec/log.md#admissions).
 
 // valueAdmission is the name under which this device's admission is stored.
-const valueAdmission = "admission"
+var valueAdmission = storekey.NewChat("admission", storekey.NotInBackup, storekey.KeptOnRejoin)
 
 // maxAdmissionItems bounds both the continuations and the former devices that an admission lists.
 const maxAdmissionItems = 32

@@ -6,16 +6,16 @@ import (
 	"maps"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
 
-const (
-	// ValueBases is the name under which the join snapshots of devices that joined by mail are stored, as JSON.
-	ValueBases = "bases"
-	// maxPersistedBases bounds those snapshots. Each has the whole state and tree, and the devices of one commit share it.
-	maxPersistedBases = 8
-)
+// ValueBases is the name under which the join snapshots of devices that joined by mail are stored, as JSON.
+var ValueBases = storekey.NewChat("bases", storekey.NotInBackup, storekey.KeptOnRejoin)
+
+// maxPersistedBases bounds those snapshots. Each has the whole state and tree, and the devices of one commit share it.
+const maxPersistedBases = 8
 
 // joinBase is a snapshot of the state right after a device was added. The device's MLS Welcome is valid only for
 // this state.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -16,12 +17,12 @@ import (
 
 // Restore loads the persisted membership state after a restart: this device's proof of membership, the member
 // removals and the cancelled invites.
-func (m *Membership) Restore(values map[string][]byte) error {
+func (m *Membership) Restore(values journal.Values) error {
 	return errors.Join(m.joinServer.restoreAdmission(values[valueAdmission]), m.joinServer.restoreBases(values[ValueBases]), m.restoreExcluded(values))
 }
 
 // restoreExcluded loads the member removals and cancelled invites from the persisted values.
-func (m *Membership) restoreExcluded(values map[string][]byte) error {
+func (m *Membership) restoreExcluded(values journal.Values) error {
 	if m.facts.Config().Planted.Has(planted.Fickle) {
 		return nil
 	}
@@ -30,7 +31,7 @@ func (m *Membership) restoreExcluded(values map[string][]byte) error {
 
 // Inherit carries this device's stored member removals and cancelled invites over when it rejoins a chat. stayed
 // is true if the device was a member throughout; otherwise the stored data may be outdated and is discarded.
-func (m *Membership) Inherit(values map[string][]byte, stayed bool) {
+func (m *Membership) Inherit(values journal.Values, stayed bool) {
 	// The removals received on rejoining are kept in either case.
 	told := m.roster.Excluded().GetRemovals()
 	if !stayed || m.restoreExcluded(values) != nil {

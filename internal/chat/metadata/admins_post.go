@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // A chat can be set so that only its founder and admins post. The host cannot enforce that, because the setting is
@@ -14,7 +15,7 @@ import (
 // (spec/contents.md#the-board).
 
 // adminsPostValue is the storage key of the history of the admins-only setting.
-const adminsPostValue = "admins-post"
+var adminsPostValue = storekey.NewChat("admins-post", storekey.InBackup, storekey.KeptOnRejoin)
 
 // adminsPostAt reports whether only admins may post at a log index. Index 0 stands for the end of the log.
 func (md *Metadata) adminsPostAt(index uint64) bool {
@@ -59,5 +60,5 @@ func (md *Metadata) saveAdminsPost() { md.out.Put(adminsPostValue, md.adminsPost
 
 // ChangesWhoPosts reports whether a write batch changes the log ranges in which only admins may post.
 func ChangesWhoPosts(b *journal.Batch) bool {
-	return slices.ContainsFunc(b.Put, func(v journal.Value) bool { return v.Name == adminsPostValue })
+	return slices.ContainsFunc(b.Put, func(v journal.Put) bool { return v.Key == adminsPostValue })
 }

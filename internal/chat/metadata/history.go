@@ -4,18 +4,18 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // The history setting is the default of new invites: they share all earlier messages, or none. It grants nothing
 // itself, so an invite keeps what it had when it was made (spec/members.md#history).
 
-const (
-	// historyRelease is the first release that knows the setting, and puts it into a base (join snapshot).
-	historyRelease = 6
-	// lobbyHistoryValue is the storage key of a choice that waits for the chat's start: a lobby takes no amends.
-	lobbyHistoryValue = "lobby-history"
-)
+// lobbyHistoryValue is the storage key of a choice that waits for the chat's start: a lobby takes no amends.
+var lobbyHistoryValue = storekey.NewChat("lobby-history", storekey.InBackup, storekey.KeptOnRejoin)
+
+// historyRelease is the first release that knows the setting, and puts it into a base (join snapshot).
+const historyRelease = 6
 
 // SetHistory changes the history setting. Only the founder and admins can do this.
 func (md *Metadata) SetHistory(on bool) error {

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -61,17 +62,19 @@ func (md *Metadata) OnMailboxChange(callback func(e *demes.Event, says *wire.Mai
 	md.onMailboxChange = callback
 }
 
-// part identifies a field of the board, and is its storage key.
+// boardValues are the storage keys of the fields.
+var boardValues = storekey.NewChatPrefix("board:", storekey.InBackup, storekey.KeptOnRejoin)
+
+// part identifies a field of the board, and is the suffix of its storage key.
 type part string
 
 const (
-	partPrefix           = "board:"
-	partDescription part = partPrefix + "description"
-	partPicture     part = partPrefix + "picture"
-	partAdminsPost  part = partPrefix + "admins-post"
-	partHistory     part = partPrefix + "history"
-	partWebApp      part = partPrefix + "browser-app" // sorts before the portraits, which may be cut off
-	portraitPrefix       = partPrefix + "portrait:"   // followed by an account
+	partDescription part = "description"
+	partPicture     part = "picture"
+	partAdminsPost  part = "admins-post"
+	partHistory     part = "history"
+	partWebApp      part = "browser-app" // sorts before the portraits, which may be cut off
+	portraitPrefix       = "portrait:"   // followed by an account
 )
 
 // maxBoard limits the size of the board in a base (join snapshot) or a frame, in bytes. The portraits of 120
@@ -183,13 +186,13 @@ func (md *Metadata) erasePosting(p posting) {
 // post makes the change p the current value of its metadata field, such as the description, and persists it.
 func (md *Metadata) post(p posting) {
 	md.board[p.part] = p
-	md.out.Put(string(p.part), wire.Marshal(p.proof))
+	md.out.Put(boardValues.With(string(p.part)), wire.Marshal(p.proof))
 }
 
 // removePart deletes a metadata field, such as a profile picture, from memory and from the store.
 func (md *Metadata) removePart(p part) {
 	delete(md.board, p)
-	md.out.Put(string(p), nil)
+	md.out.Put(boardValues.With(string(p)), nil)
 }
 
 // parts returns the sorted keys of the metadata fields that are set. Chat-wide fields such as the description come
@@ -262,18 +265,19 @@ func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
 }
 
 // Restore loads the chat's description, pictures and posting rule from the stored values after a restart.
-func (md *Metadata) Restore(values map[string][]byte) error {
+func (md *Metadata) Restore(values journal.Values) error {
 	md.lacksBoard = len(values[lacksBoardValue]) > 0
 	md.restoreLobbyChoice(values[lobbyHistoryValue])
 	md.restoreLobbyWebApp(values[lobbyWebAppValue])
 	md.adminsPost = session.ReadSchedule(values[adminsPostValue])
-	for name, value := range values {
-		if !strings.HasPrefix(name, partPrefix) {
+	for key, value := range values {
+		name, isPart := boardValues.Cut(key)
+		if !isPart {
 			continue
 		}
 		proof := &wire.Retitled{}
 		if err := wire.Unmarshal(value, proof); err != nil {
-			return fmt.Errorf("read %s: %w", name, err)
+			return fmt.Errorf("read %s: %w", key, err)
 		}
 		p, err := openPosting(md.facts.ChatID(), proof)
 		if err != nil {
@@ -286,7 +290,7 @@ func (md *Metadata) Restore(values map[string][]byte) error {
 
 // Inherit fills gaps in the chat's metadata from this device's old stored values, after it has rejoined the chat.
 // upTo is the last index of the old log that is still valid.
-func (md *Metadata) Inherit(values map[string][]byte, upTo uint64) {
+func (md *Metadata) Inherit(values journal.Values, upTo uint64) {
 	fresh := md.Proofs()
 	clear(md.board)
 	_ = md.Restore(values) // malformed parts are fetched again

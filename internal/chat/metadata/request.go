@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -12,12 +13,11 @@ import (
 // A device that may have received such a base requests the board from members that support it, as a reveal request
 // for an index that no log reaches (spec/contents.md#the-board).
 
-const (
-	// AskIndex is the From and To of a request for the board and of its response.
-	AskIndex = math.MaxUint64
-	// lacksBoardValue is the storage key that is set if the base had no board.
-	lacksBoardValue = "lacks-board"
-)
+// lacksBoardValue is the storage key that is set if the base had no board.
+var lacksBoardValue = storekey.NewChat("lacks-board", storekey.InBackup, storekey.KeptOnRejoin)
+
+// AskIndex is the From and To of a request for the board and of its response.
+const AskIndex = math.MaxUint64
 
 // request is the state of the board request to one member.
 type request int

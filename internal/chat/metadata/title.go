@@ -5,8 +5,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
+
+// titleValue is the storage key of the changed title, with its proof.
+var titleValue = storekey.NewChat("retitled", storekey.InBackup, storekey.KeptOnRejoin)
 
 // Title is the newest change of the chat's title. It is stored with its event and plaintext, because a member who
 // joins later has no keys to decrypt that event: another member sends both, and the newcomer verifies them
@@ -71,7 +76,7 @@ func (md *Metadata) SetTitle(t Title) {
 	if t.event != nil {
 		value = wire.Marshal(t.Wire())
 	}
-	md.out.Put("retitled", value)
+	md.out.Put(titleValue, value)
 }
 
 // RollBackTitle lets new title changes override the current title after the log was rolled back to the given
@@ -85,8 +90,8 @@ func (md *Metadata) RollBackTitle(to uint64) {
 }
 
 // RestoreTitle loads the stored title after a restart.
-func (md *Metadata) RestoreTitle(values map[string][]byte) (err error) {
-	md.title, err = ReadTitle(md.facts.ChatID(), values["retitled"])
+func (md *Metadata) RestoreTitle(values journal.Values) (err error) {
+	md.title, err = ReadTitle(md.facts.ChatID(), values[titleValue])
 	return err
 }
 

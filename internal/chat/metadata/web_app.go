@@ -4,6 +4,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/text/pasted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -12,7 +13,7 @@ import (
 // (spec/contents.md#the-address-of-the-browser-app).
 
 // lobbyWebAppValue is the storage key of an address that waits for the chat's start: a lobby takes no amends.
-const lobbyWebAppValue = "lobby-web-app"
+var lobbyWebAppValue = storekey.NewChat("lobby-web-app", storekey.InBackup, storekey.KeptOnRejoin)
 
 // isValidWebApp reports whether an address is empty or in its normalized form.
 func isValidWebApp(address string) bool {

@@ -3,11 +3,15 @@ package outbox
 import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
+
+// readValue is the storage key of the read mark.
+var readValue = storekey.NewChat("read", storekey.InBackup, storekey.KeptOnRejoin)
 
 // receiptValue is the storage key of the receipt plus one. It is set only while the receipt is behind the read
 // mark.
-const receiptValue = "receipt"
+var receiptValue = storekey.NewChat("receipt", storekey.InBackup, storekey.KeptOnRejoin)
 
 // ReadMarks tracks how far the user has read the chat.
 type ReadMarks struct {
@@ -54,7 +58,7 @@ func (rm *ReadMarks) RaiseRead(read, receipt uint64) (moved bool) {
 // saveRead persists the user's read position and read receipt. Set wasBehind if the receipt lagged behind the read
 // position before this update.
 func (rm *ReadMarks) saveRead(wasBehind bool) {
-	rm.out.Put("read", journal.Number(rm.read))
+	rm.out.Put(readValue, journal.Number(rm.read))
 	// The receipt is stored only while it lags behind the read position, and is deleted once it has caught up.
 	if rm.receipt < rm.read {
 		rm.out.Put(receiptValue, journal.Number(rm.receipt+1))
@@ -64,8 +68,8 @@ func (rm *ReadMarks) saveRead(wasBehind bool) {
 }
 
 // StoredRead decodes the read position and the read receipt from a chat's stored values.
-func StoredRead(values map[string][]byte) (read, receipt uint64) {
-	read = journal.ReadNumber(values["read"])
+func StoredRead(values journal.Values) (read, receipt uint64) {
+	read = journal.ReadNumber(values[readValue])
 	if stored := journal.ReadNumber(values[receiptValue]); stored != 0 {
 		return read, min(read, stored-1)
 	}
@@ -73,7 +77,7 @@ func StoredRead(values map[string][]byte) (read, receipt uint64) {
 }
 
 // RestoreRead loads which messages the user has read, after a restart.
-func (rm *ReadMarks) RestoreRead(values map[string][]byte) {
+func (rm *ReadMarks) RestoreRead(values journal.Values) {
 	rm.read, rm.receipt = StoredRead(values)
 	rm.RestoreReadAhead(values)
 }
@@ -82,7 +86,7 @@ func (rm *ReadMarks) RestoreRead(values map[string][]byte) {
 func (rm *ReadMarks) ResetRead() {
 	rm.read, rm.receipt, rm.ahead = 0, 0, readAhead{}
 	rm.saveAhead()
-	rm.out.Put("read", nil)
+	rm.out.Put(readValue, nil)
 	rm.out.Put(receiptValue, nil)
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -12,7 +13,7 @@ import (
 // tracked as one sequence number for each author. That is valid in whatever order the messages settle, and the
 // read mark advances as they do (spec/contents.md#read-marks).
 
-const readAheadValue = "read.ahead"
+var readAheadValue = storekey.NewChat("read.ahead", storekey.InBackup, storekey.KeptOnRejoin)
 
 // readAhead is what the user has read beyond the read mark.
 type readAhead struct {
@@ -153,7 +154,7 @@ func (rm *ReadMarks) saveAhead() {
 
 // RestoreReadAhead loads which uncommitted messages the user has read, after a restart or after rejoining the
 // chat.
-func (rm *ReadMarks) RestoreReadAhead(values map[string][]byte) {
+func (rm *ReadMarks) RestoreReadAhead(values journal.Values) {
 	const device = len(demes.DeviceID{})
 	value := values[readAheadValue]
 	if len(value) == 0 {

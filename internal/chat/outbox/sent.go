@@ -5,13 +5,14 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // An event is sent once a member or a keeper holds it. Its author may then go offline for days, so that state is
 // persisted (spec/log.md#holding).
 
 // sentValue is the storage key of the sequence number and hash of the last event that another device holds.
-const sentValue = "sent"
+var sentValue = storekey.NewChat("sent", storekey.NotInBackup, storekey.KeptOnRejoin)
 
 // usualSettleTime is how long a host usually needs to settle an event, in ms. Until then, the event's sent state
 // is not worth a disk write.
@@ -107,7 +108,7 @@ func (o *Outbox) putSent() {
 }
 
 // RestoreSent loads the record of this device's last sent event, after a restart or after rejoining the chat.
-func (o *Outbox) RestoreSent(values map[string][]byte) {
+func (o *Outbox) RestoreSent(values journal.Values) {
 	if value := values[sentValue]; len(value) == 8+len(demes.Hash{}) && !o.facts.Config().Planted.Has(planted.Doubtful) {
 		o.sent = demes.Mark{Seq: journal.ReadNumber(value), Hash: demes.Hash(value[8:])}
 	}

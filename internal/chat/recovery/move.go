@@ -133,7 +133,7 @@ func (r *Recovery) SignStand() {
 // use. It also broadcasts both to the connected peers.
 func (r *Recovery) PublishLines() {
 	known := r.facts.Lines().Wire()
-	r.out.Put("lines", wire.Marshal(known))
+	r.out.Put(session.ValueLines, wire.Marshal(known))
 	for _, d := range r.peers.ConnectedPeers() {
 		r.peers.Send(d, &wire.Frame{Kind: &wire.Frame_Lines{Lines: known}})
 	}

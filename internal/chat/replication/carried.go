@@ -6,12 +6,14 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // ValueCarried is the storage key of the carried events that pending events depend on.
-const ValueCarried = "carried"
+var ValueCarried = storekey.NewChat("carried", storekey.NotInBackup, storekey.KeptOnRejoin)
 
 // maxCarriedBytes limits the carried events to one frame. They are persisted as one value.
 const maxCarriedBytes = wire.MaxBatch
@@ -120,7 +122,7 @@ func (c *carried) saveNeeded(needed []*demes.Event) {
 }
 
 // RestoreCarried loads the carried events from a chat's stored values.
-func (c *carried) RestoreCarried(values map[string][]byte) error {
+func (c *carried) RestoreCarried(values journal.Values) error {
 	stored := &wire.Events{}
 	if err := wire.Unmarshal(values[ValueCarried], stored); err != nil {
 		return fmt.Errorf("read carried events: %w", err)

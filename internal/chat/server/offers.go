@@ -10,12 +10,14 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/text/pasted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Value is the key under which the offers are stored, as JSON.
-const Value = "servers"
+var Value = storekey.NewChat("servers", storekey.InBackup, storekey.KeptOnRejoin)
 
 // offer is a keeper's last offer.
 type offer struct {
@@ -47,7 +49,7 @@ func NewOffers(facts *session.Facts, roster *session.Roster, peers *session.Peer
 }
 
 // Restore loads the stored offers.
-func (o *Offers) Restore(values map[string][]byte) {
+func (o *Offers) Restore(values journal.Values) {
 	var stored map[demes.DeviceID]offer
 	_ = json.Unmarshal(values[Value], &stored) // servers repeat what is missing
 	maps.Copy(o.all, stored)

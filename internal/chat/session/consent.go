@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -65,7 +66,7 @@ func (ro *Roster) BlockOf(d demes.DeviceID) policy.Standing {
 
 // blockedValue is the storage key written when a commit is applied in a blocked chat. Its value is the log index
 // before the commit, followed by a blocked device's ID.
-const blockedValue = "blocked"
+var blockedValue = storekey.NewChat("blocked", storekey.InBackup, storekey.KeptOnRejoin)
 
 // RecordBlocked persistently marks the chat as blocked if the user has blocked everyone else in it. The chat then
 // stays blocked even if someone new is invited. Call it before applying an MLS commit, which may add members.

@@ -55,7 +55,7 @@ func (ro *Roster) UnsettleDepartures() {
 	for _, d := range demes.SortedDevices(ro.devices) {
 		if known := ro.devices[d]; max(known.GetLeftAt(), known.GetSinceIndex()) > ro.facts.state.Head.Index {
 			known.LeftAt, known.SinceIndex = 0, 0
-			ro.out.Put(rosterName+d.String(), wire.Marshal(known))
+			ro.out.Put(rosterName.With(d.String()), wire.Marshal(known))
 		}
 	}
 }

@@ -180,7 +180,7 @@ func (hs *Hosts) SetLie(lie Lie) {
 		one := hs.lies[line]
 		raw = slices.Concat(raw, journal.Number(line), journal.Number(one.Term), one.Host[:])
 	}
-	hs.out.Put("lies", raw)
+	hs.out.Put(valueLies, raw)
 }
 
 // readLies decodes the persisted records of Raft leaders that were caught misbehaving. The map has one entry per

@@ -1,11 +1,11 @@
 package session
 
 import (
-	"strings"
-
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/policy"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -13,7 +13,7 @@ import (
 // that each person chose most recently, on any device (spec/contents.md#people).
 
 // chosenName is the storage key prefix of a person's wire.Profile. The account ID follows it.
-const chosenName = "name:"
+var chosenName = storekey.NewChatPrefix("name:", storekey.InBackup, storekey.KeptOnRejoin)
 
 // ChosenName returns the name that a person chose most recently and the time of that choice, or nil if none is
 // known.
@@ -27,7 +27,7 @@ func (ro *Roster) RecordName(e *demes.Event) {
 		return
 	}
 	ro.setName(person, &wire.Profile{Name: said.GetName(), ChosenMs: said.GetChosenMs()})
-	ro.out.Put(chosenName+person.String(), wire.Marshal(ro.names[person]))
+	ro.out.Put(chosenName.With(person.String()), wire.Marshal(ro.names[person]))
 }
 
 func (ro *Roster) setName(person demes.AccountID, chosen *wire.Profile) {
@@ -84,9 +84,9 @@ func (ro *Roster) MaskBlockedNames(changes []demes.ChangeView) (out []demes.Chan
 
 // restoreNames loads each person's chosen display name from the persisted values. If a person has none, each of
 // their devices is shown under the device's name.
-func (ro *Roster) restoreNames(values map[string][]byte) {
+func (ro *Roster) restoreNames(values journal.Values) {
 	for name, value := range values {
-		if account, is := strings.CutPrefix(name, chosenName); is {
+		if account, is := chosenName.Cut(name); is {
 			person, err := demes.ParseAccountID(account)
 			if chosen := (&wire.Profile{}); err == nil && wire.Unmarshal(value, chosen) == nil {
 				ro.setName(person, chosen)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -104,15 +105,15 @@ func (t *Turn) Batch() *journal.Batch {
 }
 
 // Put queues a key-value write to the chat's storage. Empty data deletes the key.
-func (t *Turn) Put(name string, data []byte) {
+func (t *Turn) Put(key storekey.Chat, data []byte) {
 	b := t.Batch()
 	for i := range b.Put {
-		if b.Put[i].Name == name {
+		if b.Put[i].Key == key {
 			b.Put[i].Data = data
 			return
 		}
 	}
-	b.Put = append(b.Put, journal.Value{Name: name, Data: data})
+	b.Put = append(b.Put, journal.Put{Key: key, Data: data})
 }
 
 // Notify queues a change notification for the UI, unless an equivalent one is already queued.

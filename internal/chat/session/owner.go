@@ -23,7 +23,7 @@ func (o Owner) SetID(id demes.ChatID) { o.s.Facts.chatID, o.s.Facts.state.Chat =
 // SetFound sets and persists the chat's founding (first) event.
 func (o Owner) SetFound(e *wire.Event) {
 	o.s.Facts.found = e
-	o.s.Turn.Put("found", wire.Marshal(e))
+	o.s.Turn.Put(ValueFound, wire.Marshal(e))
 }
 
 // SetState replaces the chat's committed state and its set of uncommitted events.
@@ -43,14 +43,14 @@ func (o Owner) SetFatalError(why *demes.ProblemView) { o.s.Facts.fatalError = wh
 
 // Restore loads the session state that is needed to replay the log after a restart. It reads the chat's first
 // event, the known forks of the log and this device's status from the persisted values.
-func (o Owner) Restore(values map[string][]byte) error {
+func (o Owner) Restore(values journal.Values) error {
 	s, known, first := o.s, &wire.Lines{}, &wire.Head{}
 	s.Facts.found = &wire.Event{}
-	if err := errors.Join(wire.Unmarshal(values["found"], s.Facts.found), wire.Unmarshal(values["lines"], known), wire.Unmarshal(values["first"], first)); err != nil {
+	if err := errors.Join(wire.Unmarshal(values[ValueFound], s.Facts.found), wire.Unmarshal(values[ValueLines], known), wire.Unmarshal(values[ValueFirst], first)); err != nil {
 		return err
 	}
 	s.Facts.expelled = bytes.Equal(values[ValueDismissed], expelledValue)
-	s.Facts.dismissed, s.Hosts.lies = len(values[ValueDismissed]) > 0, readLies(values["lies"])
+	s.Facts.dismissed, s.Hosts.lies = len(values[ValueDismissed]) > 0, readLies(values[valueLies])
 	o.BeginAfter(wire.GetHead(first))
 	if detail := values[ValueStale]; len(detail) > 0 {
 		s.Facts.fatalError = OldCopyProblem(string(detail))

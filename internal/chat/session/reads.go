@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -13,7 +15,7 @@ import (
 // (spec/contents.md#read-marks).
 
 // readsValue is the storage key of the marks.
-const readsValue = "reads"
+var readsValue = storekey.NewChat("reads", storekey.InBackup, storekey.DeletedOnRejoin)
 
 // Delays for persisting changed marks, in ms. Marks are written with the next entry that settles after
 // readsSaveInterval, or on their own after readsSaveTimeout, so they need no extra transaction in an active chat.
@@ -210,7 +212,7 @@ func (rs *Reads) SaveMarks() {
 }
 
 // RestoreMarks loads the persisted delivery and read positions after a restart. The roster must be loaded first.
-func (rs *Reads) RestoreMarks(values map[string][]byte) error {
+func (rs *Reads) RestoreMarks(values journal.Values) error {
 	all := &wire.KnownMarks{}
 	if err := wire.Unmarshal(values[readsValue], all); err != nil {
 		return err

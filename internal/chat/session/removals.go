@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -191,7 +192,7 @@ func (ro *Roster) SetCancelled(all []*wire.CancelledInvite) { ro.excluded.Invite
 func (ro *Roster) Excluded() *wire.Exclusions { return ro.excluded }
 
 // ValueExcluded is the storage key of the removals and cancelled invites.
-const ValueExcluded = "excluded"
+var ValueExcluded = storekey.NewChat("excluded", storekey.InBackup, storekey.KeptOnRejoin)
 
 // SaveExcluded queues a write of the chat's member removals and cancelled invites.
 func (ro *Roster) SaveExcluded() { ro.out.Put(ValueExcluded, wire.Marshal(ro.excluded)) }

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -34,7 +34,7 @@ type Roster struct {
 }
 
 // rosterName is the storage key prefix of a roster entry. The device ID follows it.
-const rosterName = "roster:"
+var rosterName = storekey.NewChatPrefix("roster:", storekey.InBackup, storekey.KeptOnRejoin)
 
 // RecordMembers adds the members of the given chat state, which may be a past one, to the persistent list of
 // current and former members. Call it before the chat's state is modified or replaced.
@@ -71,7 +71,7 @@ func (ro *Roster) RecordDevice(known *wire.KnownDevice) {
 		return
 	}
 	ro.setDevice(known)
-	ro.out.Put(rosterName+d.String(), wire.Marshal(known))
+	ro.out.Put(rosterName.With(d.String()), wire.Marshal(known))
 }
 
 // setDevice replaces the record of a device in memory.
@@ -84,11 +84,11 @@ func (ro *Roster) setDevice(known *wire.KnownDevice) {
 }
 
 // RestoreRoster loads the roster, people's chosen names and the chat's blocked state from the persisted values.
-func (ro *Roster) RestoreRoster(values map[string][]byte) error {
+func (ro *Roster) RestoreRoster(values journal.Values) error {
 	ro.blocked = values[blockedValue]
 	ro.restoreNames(values)
 	for name, value := range values {
-		if !strings.HasPrefix(name, rosterName) {
+		if !rosterName.Has(name) {
 			continue
 		}
 		known := &wire.KnownDevice{}
@@ -102,16 +102,16 @@ func (ro *Roster) RestoreRoster(values map[string][]byte) error {
 
 // OwnRoster returns the persisted roster entries of all devices that belong to the same account as self. It
 // returns nil if the account has no other device.
-func OwnRoster(values map[string][]byte, self demes.DeviceID) (own []journal.Value) {
+func OwnRoster(values journal.Values, self demes.DeviceID) (own []journal.Put) {
 	accountIn := func(value []byte) []byte {
 		known := &wire.KnownDevice{}
 		_ = wire.Unmarshal(value, known) // a damaged entry has no account
 		return known.GetCert().GetAccount()
 	}
-	account := accountIn(values[rosterName+self.String()])
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if strings.HasPrefix(name, rosterName) && len(account) > 0 && bytes.Equal(accountIn(values[name]), account) {
-			own = append(own, journal.Value{Name: name, Data: values[name]})
+	account := accountIn(values[rosterName.With(self.String())])
+	for _, name := range slices.SortedFunc(maps.Keys(values), storekey.Chat.Compare) {
+		if rosterName.Has(name) && len(account) > 0 && bytes.Equal(accountIn(values[name]), account) {
+			own = append(own, journal.Put{Key: name, Data: values[name]})
 		}
 	}
 	if len(own) == 1 {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -15,10 +16,12 @@ type Status struct {
 }
 
 // Storage keys that other components also use.
-const (
-	ValueDismissed = "dismissed"
-	ValueStale     = "stale"    // why this device is an old copy
-	ValueRestored  = "restored" // the chat was restored from a backup, and this device has not been admitted yet
+var (
+	ValueDismissed = storekey.NewChat("dismissed", storekey.InBackup, storekey.DeletedOnRejoin)
+	// why this device is an old copy
+	ValueStale = storekey.NewChat("stale", storekey.NotInBackup, storekey.DeletedOnRejoin)
+	// the chat was restored from a backup, and this device has not been admitted yet
+	ValueRestored = storekey.NewChat("restored", storekey.NotInBackup, storekey.DeletedOnRejoin)
 )
 
 // MarkChecked records that this device's local data is not an outdated copy, which allows it to sign events and
@@ -96,5 +99,5 @@ func RestoredProblem() *demes.ProblemView {
 // SetFirst sets and persists the index of the first entry in the local log.
 func (s *Status) SetFirst(index uint64) {
 	s.facts.log.first = index
-	s.out.Put("first", wire.Marshal(wire.PutHead(demes.Head{Index: index - 1})))
+	s.out.Put(ValueFirst, wire.Marshal(wire.PutHead(demes.Head{Index: index - 1})))
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -141,17 +142,17 @@ func (ps *Peers) saveVersions() {
 	}
 	if raw := wire.Marshal(all); !bytes.Equal(raw, ps.versions.saved) {
 		ps.versions.saved = raw
-		ps.out.Put("versions", raw)
+		ps.out.Put(valueVersions, raw)
 	}
 }
 
 // RestoreVersions loads the peers' persisted protocol versions after a restart.
-func (ps *Peers) RestoreVersions(values map[string][]byte) error {
+func (ps *Peers) RestoreVersions(values journal.Values) error {
 	all := &wire.Versions{}
-	if err := wire.Unmarshal(values["versions"], all); err != nil {
+	if err := wire.Unmarshal(values[valueVersions], all); err != nil {
 		return err
 	}
-	ps.versions = versions{of: map[demes.DeviceID]Version{}, saved: values["versions"]}
+	ps.versions = versions{of: map[demes.DeviceID]Version{}, saved: values[valueVersions]}
 	for _, one := range all.GetDevices() {
 		ps.versions.of[wire.Device(one.GetDevice())] = readVersion(one.GetVersion(), one.GetSeenMs())
 	}

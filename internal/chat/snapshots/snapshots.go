@@ -10,7 +10,6 @@ import (
 	"slices"
 	"sort"
 	"strconv"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/lines"
@@ -47,7 +46,7 @@ func New(facts *session.Facts, hosts *session.Hosts, out *session.Turn) *Snapsho
 }
 
 // Restore loads the chat's saved state snapshots after a restart.
-func (n *Snapshots) Restore(values map[string][]byte) {
+func (n *Snapshots) Restore(values journal.Values) {
 	n.readStarts(values)
 	n.readWaypoints(values)
 }
@@ -60,10 +59,10 @@ func (n *Snapshots) SaveState(force bool) {
 	}
 	n.unsaved = 0
 	encoded := n.facts.State().Encode()
-	n.out.Put("fold", encoded)
+	n.out.Put(ValueState, encoded)
 	if n.tree != n.facts.State().Group {
 		n.tree = n.facts.State().Group
-		n.out.Put("tree", n.facts.State().Group.Tree())
+		n.out.Put(ValueTree, n.facts.State().Group.Tree())
 	}
 	if n.start.state == nil {
 		n.start = lineStart{encoded, n.facts.State().Group.Tree()}
@@ -272,18 +271,18 @@ const MaxStarts = 8
 
 // PutStart persists the initial snapshot, from which the log is replayed.
 func (n *Snapshots) PutStart() {
-	n.out.Put("start", n.start.state)
-	n.out.Put("start.tree", n.start.tree)
+	n.out.Put(ValueStart, n.start.state)
+	n.out.Put(valueStartTree, n.start.tree)
 }
 
 // readStarts loads, from the chat's stored values, the initial snapshot of each fork of the log that this device
 // has followed.
-func (n *Snapshots) readStarts(values map[string][]byte) {
-	n.start, n.earlier = lineStart{values["start"], values["start.tree"]}, map[uint64]lineStart{}
+func (n *Snapshots) readStarts(values journal.Values) {
+	n.start, n.earlier = lineStart{values[ValueStart], values[valueStartTree]}, map[uint64]lineStart{}
 	for name, state := range values {
-		if line, is := strings.CutPrefix(name, "start/"); is && len(state) > 0 {
+		if line, is := earlierStarts.Cut(name); is && len(state) > 0 {
 			if at, err := strconv.ParseUint(line, 10, 64); err == nil {
-				n.earlier[at] = lineStart{state, values["start.tree/"+line]}
+				n.earlier[at] = lineStart{state, values[earlierTrees.With(line)]}
 			}
 		}
 	}
@@ -368,8 +367,8 @@ func (n *Snapshots) RestoreStart(line uint64) error {
 // snapshot deletes the stored one.
 func (n *Snapshots) setEarlier(line uint64, to lineStart) {
 	name := strconv.FormatUint(line, 10)
-	n.out.Put("start/"+name, to.state)
-	n.out.Put("start.tree/"+name, to.tree)
+	n.out.Put(earlierStarts.With(name), to.state)
+	n.out.Put(earlierTrees.With(name), to.tree)
 	delete(n.earlier, line)
 	if to.state != nil {
 		n.earlier[line] = to

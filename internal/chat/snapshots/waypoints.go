@@ -5,6 +5,8 @@ import (
 	"strconv"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -25,8 +27,8 @@ type waypoint struct {
 }
 
 // waypointNames returns the storage keys of a periodic snapshot's state and ratchet tree.
-func waypointNames(place int) (state, tree string) {
-	return "waypoint/" + strconv.Itoa(place), "waypoint.tree/" + strconv.Itoa(place)
+func waypointNames(place int) (state, tree storekey.Chat) {
+	return waypointStates.With(strconv.Itoa(place)), waypointTrees.With(strconv.Itoa(place))
 }
 
 // saveWaypointIfDue persists the current state as a waypoint (periodic snapshot), once per WaypointInterval
@@ -51,7 +53,7 @@ func (n *Snapshots) saveWaypointIfDue(encoded []byte) {
 }
 
 // readWaypoints loads the waypoints (periodic snapshots), and skips malformed ones.
-func (n *Snapshots) readWaypoints(values map[string][]byte) {
+func (n *Snapshots) readWaypoints(values journal.Values) {
 	n.waypoints = map[int]waypoint{}
 	for place := range bits.Len64(n.facts.State().Head.Index / WaypointInterval) {
 		stateName, treeName := waypointNames(place)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
 )
 
@@ -48,12 +49,12 @@ func (v *Voting) SaveRecord(line uint64, was Record) {
 	}
 	v.left[line] = was
 	v.hosts.Raft().SetGaveUp(v.left[v.facts.State().Head.Line] == voteGivenUp)
-	v.out.Put("left", WriteRecords(v.left))
+	v.out.Put(ValueRecords, WriteRecords(v.left))
 }
 
 // Restore loads, after a restart, the last term and log index that this device reached in each Raft group that it
 // has left. These records prevent double voting.
-func (v *Voting) Restore(values map[string][]byte) { v.left = ReadRecords(values["left"]) }
+func (v *Voting) Restore(values journal.Values) { v.left = ReadRecords(values[ValueRecords]) }
 
 // WriteRecords encodes this device's voting records (last term and index, keyed by Raft group ID) for storage.
 func WriteRecords(all map[uint64]Record) (left []byte) {
@@ -70,4 +71,14 @@ func ReadRecords(left []byte) map[uint64]Record {
 		out[journal.ReadNumber(left[:8])] = Record{journal.ReadNumber(left[8:16]), journal.ReadNumber(left[16:24])}
 	}
 	return out
+}
+
+// StoredVote returns the line in which a stored chat votes, with the record that it leaves behind there.
+func StoredVote(saved *journal.Saved) (line uint64, record Record, votes bool) {
+	if len(saved.Values[valueHard]) == 0 {
+		return 0, Record{}, false
+	}
+	line = journal.ReadNumber(saved.Values[ValueLine])
+	record.Term, record.Last = council.VotedTermAndIndex(ReadRaft(saved, line))
+	return line, record, true
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -57,13 +58,13 @@ func (v *Voting) EnterLine(saved *journal.Saved, isFirstVoter bool) {
 	v.grantedAt, v.applied, v.checkpointIndex = place{}, 0, 0
 	if saved == nil {
 		v.out.Batch().Raft = &journal.RaftChange{Line: v.facts.State().Head.Line, Reset: true}
-		for _, name := range []string{"raft.hard", "raft.config", "raft.mail", "raft.compacted", "raft.applied", "raft.from"} {
-			v.out.Put(name, nil)
+		for _, key := range []storekey.Chat{valueHard, valueConfig, valueMail, valueCompacted, valueApplied, valueGranted} {
+			v.out.Put(key, nil)
 		}
-		v.out.Put("raft.line", journal.Number(v.facts.State().Head.Line))
+		v.out.Put(ValueLine, journal.Number(v.facts.State().Head.Line))
 	}
-	if saved != nil && len(saved.Values["raft.from"]) == 16 {
-		from := saved.Values["raft.from"]
+	if saved != nil && len(saved.Values[valueGranted]) == 16 {
+		from := saved.Values[valueGranted]
 		v.grantedAt = place{journal.ReadNumber(from[:8]), journal.ReadNumber(from[8:])}
 	}
 	if was := ReadRaft(saved, v.facts.State().Head.Line); was != nil || isFirstVoter {
@@ -122,7 +123,7 @@ func (v *Voting) CouncilNamed(before []demes.DeviceID, term, slot uint64) {
 	// acknowledged (spec/log.md#votes).
 	if was := v.left[v.facts.State().Head.Line]; v.hosts.Raft().Group() == nil && newly && slot > was.Last {
 		v.grantedAt = place{index: slot, term: term}
-		v.out.Put("raft.from", append(journal.Number(slot), journal.Number(term)...))
+		v.out.Put(valueGranted, append(journal.Number(slot), journal.Number(term)...))
 		v.joinCouncil(nil)
 	}
 	v.UpdateSuccession()
@@ -228,14 +229,14 @@ func (v *Voting) Activate() {
 // ReadRaft decodes this device's saved state in a Raft group, or returns nil if there is none. line is the group's
 // ID.
 func ReadRaft(saved *journal.Saved, line uint64) *council.Saved {
-	if saved == nil || len(saved.Values["raft.hard"]) == 0 || journal.ReadNumber(saved.Values["raft.line"]) != line {
+	if saved == nil || len(saved.Values[valueHard]) == 0 || journal.ReadNumber(saved.Values[ValueLine]) != line {
 		return nil
 	}
 	out := &council.Saved{
-		Hard: saved.Values["raft.hard"], Config: saved.Values["raft.config"], Mail: saved.Values["raft.mail"],
-		Applied: journal.ReadNumber(saved.Values["raft.applied"]),
+		Hard: saved.Values[valueHard], Config: saved.Values[valueConfig], Mail: saved.Values[valueMail],
+		Applied: journal.ReadNumber(saved.Values[valueApplied]),
 	}
-	if at := saved.Values["raft.compacted"]; len(at) == 16 {
+	if at := saved.Values[valueCompacted]; len(at) == 16 {
 		out.Compacted = council.Entry{Index: journal.ReadNumber(at), Term: journal.ReadNumber(at[8:])}
 	}
 	for _, e := range saved.Raft {
@@ -247,13 +248,13 @@ func ReadRaft(saved *journal.Saved, line uint64) *council.Saved {
 // SaveReady adds the hard state, configuration, entries and compaction of a Raft Ready to the current write batch.
 func (v *Voting) SaveReady(r council.Ready) {
 	if r.Hard != nil {
-		v.out.Put("raft.hard", r.Hard)
+		v.out.Put(valueHard, r.Hard)
 	}
 	if r.Config != nil {
-		v.out.Put("raft.config", r.Config)
+		v.out.Put(valueConfig, r.Config)
 	}
 	if r.Mail != nil {
-		v.out.Put("raft.mail", r.Mail)
+		v.out.Put(valueMail, r.Mail)
 	}
 	if len(r.Entries) == 0 && r.CompactTo == 0 && r.Snapshot == nil {
 		return
@@ -264,15 +265,15 @@ func (v *Voting) SaveReady(r council.Ready) {
 	}
 	if r.Snapshot != nil {
 		b.Raft.Reset = true
-		v.out.Put("raft.compacted", compactedValue(r.Snapshot.Index, r.Snapshot.Term))
-		v.out.Put("raft.applied", journal.Number(r.Snapshot.Index))
+		v.out.Put(valueCompacted, compactedValue(r.Snapshot.Index, r.Snapshot.Term))
+		v.out.Put(valueApplied, journal.Number(r.Snapshot.Index))
 	}
 	for _, e := range r.Entries {
 		b.Raft.Entries = append(b.Raft.Entries, journal.RaftEntry(e))
 	}
 	if r.CompactTo != 0 {
 		b.Raft.CompactedTo = r.CompactTo
-		v.out.Put("raft.compacted", compactedValue(r.CompactTo, r.CompactTerm))
+		v.out.Put(valueCompacted, compactedValue(r.CompactTo, r.CompactTerm))
 	}
 }
 
@@ -284,7 +285,7 @@ func (v *Voting) SaveApplied(r council.Ready) {
 	}
 	if r.Applied != v.applied || r.Snapshot != nil {
 		v.applied = r.Applied
-		v.out.Put("raft.applied", journal.Number(r.Applied))
+		v.out.Put(valueApplied, journal.Number(r.Applied))
 	}
 	if r.Applied >= v.checkpointIndex+session.CheckpointInterval || r.Config != nil { // a new voter is caught up from this checkpoint
 		v.checkpointIndex = r.Applied

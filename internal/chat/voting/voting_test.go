@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // name settles a host record with these voters, and reports it.
@@ -55,7 +56,7 @@ func TestVoterWithoutItsStoredVoteStaysOutOfTheCouncil(t *testing.T) {
 	v.EnterLine(nil, true)
 	saveReady(d, v)
 	saved := d.Saved()
-	delete(saved.Values, "raft.hard")
+	delete(saved.Values, storekey.StoredChat("raft.hard"))
 
 	d.NewVoting().EnterLine(saved, false)
 	if !d.LostVote() {

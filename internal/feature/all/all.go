@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/miniapp/updates"
 	"github.com/demes-chat/demes/internal/feature/pins"
 	"github.com/demes-chat/demes/internal/feature/polls"
+	"github.com/demes-chat/demes/internal/journal"
 )
 
 // Features holds the features of one chat. It is a feature.Feature itself, and passes each call on to all of them.
@@ -34,7 +35,7 @@ func New(writer feature.Writer, log feature.Log, people feature.People) *Feature
 	return f
 }
 
-func (f *Features) Restore(values map[string][]byte) {
+func (f *Features) Restore(values journal.Values) {
 	for _, one := range f.all {
 		one.Restore(values)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -138,7 +139,7 @@ func TestAnEnrolmentByMailContinuesAfterAnInterruption(t *testing.T) {
 			w.must(ann.ConfirmDevice(ctx))
 		})
 		w.must(node.Enrol(ctx, e))
-		if key, _ := e.Store.Value("enrolment key"); len(key) > 0 {
+		if key, _ := e.Store.Value(storekey.StoredProfile("enrolment key")); len(key) > 0 {
 			t.Error("a second copy of the device key is still stored")
 		}
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 const backupPassphrase = "a passphrase for the backup"
@@ -67,7 +68,7 @@ func TestABackupThatIsMonthsOldReturnsByMail(t *testing.T) {
 		w.visit(ann)
 		w.visit(phone, w.sees(phone, "Before", "After"), w.says(phone, "Back"))
 		w.visit(ann, w.sees(ann, "Before", "After", "Back"))
-		if names, _ := phone.Store.ValueNames(); slices.Contains(names, "return-keys/"+w.chat.String()) {
+		if names, _ := phone.Store.ValueNames(); slices.Contains(names, storekey.StoredProfile("return-keys/"+w.chat.String())) {
 			t.Error("the secrets of the key package are still stored")
 		}
 	})

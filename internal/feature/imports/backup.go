@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports/parse"
 	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // A backup has the imports that were not shared, as plain bundles. A shared one is the file of a message, and is
@@ -83,7 +84,7 @@ func (r *Restorer) Add(chat demes.ChatID, bundle io.Reader) error {
 }
 
 // Value returns the profile value that lists the restored imports.
-func (r *Restorer) Value() (name string, data []byte) {
+func (r *Restorer) Value() (name storekey.Profile, data []byte) {
 	if len(r.files) > 0 {
 		data, _ = json.Marshal(r.files) // never fails
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/imports/parse"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // MaxImports limits the local imports of a chat and, separately, the shared imports that it lists.
@@ -38,8 +39,8 @@ type Node interface {
 
 // Values loads and stores the small named values of the profile.
 type Values interface {
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 }
 
 // Store is the subset of journal.Store that imports need.

@@ -14,14 +14,14 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
-const (
-	// folder is the subfolder for imports in the profile's file store.
-	folder = "imports"
-	// listValue names the profile value that lists the local imports with their keys.
-	listValue = "imports"
-)
+// listValue names the profile value that lists the local imports with their keys.
+var listValue = storekey.NewProfile("imports", storekey.SavedByOwner, storekey.KeptOnRestore)
+
+// folder is the subfolder for imports in the profile's file store.
+const folder = "imports"
 
 // file describes an encrypted file in the imports folder.
 type file struct {

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports/merge"
 	"github.com/demes-chat/demes/internal/feature/imports/parse"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // People delete an import to replace it by a later export. Its tombstone gives that export the same ids, so that stars
@@ -28,11 +29,12 @@ type idRun struct {
 	First, Count int32
 }
 
-func tombstonesValue(chat demes.ChatID) string { return "deleted imports " + chat.String() }
+// tombstonesValue holds a chat's tombstones as JSON.
+var tombstonesValue = storekey.NewPerChat("deleted imports ", storekey.InBackup)
 
 // tombstones returns those of a chat, the oldest first. If they cannot be read, a later export gets new ids.
 func (im *Imports) tombstones(chat demes.ChatID) (all []tombstone) {
-	raw, _ := im.store.Value(tombstonesValue(chat))
+	raw, _ := im.store.Value(tombstonesValue.Of(chat))
 	_ = json.Unmarshal(raw, &all)
 	return all
 }
@@ -56,7 +58,7 @@ func (im *Imports) addTombstone(ctx context.Context, chat demes.ChatID, one item
 	}
 	all := append(im.tombstones(chat), added)
 	raw, _ := json.Marshal(all[max(0, len(all)-MaxImports):]) // never fails
-	return im.store.SetValue(tombstonesValue(chat), raw)
+	return im.store.SetValue(tombstonesValue.Of(chat), raw)
 }
 
 func (t *tombstone) appendID(origin parse.Origin, number int32) {
@@ -86,9 +88,9 @@ func (im *Imports) reviveIDs(chat demes.ChatID, ids *keptIDs) {
 }
 
 func (im *Imports) deleteTombstones(chat demes.ChatID) error {
-	raw, err := im.store.Value(tombstonesValue(chat))
+	raw, err := im.store.Value(tombstonesValue.Of(chat))
 	if len(raw) == 0 {
 		return err
 	}
-	return im.store.SetValue(tombstonesValue(chat), nil)
+	return im.store.SetValue(tombstonesValue.Of(chat), nil)
 }

@@ -22,12 +22,13 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/platform/publicnet"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
-type values map[string][]byte
+type values map[storekey.Profile][]byte
 
-func (v values) Value(name string) ([]byte, error)       { return v[name], nil }
-func (v values) SetValue(name string, data []byte) error { v[name] = data; return nil }
+func (v values) Value(name storekey.Profile) ([]byte, error)       { return v[name], nil }
+func (v values) SetValue(name storekey.Profile, data []byte) error { v[name] = data; return nil }
 
 // site serves example.com on loopback. All other hosts are judged as in the product.
 func site(t *testing.T) (u *Fetcher, dials *atomic.Int32, address string) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // DailyFileBytes is how many bytes of files a device posts in one day (UTC), in all its chats together. It covers
@@ -24,7 +25,7 @@ func (l FileLimits) maxFile() int64 { return cmp.Or(l.MaxFile, demes.MaxMailedIn
 func (l FileLimits) daily() int64   { return cmp.Or(l.Daily, DailyFileBytes) }
 
 // valueBudget is the key under which the profile stores today's usage of DailyFileBytes.
-const valueBudget = "mailed file bytes"
+var valueBudget = storekey.NewProfile("mailed file bytes", storekey.NotInBackup, storekey.KeptOnRestore)
 
 const day = 24 * time.Hour
 

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/replicate"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -54,20 +55,20 @@ type earlyPart struct {
 	own    bool // this device posted it
 }
 
-// filesValue returns the key under which the profile stores a chat's storedFiles.
-func filesValue(chat demes.ChatID) string { return "mailed files:" + chat.String() }
+// filesValue holds a chat's storedFiles.
+var filesValue = storekey.NewPerChat("mailed files:", storekey.InBackup)
 
 // Forget deletes the record of which files were posted to the mailbox of a deleted chat.
 func (ms *Mailboxes) Forget(chat demes.ChatID) error {
-	if raw, err := ms.cfg.Store.Value(filesValue(chat)); err != nil || len(raw) == 0 {
+	if raw, err := ms.cfg.Store.Value(filesValue.Of(chat)); err != nil || len(raw) == 0 {
 		return err
 	}
-	return ms.cfg.Store.SetValue(filesValue(chat), nil)
+	return ms.cfg.Store.SetValue(filesValue.Of(chat), nil)
 }
 
 // load reads the persisted records. If they are unreadable, files are posted and requested once more.
 func (m *fileMail) load() {
-	m.saved, _ = m.store.Value(filesValue(m.chat))
+	m.saved, _ = m.store.Value(filesValue.Of(m.chat))
 	if json.Unmarshal(m.saved, &m.stored) != nil || m.stored.Files == nil {
 		m.stored.Files = map[string]*fileRecord{}
 	}
@@ -82,7 +83,7 @@ func (m *fileMail) save() {
 	if bytes.Equal(raw, m.saved) {
 		return
 	}
-	if err := m.store.SetValue(filesValue(m.chat), raw); err != nil {
+	if err := m.store.SetValue(filesValue.Of(m.chat), raw); err != nil {
 		m.log.Warn("files may be posted again after a restart", "chat", m.chat.Short(), "err", err)
 		return
 	}

@@ -29,11 +29,12 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // valueConsent is the key under which the profile stores the user's consent to mailboxes: 1 for yes, 0 for no.
-const valueConsent = "mailboxes"
+var valueConsent = storekey.NewProfile("mailboxes", storekey.NotInBackup, storekey.KeptOnRestore)
 
 // flushTimeout is how long Flush waits for the last letters to be posted.
 const flushTimeout = 2 * time.Second
@@ -49,8 +50,8 @@ type Options struct {
 
 // Store is the subset of the profile's store that this package uses; see journal.Store.
 type Store interface {
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 }
 
 // Call runs do in a chat's goroutine and then, once its changes are persisted, runs answer. Either may be nil.

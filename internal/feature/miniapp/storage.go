@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // Storage quotas of a mini app per device, in bytes. Each store is rewritten entirely when it changes.
@@ -20,14 +21,17 @@ const (
 	MaxAppDatabases = 20 << 20
 )
 
+// appValues hold what mini apps store. A backup has those of the messages that it contains.
+var appValues = storekey.NewPerChat("app ", storekey.InBackup)
+
 // appStorageKey returns the key under which a mini app's localStorage is persisted in the profile.
-func appStorageKey(chat demes.ChatID, message demes.EventID) string {
-	return "app " + chat.String() + " " + message.String()
+func appStorageKey(chat demes.ChatID, message demes.EventID) storekey.Profile {
+	return appValues.Of(chat, message.String())
 }
 
 // appDatabasesKey returns the key under which a mini app's IndexedDB is persisted in the profile.
-func appDatabasesKey(chat demes.ChatID, message demes.EventID) string {
-	return appStorageKey(chat, message) + " databases"
+func appDatabasesKey(chat demes.ChatID, message demes.EventID) storekey.Profile {
+	return appValues.Of(chat, message.String(), "databases")
 }
 
 // AppStorage returns a mini app's localStorage items on this device.
@@ -81,7 +85,7 @@ func quotaError(limit int) error {
 // setAppValue persists a mini app's data under the key name. It does nothing if target, the message that carries
 // the app, has been deleted. The check and the write run on the chat's goroutine, so that the data cannot outlive
 // the message.
-func (ma *MiniApps) setAppValue(ctx context.Context, id demes.ChatID, target demes.EventID, name string, raw []byte) error {
+func (ma *MiniApps) setAppValue(ctx context.Context, id demes.ChatID, target demes.EventID, name storekey.Profile, raw []byte) error {
 	_, err := view.Query(ctx, ma.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (struct{}, error) {
 		v, err := f.Messages().Get(c, target)
 		switch {
@@ -98,7 +102,7 @@ func (ma *MiniApps) setAppValue(ctx context.Context, id demes.ChatID, target dem
 
 // Forget deletes the localStorage and IndexedDB of a mini app whose message is being deleted.
 func Forget(store journal.Store, id demes.ChatID, message demes.EventID) (err error) {
-	for _, name := range []string{appStorageKey(id, message), appDatabasesKey(id, message)} {
+	for _, name := range []storekey.Profile{appStorageKey(id, message), appDatabasesKey(id, message)} {
 		if raw, unread := store.Value(name); unread != nil || len(raw) > 0 {
 			err = errors.Join(err, store.SetValue(name, nil))
 		}

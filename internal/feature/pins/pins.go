@@ -10,13 +10,13 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-const (
-	valueName = "pins"
-	pinSize   = len(demes.DeviceID{}) + 16 // in that value: device, sequence number and index
-)
+var valueName = storekey.NewChat("pins", storekey.InBackup, storekey.KeptOnRejoin)
+
+const pinSize = len(demes.DeviceID{}) + 16 // in that value: device, sequence number and index
 
 // Pins are the pinned messages of one chat.
 type Pins struct {
@@ -129,7 +129,7 @@ func (p *Pins) Unsettle(to uint64) {
 }
 
 // Restore reads the list, and unpins the messages that have expired while the chat did not run.
-func (p *Pins) Restore(values map[string][]byte) {
+func (p *Pins) Restore(values journal.Values) {
 	p.settled = nil
 	for value := values[valueName]; len(value) >= pinSize; value = value[pinSize:] {
 		message := demes.EventID{Device: demes.DeviceID(value[:32]), Seq: journal.ReadNumber(value[32:])}

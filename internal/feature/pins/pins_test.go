@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/feature/pins"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -20,15 +21,15 @@ type chat struct {
 	gone      demes.EventID
 	settled   []feature.Change
 	unsettled []feature.Change
-	kept      map[string][]byte
+	kept      journal.Values
 }
 
-func (c *chat) May(*wire.Amend) bool              { return !c.member }
-func (c *chat) Persist(name string, value []byte) { c.kept = map[string][]byte{name: value} }
-func (c *chat) MayHave(demes.EventID) bool        { return true }
-func (c *chat) Shows(demes.EventID) bool          { return true }
-func (c *chat) IsDeleted(id demes.EventID) bool   { return id == c.gone }
-func (c *chat) Unsettled() []feature.Change       { return c.unsettled }
+func (c *chat) May(*wire.Amend) bool                     { return !c.member }
+func (c *chat) Persist(name storekey.Chat, value []byte) { c.kept = journal.Values{name: value} }
+func (c *chat) MayHave(demes.EventID) bool               { return true }
+func (c *chat) Shows(demes.EventID) bool                 { return true }
+func (c *chat) IsDeleted(id demes.EventID) bool          { return id == c.gone }
+func (c *chat) Unsettled() []feature.Change              { return c.unsettled }
 
 func (c *chat) Submit(change *wire.Amend) error {
 	c.unsettled = append(c.unsettled, feature.Change{Says: change})

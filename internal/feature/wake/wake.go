@@ -15,11 +15,12 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // valueState is the profile key under which the state is stored, as JSON.
-const valueState = "wake"
+var valueState = storekey.NewProfile("wake", storekey.NotInBackup, storekey.KeptOnRestore)
 
 const (
 	// maxPushes bounds the pushes in progress. Further ones wait.
@@ -30,8 +31,8 @@ const (
 
 // Store is the subset of the profile's store that this package uses; see journal.Store.
 type Store interface {
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 }
 
 // Pusher sends pushes without content; see push.Waker. Its errors may be a serviceError.

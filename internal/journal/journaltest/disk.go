@@ -19,7 +19,7 @@ import (
 // Only secrets are copied: their owner wipes its own.
 type Disk struct {
 	Chat     demes.ChatID // zero before the first batch
-	Values   map[string][]byte
+	Values   journal.Values
 	Raft     []journal.RaftEntry // in index order
 	Held     map[demes.EventID]*demes.Event
 	Entries  []journal.Entry // the settled log, in index order
@@ -38,7 +38,7 @@ type Disk struct {
 // NewDisk returns an empty one.
 func NewDisk() *Disk {
 	return &Disk{
-		Values: map[string][]byte{}, Held: map[demes.EventID]*demes.Event{}, Past: map[uint64]journal.Entry{},
+		Values: journal.Values{}, Held: map[demes.EventID]*demes.Event{}, Past: map[uint64]journal.Entry{},
 		Outbox: map[uint64]journal.OutboxItem{}, Secrets: map[string]map[string][]byte{}, Contents: map[demes.EventID]journal.Content{},
 		Outdated: map[demes.EventID]bool{},
 		events:   map[demes.EventID]uint64{}, positions: map[uint64]uint64{}, replies: map[demes.EventID]demes.EventID{},
@@ -76,9 +76,9 @@ func (d *Disk) Apply(b *journal.Batch) error {
 	}
 	d.Chat = b.Chat
 	for _, v := range b.Put {
-		d.Values[v.Name] = v.Data
+		d.Values[v.Key] = v.Data
 		if len(v.Data) == 0 {
-			delete(d.Values, v.Name)
+			delete(d.Values, v.Key)
 		}
 	}
 	d.changeRaft(b.Raft)

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // Open opens the store that is kept in a folder, or makes one there. The suite
@@ -165,7 +166,7 @@ func testEmpty(s *storeTest) {
 		if err := s.Erase(); err != nil {
 			s.Errorf("erase with nothing there: %v", err)
 		}
-		if got, err := s.Value("name"); err != nil || got != nil {
+		if got, err := s.Value(storekey.StoredProfile("name")); err != nil || got != nil {
 			s.Errorf("unknown value: got %q, %v, want nil", got, err)
 		}
 		s.commit()
@@ -185,13 +186,13 @@ func testRoundTrip(s *storeTest) {
 		{Seq: 4, Kind: demes.KindLeave},
 	}
 	s.commit(&journal.Batch{
-		Chat: id, Put: []journal.Value{{Name: "vote", Data: []byte{0, 1}}, {Name: "", Data: []byte("no name")}},
+		Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("vote"), Data: []byte{0, 1}}, {Key: storekey.StoredChat(""), Data: []byte("no name")}},
 		Raft:   &journal.RaftChange{Line: 1, Entries: append(raftEntries(1, 1, 3), journal.RaftEntry{Index: 4, Term: 1 << 63})},
 		Events: append(first, tail...), Settled: entries, Outbox: outbox,
 	})
 	s.restarted(func() {
 		s.equal("saved", s.load(id), &journal.Saved{
-			Chat: id, Values: map[string][]byte{"vote": {0, 1}, "": []byte("no name")},
+			Chat: id, Values: journal.Values{storekey.StoredChat("vote"): {0, 1}, storekey.StoredChat(""): []byte("no name")},
 			Raft: append(raftEntries(1, 1, 3), journal.RaftEntry{Index: 4, Term: 1 << 63}), Tail: tail, Outbox: outbox,
 		})
 		s.equal("settled", s.settled(id, 1, 1<<20), entries)
@@ -220,19 +221,19 @@ func testChats(s *storeTest) {
 			s.Fatal(err)
 		}
 		s.equal("chats", got, want)
-		s.equal("a chat without content", s.load(chatID(3)), &journal.Saved{Chat: chatID(3), Values: map[string][]byte{}})
+		s.equal("a chat without content", s.load(chatID(3)), &journal.Saved{Chat: chatID(3), Values: journal.Values{}})
 	})
 }
 
 func testProfileValues(s *storeTest) {
 	for _, v := range []struct{ name, data string }{{"a", "1"}, {"b", "2"}, {"a", "3"}, {"b", ""}, {"c", ""}} {
-		if err := s.SetValue(v.name, []byte(v.data)); err != nil {
+		if err := s.SetValue(storekey.StoredProfile(v.name), []byte(v.data)); err != nil {
 			s.Fatalf("set %s: %v", v.name, err)
 		}
 	}
 	s.restarted(func() {
 		for name, want := range map[string]string{"a": "3", "b": "", "c": ""} {
-			if got, err := s.Value(name); err != nil || string(got) != want {
+			if got, err := s.Value(storekey.StoredProfile(name)); err != nil || string(got) != want {
 				s.Errorf("value %s: got %q, %v, want %q", name, got, err, want)
 			}
 		}
@@ -241,8 +242,8 @@ func testProfileValues(s *storeTest) {
 
 func testValues(s *storeTest) {
 	id := chatID(1)
-	one := &journal.Batch{Chat: id, Put: []journal.Value{{Name: "a", Data: []byte("1")}, {Name: "b", Data: []byte("2")}}}
-	two := &journal.Batch{Chat: id, Put: []journal.Value{{Name: "a", Data: []byte("3")}, {Name: "b"}, {Name: "c"}}}
+	one := &journal.Batch{Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("1")}, {Key: storekey.StoredChat("b"), Data: []byte("2")}}}
+	two := &journal.Batch{Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("3")}, {Key: storekey.StoredChat("b")}, {Key: storekey.StoredChat("c")}}}
 	s.commit(one, two)
 	s.restarted(func() { s.equal("values", s.load(id).Values, map[string][]byte{"a": []byte("3")}) })
 }
@@ -251,9 +252,9 @@ func testRelaxed(s *storeTest) {
 	id := chatID(1)
 	events := newAuthor(id, 1).messages(4)
 	for i, e := range events {
-		batch := &journal.Batch{Chat: id, Relaxed: i != 2, Events: []*demes.Event{e}, Put: []journal.Value{{Name: "n", Data: []byte{byte(i)}}}}
+		batch := &journal.Batch{Chat: id, Relaxed: i != 2, Events: []*demes.Event{e}, Put: []journal.Put{{Key: storekey.StoredChat("n"), Data: []byte{byte(i)}}}}
 		s.commit(batch)
-		s.equal("saved", s.load(id), &journal.Saved{Chat: id, Values: map[string][]byte{"n": {byte(i)}}, Tail: events[:i+1]})
+		s.equal("saved", s.load(id), &journal.Saved{Chat: id, Values: journal.Values{storekey.StoredChat("n"): {byte(i)}}, Tail: events[:i+1]})
 	}
 	bad := settling(1<<63, 1, events[0])
 	if err := s.Commit([]*journal.Batch{{Chat: id, Relaxed: true, Settled: bad}}); err == nil {
@@ -269,7 +270,7 @@ func testApart(s *storeTest) {
 		a := newAuthor(id, 1) // the same device in every chat
 		events := a.messages(4)
 		batches = append(batches, &journal.Batch{
-			Chat: id, Put: []journal.Value{{Name: "n", Data: []byte{number + 1}}}, Events: events,
+			Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("n"), Data: []byte{number + 1}}}, Events: events,
 			Settled: settling(1, 1, events[:2]...), Outbox: []journal.OutboxItem{{Seq: 9, Payload: []byte{number}}},
 			Raft:     &journal.RaftChange{Line: 1, Entries: raftEntries(uint64(number)+1, 1, 2)},
 			Contents: []journal.Content{{Event: events[3].ID, Plain: []byte{number + 1}, ExpiresMs: int64(number) + 1}},
@@ -278,7 +279,7 @@ func testApart(s *storeTest) {
 	}
 	s.commit(batches...)
 	s.commit(&journal.Batch{
-		Chat: chatID(1), Put: []journal.Value{{Name: "n"}}, Unsettle: new(uint64), OutboxDone: []uint64{9},
+		Chat: chatID(1), Put: []journal.Put{{Key: storekey.StoredChat("n")}}, Unsettle: new(uint64), OutboxDone: []uint64{9},
 		Raft: &journal.RaftChange{Line: 1, Reset: true}, Drop: []demes.EventID{batches[1].Events[3].ID},
 		Forget: []demes.EventID{batches[1].Events[3].ID}, Secrets: []journal.SecretChange{{Space: "mls", Reset: true}},
 	})
@@ -286,7 +287,7 @@ func testApart(s *storeTest) {
 		for _, number := range []byte{0, 2} {
 			b := batches[number]
 			s.equal("another chat", s.load(b.Chat), &journal.Saved{
-				Chat: b.Chat, Values: map[string][]byte{"n": {number + 1}}, Raft: b.Raft.Entries,
+				Chat: b.Chat, Values: journal.Values{storekey.StoredChat("n"): {number + 1}}, Raft: b.Raft.Entries,
 				Tail: []*demes.Event{b.Events[2], withExpiringPlain(b.Events[3], string([]byte{number + 1}), int64(number)+1)}, Outbox: b.Outbox,
 				Secrets: map[string][]journal.Value{"mls": {{Name: "epoch", Data: []byte(fmt.Sprint(number))}}},
 			})
@@ -294,7 +295,7 @@ func testApart(s *storeTest) {
 			s.equal("its settled log", s.settled(b.Chat, 1, 1<<20), b.Settled)
 		}
 		b := batches[1]
-		s.equal("the chat", s.load(b.Chat), &journal.Saved{Chat: b.Chat, Values: map[string][]byte{}, Tail: b.Events[:3]})
+		s.equal("the chat", s.load(b.Chat), &journal.Saved{Chat: b.Chat, Values: journal.Values{}, Tail: b.Events[:3]})
 		s.expiring(b.Chat, 1<<62, 9, 0)
 	})
 }
@@ -307,7 +308,7 @@ func testLarge(s *storeTest) {
 	done := a.message(bytes.Repeat([]byte("done"), demes.MaxLargeCommitPayload/4))
 	value := bytes.Repeat([]byte("v"), 3<<20)
 	s.commit(&journal.Batch{
-		Chat: id, Put: []journal.Value{{Name: "base", Data: value}}, Events: []*demes.Event{held, done},
+		Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("base"), Data: value}}, Events: []*demes.Event{held, done},
 		Settled: settling(1, 1, done),
 		Raft:    &journal.RaftChange{Line: 1, Entries: []journal.RaftEntry{{Index: 1, Term: 1, Data: value}}},
 	})
@@ -315,7 +316,7 @@ func testLarge(s *storeTest) {
 		saved := s.load(id)
 		s.equal("tail", saved.Tail, []*demes.Event{held})
 		s.equal("settled", s.settled(id, 1, 1), settling(1, 1, done))
-		if !bytes.Equal(saved.Values["base"], value) || len(saved.Raft) != 1 || !bytes.Equal(saved.Raft[0].Data, value) {
+		if !bytes.Equal(saved.Values[storekey.StoredChat("base")], value) || len(saved.Raft) != 1 || !bytes.Equal(saved.Raft[0].Data, value) {
 			s.Error("a value or an entry of 3 MiB came back changed")
 		}
 	})
@@ -366,7 +367,7 @@ func testReaders(s *storeTest) {
 					s.Errorf("load beside the writer: %v", err)
 					return
 				}
-				n := uint64(len(saved.Values["n"]))
+				n := uint64(len(saved.Values[storekey.StoredChat("n")]))
 				if uint64(len(saved.Tail)) != n || uint64(len(saved.Raft)) != n || n < seen {
 					s.Errorf("saw %d events, %d entries and the number %d after %d: want one state, and none before",
 						len(saved.Tail), len(saved.Raft), n, seen)
@@ -385,7 +386,7 @@ func testReaders(s *storeTest) {
 		err := s.Commit([]*journal.Batch{
 			{Chat: id, Events: a.messages(1)},
 			{Chat: id, Raft: &journal.RaftChange{Line: 1, Entries: raftEntries(1, n, n)}},
-			{Chat: id, Put: []journal.Value{{Name: "n", Data: make([]byte, n)}}},
+			{Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("n"), Data: make([]byte, n)}}},
 		})
 		if err != nil {
 			s.Errorf("commit beside readers: %v", err)
@@ -402,11 +403,11 @@ func testClosed(s *storeTest) {
 	}
 	_, chats := s.Chats()
 	_, load := s.Load(chatID(1))
-	_, value := s.Value("a")
+	_, value := s.Value(storekey.StoredProfile("a"))
 	_, _, expiring := s.Expiring(chatID(1), 1, 1)
 	_, amends := s.Amends(chatID(1), nil)
 	for what, err := range map[string]error{
-		"commit": s.Commit([]*journal.Batch{{Chat: chatID(1)}}), "set value": s.SetValue("a", []byte("b")),
+		"commit": s.Commit([]*journal.Batch{{Chat: chatID(1)}}), "set value": s.SetValue(storekey.StoredProfile("a"), []byte("b")),
 		"chats": chats, "load": load, "value": value, "expiring": expiring, "amends": amends, "erase": s.Erase(),
 	} {
 		if !errors.Is(err, &demes.Error{Code: demes.CodeShuttingDown}) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // MemoryStore is a journal.Store with a Disk for each chat. Close and Reopen play a
@@ -17,7 +18,7 @@ type MemoryStore struct {
 	mu      sync.Mutex // guards what follows
 	disks   []*Disk    // oldest first; a commit replaces disks and changes none
 	synced  []*Disk    // what a power cut leaves
-	values  map[string][]byte
+	values  map[storekey.Profile][]byte
 	imports map[importKey]*importIndex
 	closed  bool
 	failure error // what every Commit and SetValue answers, when not nil
@@ -27,7 +28,7 @@ var _ journal.Store = (*MemoryStore)(nil)
 
 // NewMemoryStore returns an empty one.
 func NewMemoryStore() *MemoryStore {
-	return &MemoryStore{values: map[string][]byte{}, imports: map[importKey]*importIndex{}}
+	return &MemoryStore{values: map[storekey.Profile][]byte{}, imports: map[importKey]*importIndex{}}
 }
 
 // Fail makes every Commit and SetValue from now on fail with the error and do
@@ -98,7 +99,7 @@ func (m *MemoryStore) Commit(batches []*journal.Batch) error {
 	}
 	for _, b := range batches {
 		if b != nil && (b.DeleteContents || b.DeleteAll) {
-			maps.DeleteFunc(m.values, func(name string, _ []byte) bool { return strings.Contains(name, b.Chat.String()) })
+			maps.DeleteFunc(m.values, func(name storekey.Profile, _ []byte) bool { return strings.Contains(name.String(), b.Chat.String()) })
 			maps.DeleteFunc(m.imports, func(key importKey, _ *importIndex) bool { return key.chat == b.Chat })
 		}
 	}
@@ -202,21 +203,21 @@ func (m *MemoryStore) Erase() error {
 }
 
 // Value implements journal.Store.
-func (m *MemoryStore) Value(name string) ([]byte, error) {
+func (m *MemoryStore) Value(name storekey.Profile) ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return slices.Clone(m.values[name]), m.usable()
 }
 
 // ValueNames implements journal.Store.
-func (m *MemoryStore) ValueNames() ([]string, error) {
+func (m *MemoryStore) ValueNames() ([]storekey.Profile, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return slices.Sorted(maps.Keys(m.values)), m.usable()
+	return slices.SortedFunc(maps.Keys(m.values), storekey.Profile.Compare), m.usable()
 }
 
 // SetValue implements journal.Store.
-func (m *MemoryStore) SetValue(name string, data []byte) error {
+func (m *MemoryStore) SetValue(name storekey.Profile, data []byte) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if err := cmp.Or(m.usable(), m.failure); err != nil {

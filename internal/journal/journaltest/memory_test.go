@@ -5,13 +5,14 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 func TestAPowerCutTakesBackRelaxedBatches(t *testing.T) {
 	m, chat := NewMemoryStore(), demes.ChatID{1}
 	put := func(name string, relaxed bool) {
 		t.Helper()
-		if err := m.Commit([]*journal.Batch{{Chat: chat, Relaxed: relaxed, Put: []journal.Value{{Name: name, Data: []byte{1}}}}}); err != nil {
+		if err := m.Commit([]*journal.Batch{{Chat: chat, Relaxed: relaxed, Put: []journal.Put{{Key: storekey.StoredChat(name), Data: []byte{1}}}}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -24,7 +25,7 @@ func TestAPowerCutTakesBackRelaxedBatches(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]bool{"early": true, "safe": true, "late": false} {
-		if _, here := saved.Values[name]; here != want {
+		if _, here := saved.Values[storekey.StoredChat(name)]; here != want {
 			t.Errorf("%q is stored after a power cut: %v, want %v", name, here, want)
 		}
 	}

@@ -81,7 +81,7 @@ func testSecrets(s *storeTest) {
 		s.commit(&journal.Batch{Chat: id, Secrets: step.changes})
 		s.commit(&journal.Batch{Chat: id, Secrets: step.changes}) // twice is the same as once
 		s.restarted(func() {
-			s.equal(step.name, s.load(id), &journal.Saved{Chat: id, Values: map[string][]byte{}, Secrets: step.want})
+			s.equal(step.name, s.load(id), &journal.Saved{Chat: id, Values: journal.Values{}, Secrets: step.want})
 		})
 	}
 }
@@ -298,7 +298,7 @@ func testErase(s *storeTest) {
 	}
 	s.restarted(func() {
 		s.equal("saved", s.load(id), &journal.Saved{
-			Chat: id, Values: map[string][]byte{}, Tail: []*demes.Event{e[0], withPlain(e[1], "b")},
+			Chat: id, Values: journal.Values{}, Tail: []*demes.Event{e[0], withPlain(e[1], "b")},
 			Secrets: map[string][]journal.Value{"mls": {{Name: "b", Data: []byte("2")}}},
 		})
 	})

@@ -6,13 +6,14 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/text/tokenize"
 )
 
 func testImportIndexes(s *storeTest) {
 	chat, other := chatID(1), chatID(2)
 	for _, id := range []demes.ChatID{chat, other} {
-		s.commit(&journal.Batch{Chat: id, Put: []journal.Value{{Name: "a", Data: []byte("a")}}})
+		s.commit(&journal.Batch{Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("a")}}})
 	}
 	must := func(err error) {
 		s.Helper()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 func testTwice(s *storeTest) {
@@ -14,11 +15,11 @@ func testTwice(s *storeTest) {
 	e := a.messages(6)
 	zero := uint64(0)
 	batches := []*journal.Batch{
-		{Chat: id, Events: e[:4], Put: []journal.Value{{Name: "a", Data: []byte("1")}}},
+		{Chat: id, Events: e[:4], Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("1")}}},
 		{Chat: id, Raft: &journal.RaftChange{Line: 1, Entries: raftEntries(1, 1, 5)}},
 		{Chat: id, Settled: settling(1, 1, e[:3]...), Outbox: []journal.OutboxItem{{Seq: 7}, {Seq: 8}}},
 		{Chat: id, Raft: &journal.RaftChange{Line: 1, Entries: raftEntries(2, 4, 6), CompactedTo: 2}, OutboxDone: []uint64{7}},
-		{Chat: id, Drop: []demes.EventID{e[3].ID}, Put: []journal.Value{{Name: "a"}}},
+		{Chat: id, Drop: []demes.EventID{e[3].ID}, Put: []journal.Put{{Key: storekey.StoredChat("a")}}},
 		{Chat: id, Unsettle: &zero, Settled: settling(1, 1, e[0]), Drop: []demes.EventID{e[2].ID}, Events: e[4:]},
 		{Chat: id, Raft: &journal.RaftChange{Line: 2, Reset: true, Entries: raftEntries(1, 1, 1)}},
 	}
@@ -43,9 +44,9 @@ func testAtomic(s *storeTest) {
 	s.commit(&journal.Batch{Chat: id, Settled: settling(1, 1, e[0])})
 	before := s.load(id)
 	good := []*journal.Batch{
-		{Chat: other, Put: []journal.Value{{Name: "a", Data: []byte("1")}}},
+		{Chat: other, Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("1")}}},
 		{
-			Chat: id, Events: e[1:], Put: []journal.Value{{Name: "a", Data: []byte("1")}}, Outbox: []journal.OutboxItem{{Seq: 1}},
+			Chat: id, Events: e[1:], Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("1")}}, Outbox: []journal.OutboxItem{{Seq: 1}},
 			Raft: &journal.RaftChange{Line: 1, Entries: raftEntries(1, 1, 3)}, Settled: settling(2, 2, e[1]),
 		},
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // Histories are drawn at random with DEMES_LONG=1. Without it they are few, and always
@@ -94,7 +95,7 @@ func (c *modelChat) draw(t *rapid.T) *journal.Batch {
 	small := rapid.Uint64Range(1, 12)
 	for range rapid.IntRange(0, 2).Draw(t, "values") {
 		data := rapid.SliceOfN(rapid.Byte(), 0, 20).Draw(t, "data")
-		b.Put = append(b.Put, journal.Value{Name: rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "name"), Data: data})
+		b.Put = append(b.Put, journal.Put{Key: storekey.StoredChat(rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "name")), Data: data})
 	}
 	if rapid.Bool().Draw(t, "raft") {
 		r := &journal.RaftChange{Line: rapid.Uint64Range(1, 2).Draw(t, "generation"), Reset: rapid.Bool().Draw(t, "reset")}

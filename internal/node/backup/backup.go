@@ -15,10 +15,10 @@ import (
 	"errors"
 	"io/fs"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -41,31 +41,20 @@ const Extension = ".demes-backup"
 
 // account is the first entry of the archive.
 type account struct {
-	Version  int               `json:"version"`
-	Account  []byte            `json:"account"` // an exported account, unencrypted
-	Settings map[string][]byte `json:"settings,omitempty"`
-}
-
-// settings lists the profile values that are archived next to the account: the user's picture, and the values that
-// older releases expect there. Values that belong to a chat are archived with that chat. All others are omitted,
-// because they may contain keys.
-var settings = []string{"file limit", "hide times", "notifications", "portrait"}
-
-// isChatValue reports whether name, a key in the profile's key-value store, holds data to back up with the given
-// chat.
-func isChatValue(name string, chat demes.ChatID) bool {
-	return strings.Contains(name, chat.String()) && !strings.HasPrefix(name, "files of others:") // quickly becomes stale
+	Version  int                         `json:"version"`
+	Account  []byte                      `json:"account"` // an exported account, unencrypted
+	Settings map[storekey.Profile][]byte `json:"settings,omitempty"`
 }
 
 // part is one archive entry with a portion of a chat's data.
 type part struct {
-	Begin    bool              `json:"begin,omitempty"` // discard all earlier parts of this chat
-	Log      []entry           `json:"log,omitempty"`
-	Held     [][]byte          `json:"held,omitempty"` // events that have not settled
-	Contents []content         `json:"contents,omitempty"`
-	Outdated []ref             `json:"outdated,omitempty"`
-	Values   map[string][]byte `json:"values,omitempty"`  // of the chat
-	Profile  map[string][]byte `json:"profile,omitempty"` // values of the profile about the chat
+	Begin    bool                        `json:"begin,omitempty"` // discard all earlier parts of this chat
+	Log      []entry                     `json:"log,omitempty"`
+	Held     [][]byte                    `json:"held,omitempty"` // events that have not settled
+	Contents []content                   `json:"contents,omitempty"`
+	Outdated []ref                       `json:"outdated,omitempty"`
+	Values   journal.Values              `json:"values,omitempty"`  // of the chat
+	Profile  map[storekey.Profile][]byte `json:"profile,omitempty"` // values of the profile about the chat
 }
 
 // entry is the JSON encoding of a settled log entry (journal.Entry).
@@ -148,9 +137,9 @@ func (p *part) toBatch(chat demes.ChatID) (b *journal.Batch, err error) {
 		b.Outdated = append(b.Outdated, demes.EventID(id))
 	}
 	for name, data := range p.Values {
-		b.Put = append(b.Put, journal.Value{Name: name, Data: data})
+		b.Put = append(b.Put, journal.Put{Key: name, Data: data})
 	}
-	slices.SortFunc(b.Put, func(x, y journal.Value) int { return strings.Compare(x.Name, y.Name) })
+	slices.SortFunc(b.Put, func(x, y journal.Put) int { return x.Key.Compare(y.Key) })
 	return b, nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // ImportSource provides the imports that only this device has.
@@ -21,7 +22,7 @@ type ImportSource interface {
 type ImportRestorer interface {
 	Add(chat demes.ChatID, bundle io.Reader) error
 	// Value returns the profile value that makes the stored imports take effect.
-	Value() (name string, data []byte)
+	Value() (name storekey.Profile, data []byte)
 	// Discard deletes the stored imports.
 	Discard()
 }

@@ -17,11 +17,12 @@ import (
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // valueRestoring names the profile value that lists the chats a restore has started to write. It is deleted in the
 // same step that installs the account. Until then, DropUnfinished rolls these chats back.
-const valueRestoring = "restoring"
+var valueRestoring = storekey.NewProfile("restoring", storekey.NotInBackup, storekey.KeptOnRestore)
 
 // Reader reads a backup that was opened with the correct passphrase.
 type Reader struct {
@@ -67,7 +68,7 @@ func (r *Reader) readAccount() error {
 	if r.account, err = profile.ReadExport(first.Account); err != nil {
 		return err
 	}
-	for _, name := range settings {
+	for _, name := range storekey.AllCopied(storekey.InBackup) {
 		if chosen, has := first.Settings[name]; has {
 			r.draft[name] = chosen
 		}
@@ -198,7 +199,7 @@ func (r *restorer) restorePart(header *tar.Header) error {
 		return err
 	}
 	for name, data := range p.Profile {
-		if err == nil && isChatValue(name, id) {
+		if err == nil && name.IsInBackupOf(id) {
 			err = r.store.SetValue(name, data)
 		}
 	}

@@ -13,15 +13,15 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
-const (
-	// valueState names the profile value that holds the schedule and the latest results, as JSON.
-	valueState = "backups"
-	// clockCheckInterval is how often the scheduler checks the wall clock, because timers stop while a computer
-	// sleeps. It is also the retry delay after a failure.
-	clockCheckInterval = time.Hour
-)
+// valueState names the profile value that holds the schedule and the latest results, as JSON.
+var valueState = storekey.NewProfile("backups", storekey.NotInBackup, storekey.KeptOnRestore)
+
+// clockCheckInterval is how often the scheduler checks the wall clock, because timers stop while a computer
+// sleeps. It is also the retry delay after a failure.
+const clockCheckInterval = time.Hour
 
 var periods = map[string]time.Duration{demes.BackupDaily: 24 * time.Hour, demes.BackupWeekly: 7 * 24 * time.Hour}
 

@@ -20,6 +20,8 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 const (
@@ -49,7 +51,7 @@ type Chat struct {
 
 // Message lists the files attached to one message, with their sizes.
 type Message struct {
-	Value string // the name of the chat's value that lists them
+	Value storekey.Chat // the name of the chat's value that lists them
 	Files map[demes.Hash]int64
 }
 
@@ -130,7 +132,8 @@ func (w *writer) advance(by int) {
 // meanwhile, that chat is written again.
 func (w *writer) writeAll(ctx context.Context) (err error) {
 	first := account{Version: version, Account: w.Account}
-	if first.Settings, err = w.readValues(func(name string) bool { return slices.Contains(settings, name) }); err != nil {
+	settings := storekey.AllCopied(storekey.InBackup)
+	if first.Settings, err = w.readValues(func(name storekey.Profile) bool { return slices.Contains(settings, name) }); err != nil {
 		return err
 	}
 	if err := w.writeJSON(accountName, first); err != nil {
@@ -152,9 +155,9 @@ func (w *writer) writeAll(ctx context.Context) (err error) {
 }
 
 // readValues returns the entries of the profile's key-value store whose names satisfy wanted.
-func (w *writer) readValues(wanted func(name string) bool) (map[string][]byte, error) {
+func (w *writer) readValues(wanted func(name storekey.Profile) bool) (map[storekey.Profile][]byte, error) {
 	names, err := w.Store.ValueNames()
-	found := map[string][]byte{}
+	found := map[storekey.Profile][]byte{}
 	for _, name := range names {
 		if err == nil && wanted(name) {
 			found[name], err = w.Store.Value(name)
@@ -246,18 +249,18 @@ func (w *writer) writeChatValues(id demes.ChatID, c *Chat, backedUp map[demes.Ev
 			omitted[event.String()] = true
 		}
 	}
-	about, err := w.readValues(func(name string) bool {
-		return isChatValue(name, id) && !slices.ContainsFunc(strings.Fields(name), func(word string) bool { return omitted[word] })
+	about, err := w.readValues(func(name storekey.Profile) bool {
+		return name.IsInBackupOf(id) && !slices.ContainsFunc(strings.Fields(name.String()), func(word string) bool { return omitted[word] })
 	})
 	if err == nil {
 		err = w.writePart(id, part{Values: values})
 	}
 	for name, data := range about {
-		if name == "desk "+id.String() {
+		if name == view.PrefsValue.Of(id) {
 			data = withoutStars(data, w.erased)
 		}
 		if err == nil {
-			err = w.writePart(id, part{Profile: map[string][]byte{name: data}}) // an app's may be large
+			err = w.writePart(id, part{Profile: map[storekey.Profile][]byte{name: data}}) // an app's may be large
 		}
 	}
 	return err

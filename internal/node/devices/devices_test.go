@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -99,7 +100,7 @@ func TestADeviceIsAddedOnceItsCodeIsConfirmed(t *testing.T) {
 	if got := ann.Names.Of(added.Device); got != "laptop" {
 		t.Errorf("Ann calls it %q, want laptop", got)
 	}
-	if raw := string(values["returns"]); !strings.Contains(raw, "Ducks") {
+	if raw := string(values[storekey.StoredProfile("returns")]); !strings.Contains(raw, "Ducks") {
 		t.Errorf("it returns to %s, want Ducks", raw)
 	}
 }

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // The maker of a device link also reads requests from the link's box (spec/members.md#linking-by-mail).
 
 // valueLink names the profile value that holds a lasting device link as JSON.
-const valueLink = "device link"
+var valueLink = storekey.NewProfile("device link", storekey.NotInBackup, storekey.KeptOnRestore)
 
 // linkRecord is the persisted form of a lasting device link.
 type linkRecord struct {

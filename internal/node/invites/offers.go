@@ -13,12 +13,14 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// valueOffers is the store key for the open offers.
+var valueOffers = storekey.NewProfile("offers", storekey.NotInBackup, storekey.KeptOnRestore)
+
 const (
-	// valueOffers is the store key for the open offers.
-	valueOffers = "offers"
 	// maxOffers limits the open offers: a chat cannot have more open invites either.
 	maxOffers = 256
 	// offerLifetime is how long an offer waits for a person who is offline. That of a private chat is then renewed.

@@ -5,16 +5,16 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // A join through a mailbox usually fails while nobody watches, often before the page has loaded. Its failure is
 // therefore persisted until the user dismisses it, or joins that chat after all.
 
 // failurePrefix, followed by a join's ID, names the profile value that holds its failure as JSON.
-const failurePrefix = "failed-join/"
+var failurePrefix = storekey.NewProfilePrefix("failed-join/")
 
 // failureRecord is the persisted form of a failed join. It contains no secret.
 type failureRecord struct {
@@ -33,7 +33,7 @@ func (j *join) saveFailure(v demes.JoinView) {
 	v.Tried = nil
 	raw, err := json.Marshal(failureRecord{Account: cfg.Profile.Account.String(), Since: j.since, View: v})
 	if err == nil {
-		err = cfg.Store.SetValue(failurePrefix+j.id, raw)
+		err = cfg.Store.SetValue(failurePrefix.With(j.id), raw)
 	}
 	if err != nil {
 		cfg.Log.Warn("the failure of a join is not stored", "err", err)
@@ -47,10 +47,10 @@ func isMailFailure(v demes.JoinView) bool {
 
 // loadFailures registers the persisted failures among the given profile values, oldest first. It deletes those that
 // are corrupt, belong to the profile's previous account, or exceed maxJoinHistory.
-func (s *Joins) loadFailures(names []string) (err error) {
+func (s *Joins) loadFailures(names []storekey.Profile) (err error) {
 	var all []*join
 	for _, name := range names {
-		id, isFailure := strings.CutPrefix(name, failurePrefix)
+		id, isFailure := failurePrefix.Cut(name)
 		if !isFailure {
 			continue
 		}
@@ -82,7 +82,7 @@ func (s *Joins) loadFailures(names []string) (err error) {
 
 // deleteFailure deletes the persisted failure of a join. An error is logged.
 func (s *Joins) deleteFailure(id string) {
-	if err := s.cfg.Store.SetValue(failurePrefix+id, nil); err != nil {
+	if err := s.cfg.Store.SetValue(failurePrefix.With(id), nil); err != nil {
 		s.cfg.Log.Warn("the failure of a join is still stored", "err", err)
 	}
 }

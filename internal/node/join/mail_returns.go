@@ -11,18 +11,18 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
 
 // A further device of a member asks to join in the chat's return box (spec/members.md#returning-by-mail).
 
-const (
-	// returnKeysPrefix, followed by a chat's ID, names the profile value that holds returnKeys as JSON.
-	returnKeysPrefix = "return-keys/"
-	// remailDelay is how long a return waits after a refusal or an unusable welcome before it reads the box again.
-	remailDelay = 24 * time.Hour
-)
+// returnKeysPrefix, followed by a chat's ID, names the profile value that holds returnKeys as JSON.
+var returnKeysPrefix = storekey.NewPerChat("return-keys/", storekey.NotInBackup)
+
+// remailDelay is how long a return waits after a refusal or an unusable welcome before it reads the box again.
+const remailDelay = 24 * time.Hour
 
 // returnKeys are the secrets of the key package in a return's request. They are persisted, because the welcome
 // usually arrives after a restart.
@@ -40,7 +40,7 @@ func (s *Joins) canReturnByMail(one profile.Return) bool {
 // loadOrStoreKeys gives a return the key package secrets of its earlier runs, or persists new ones.
 func (j *join) loadOrStoreKeys() error {
 	cfg, stored := j.joins.cfg, returnKeys{}
-	raw, err := cfg.Store.Value(returnKeysPrefix + j.chat.String())
+	raw, err := cfg.Store.Value(returnKeysPrefix.Of(j.chat))
 	if err != nil {
 		return err
 	}
@@ -55,16 +55,16 @@ func (j *join) loadOrStoreKeys() error {
 		return err
 	}
 	raw, _ = json.Marshal(returnKeys{cfg.Profile.Device.String(), j.secrets}) // never fails
-	return cfg.Store.SetValue(returnKeysPrefix+j.chat.String(), raw)
+	return cfg.Store.SetValue(returnKeysPrefix.Of(j.chat), raw)
 }
 
 // eraseReturnKeys wipes the persisted secrets of a return from the disk, if there are any.
-func (s *Joins) eraseReturnKeys(chat string) error {
-	raw, err := s.cfg.Store.Value(returnKeysPrefix + chat)
+func (s *Joins) eraseReturnKeys(chat demes.ChatID) error {
+	raw, err := s.cfg.Store.Value(returnKeysPrefix.Of(chat))
 	if err != nil || len(raw) == 0 {
 		return err
 	}
-	return errors.Join(s.cfg.Store.SetValue(returnKeysPrefix+chat, nil), s.cfg.Store.Erase())
+	return errors.Join(s.cfg.Store.SetValue(returnKeysPrefix.Of(chat), nil), s.cfg.Store.Erase())
 }
 
 // startMailingReturn keeps a return's request in the return box, until stop is called. It does so beside the rounds

@@ -253,7 +253,8 @@ func (j *join) updateReturnView(ctx context.Context, best answer) {
 // removeReturn deletes a chat from the persisted list of chats to rejoin, after this device has joined or the user
 // has given up. Errors are logged.
 func (s *Joins) removeReturn(chat string) {
-	if err := errors.Join(s.eraseReturnKeys(chat), s.cfg.Returns.Remove(chat)); err != nil {
+	id, _ := demes.ParseChatID(chat) // it was parsed when the return began
+	if err := errors.Join(s.eraseReturnKeys(id), s.cfg.Returns.Remove(chat)); err != nil {
 		s.cfg.Log.Warn("a chat that was returned to is asked again at the next start", "err", err)
 	}
 }

@@ -6,21 +6,21 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
 
 // valuePrefix, followed by a join's ID, names the profile value that holds the pending join as JSON.
-const valuePrefix = "join/"
+var valuePrefix = storekey.NewProfilePrefix("join/")
 
 // Store is the subset of journal.Store that joins need.
 type Store interface {
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
-	ValueNames() ([]string, error)
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
+	ValueNames() ([]storekey.Profile, error)
 	Erase() error
 }
 
@@ -64,7 +64,7 @@ func (j *join) save() error {
 	if err != nil || bytes.Equal(raw, j.stored) {
 		return err
 	}
-	if err = j.joins.cfg.Store.SetValue(valuePrefix+j.id, raw); err == nil {
+	if err = j.joins.cfg.Store.SetValue(valuePrefix.With(j.id), raw); err == nil {
 		j.stored = raw
 	}
 	return err
@@ -79,7 +79,7 @@ func (j *join) saveOrLog() {
 
 // erase deletes a persisted join attempt and wipes its secrets from the disk. Errors are logged.
 func (s *Joins) erase(id string) {
-	if err := errors.Join(s.cfg.Store.SetValue(valuePrefix+id, nil), s.cfg.Store.Erase()); err != nil {
+	if err := errors.Join(s.cfg.Store.SetValue(valuePrefix.With(id), nil), s.cfg.Store.Erase()); err != nil {
 		s.cfg.Log.Warn("a join that has ended may still be stored", "err", err)
 	}
 }
@@ -91,11 +91,11 @@ func (s *Joins) resumeStored() {
 	err = errors.Join(err, s.loadFailures(names))
 	var all []*join
 	for _, name := range names {
-		id, isJoin := strings.CutPrefix(name, valuePrefix)
+		id, isJoin := valuePrefix.Cut(name)
 		if !isJoin {
 			continue
 		}
-		if slices.Contains(names, failurePrefix+id) { // the node stopped before it erased the join
+		if slices.Contains(names, failurePrefix.With(id)) { // the node stopped before it erased the join
 			s.erase(id)
 			continue
 		}
@@ -117,7 +117,7 @@ func (s *Joins) resumeStored() {
 // load reads a persisted join attempt. If the record is corrupt or belongs to the profile's previous account, load
 // erases it and returns nil.
 func (s *Joins) load(id string) (*join, error) {
-	raw, err := s.cfg.Store.Value(valuePrefix + id)
+	raw, err := s.cfg.Store.Value(valuePrefix.With(id))
 	if err != nil {
 		return nil, err
 	}

@@ -41,7 +41,7 @@ func (s *Joins) CancelJoin(_ context.Context, id string) error {
 	case j.returns:
 		return demes.Problem(demes.CodeWrongPhase, "This chat is still coming back", "Leave the chat to stop that.")
 	case !j.ended(): // delete it first, or the next start would resume it
-		if err := s.cfg.Store.SetValue(valuePrefix+j.id, nil); err != nil {
+		if err := s.cfg.Store.SetValue(valuePrefix.With(j.id), nil); err != nil {
 			return err
 		}
 	}

@@ -6,11 +6,14 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
+// valueHidden names the profile value that is non-empty while the device hides its trace times.
+var valueHidden = storekey.NewProfile("hide times", storekey.InExport|storekey.InBackup, storekey.KeptOnRestore)
+
 const (
-	// valueHidden names the profile value that is non-empty while the device hides its trace times.
-	valueHidden = "hide times"
 	// maxSpans limits the hiding periods that are remembered. Beyond it, the oldest two are merged.
 	maxSpans = 16
 	forever  = time.Duration(math.MaxInt64)
@@ -18,8 +21,8 @@ const (
 
 // Values is a profile's key-value store.
 type Values interface {
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 }
 
 // Hiding is the privacy setting that withholds this device's trace times from other members. Steps recorded while

@@ -7,12 +7,14 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// valueAddresses names the profile value that holds the addresses at which devices were reached, as JSON.
+var valueAddresses = storekey.NewProfile("addresses", storekey.NotInBackup, storekey.KeptOnRestore)
+
 const (
-	// valueAddresses names the profile value that holds the addresses at which devices were reached, as JSON.
-	valueAddresses = "addresses"
 	// maxStoredDevices limits the devices whose addresses are persisted.
 	maxStoredDevices = 1024
 	// minSaveInterval is the minimum time between two writes of the addresses, in milliseconds: a device that joins a
@@ -22,8 +24,8 @@ const (
 
 // Values is a profile's key-value store; see node.Store.
 type Values interface {
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 }
 
 // Addresses is a persistent cache of the addresses at which devices were reached. A member that has moved may have

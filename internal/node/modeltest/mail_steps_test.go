@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -41,7 +42,7 @@ func (w *mailWorld) revokeStolen(d, stolen *device) {
 func (d *device) ignoreRevocations(s *store.Store) error {
 	nobody := &wire.DeviceCert{Account: d.owner.account[:], Device: make([]byte, len(d.id))}
 	filler := slices.Repeat([]*wire.Revocation{{Revoked: nobody, By: nobody}}, max(profile.MaxRevocations, wire.MaxNews+1))
-	return s.SetValue("revocations", wire.Marshal(&wire.AccountNews{Revocations: filler}))
+	return s.SetValue(storekey.StoredProfile("revocations"), wire.Marshal(&wire.AccountNews{Revocations: filler}))
 }
 
 // sayPadded sends a word, followed by random text of some length.

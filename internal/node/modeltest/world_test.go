@@ -25,6 +25,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 var ctx = context.Background()
@@ -121,7 +122,7 @@ func (w *world) chatID(v demes.ChatView, err error) demes.ChatID {
 func (w *world) addDeviceByWords(p *person) *device {
 	d := w.addDevice(p)
 	words := sha256.Sum256([]byte(p.name))
-	w.must(d.prepare(func(profile *store.Store) error { return profile.SetValue("account", words[:]) }))
+	w.must(d.prepare(func(profile *store.Store) error { return profile.SetValue(storekey.StoredProfile("account"), words[:]) }))
 	d.hasWords, d.needsLink = true, true
 	d.start()
 	var err error

@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // Person is a test user's device: its node, and the state that outlives the node's restarts.
@@ -71,7 +72,7 @@ func (w *World) add(name, owner string, changes []func(*node.Config)) *Person {
 // "account" or "device".
 func (p *Person) seed(key, name string) {
 	seed := sha256.Sum256([]byte(key + " of " + name))
-	p.must("store a key", p.Store.SetValue(key, seed[:]))
+	p.must("store a key", p.Store.SetValue(storekey.StoredProfile(key), seed[:]))
 }
 
 func (p *Person) openTransport(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {

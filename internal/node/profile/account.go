@@ -11,20 +11,24 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
 
 // Names of the flags that record the user's backup and recovery actions.
-const (
-	valueWordsSaved  = "words-saved"  // has written the 24 words down
-	valueBackupSaved = "backup-saved" // has exported the account
-	valueRecovered   = "recovered"    // has restored the account from its words
+var (
+	// has written the 24 words down
+	valueWordsSaved = storekey.NewProfile("words-saved", storekey.NotInBackup, storekey.DeletedOnRestore)
+	// has exported the account
+	valueBackupSaved = storekey.NewProfile("backup-saved", storekey.NotInBackup, storekey.DeletedOnRestore)
+	// has restored the account from its words
+	valueRecovered = storekey.NewProfile("recovered", storekey.NotInBackup, storekey.DeletedOnRestore)
 )
 
 // CheckEmpty returns a user-facing error if the profile already has an account, which must not be overwritten.
 func CheckEmpty(values Values) error {
-	for _, value := range []string{valueAccount, valueDevice, valueCert, valueReplace} {
+	for _, value := range []storekey.Profile{valueAccount, valueDevice, valueCert, valueReplace} {
 		held, err := values.Value(value)
 		if err != nil {
 			return err
@@ -109,7 +113,7 @@ type accountExport struct {
 	Revocations []byte `json:"revocations,omitempty"`
 	DeviceNames []byte `json:"device_names,omitempty"`
 
-	Settings map[string][]byte `json:"settings,omitempty"` // values by their names
+	Settings map[storekey.Profile][]byte `json:"settings,omitempty"` // values by their names
 }
 
 const exportVersion = 1
@@ -145,7 +149,7 @@ func (p *Profile) Exportable(chats []Return) ([]byte, error) {
 		return nil, err
 	}
 	b := accountExport{Version: exportVersion, Seed: base64.StdEncoding.EncodeToString(p.seed), Name: p.Name(), Chats: chats, Settings: chosen}
-	for name, into := range map[string]*[]byte{
+	for name, into := range map[storekey.Profile]*[]byte{
 		valueVerified: (*[]byte)(&b.Verified), valueConsent: (*[]byte)(&b.Consent), valueRevocations: &b.Revocations, valueDeviceNames: &b.DeviceNames,
 	} {
 		if *into, err = p.values.Value(name); err != nil {
@@ -158,7 +162,7 @@ func (p *Profile) Exportable(chats []Return) ([]byte, error) {
 // View returns the account and device IDs and the backup and recovery flags, for display.
 func (p *Profile) View() (demes.AccountView, error) {
 	v := demes.AccountView{Account: p.Account.String(), Device: p.Device.String(), DeviceNumber: p.Cert.GetN(), HasWords: p.HasWords()}
-	for name, into := range map[string]*bool{valueWordsSaved: &v.WordsSaved, valueBackupSaved: &v.BackupSaved, valueRecovered: &v.Recovered, valueRestoreBegun: &v.RestoreCutShort} {
+	for name, into := range map[storekey.Profile]*bool{valueWordsSaved: &v.WordsSaved, valueBackupSaved: &v.BackupSaved, valueRecovered: &v.Recovered, valueRestoreBegun: &v.RestoreCutShort} {
 		set, err := p.values.Value(name)
 		if err != nil {
 			return v, err

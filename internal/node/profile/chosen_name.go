@@ -3,15 +3,16 @@ package profile
 import (
 	"encoding/json"
 
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // valueChosenName names the profile value with the display name that the user chose most recently on any device,
 // and when, as a wire.Profile. A name passed at startup is not such a choice.
-const valueChosenName = "name chosen"
+var valueChosenName = storekey.NewProfile("name chosen", storekey.NotInBackup, storekey.DeletedOnRestore)
 
 // valueRenaming is the write-ahead record of ChooseName, which changes several values.
-const valueRenaming = "renaming"
+var valueRenaming = storekey.NewProfile("renaming", storekey.NotInBackup, storekey.KeptOnRestore)
 
 func (p *Profile) openChosenName() error {
 	raw, err := p.values.Value(valueChosenName)

@@ -12,12 +12,14 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// valueConsent names the profile value that holds the blocked accounts and the chat requests, as JSON.
+var valueConsent = storekey.NewProfile("consent", storekey.SavedByOwner, storekey.DeletedOnRestore)
+
 const (
-	// valueConsent names the profile value that holds the blocked accounts and the chat requests, as JSON.
-	valueConsent = "consent"
 	// MaxBlocked limits the block entries, including lifted blocks.
 	MaxBlocked = 1_000
 	// maxRequests bounds the requests: one for each chat, and as many for joins that have failed.

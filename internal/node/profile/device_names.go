@@ -7,11 +7,12 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // valueDeviceNames names the profile value that holds the names of the account's devices, as a wire.AccountNews.
-const valueDeviceNames = "device names"
+var valueDeviceNames = storekey.NewProfile("device names", storekey.SavedByOwner, storekey.DeletedOnRestore)
 
 // DeviceNames stores the names that the user gives their own devices. They are replicated among those devices and
 // disclosed to nobody else.

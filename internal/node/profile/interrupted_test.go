@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -18,7 +19,7 @@ type dying struct {
 
 var errKilled = errors.New("killed")
 
-func (d *dying) SetValue(name string, data []byte) error {
+func (d *dying) SetValue(name storekey.Profile, data []byte) error {
 	if d.writesLeft == 0 {
 		return errKilled
 	}

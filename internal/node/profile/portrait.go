@@ -3,11 +3,12 @@ package profile
 import (
 	"sync"
 
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // valuePortrait names the profile value that holds the user's picture, as a wire.Portrait without a certificate.
-const valuePortrait = "portrait"
+var valuePortrait = storekey.NewProfile("portrait", storekey.InBackup, storekey.DeletedOnRestore)
 
 // Portrait stores the user's profile picture. Among the user's devices, the most recent choice wins.
 type Portrait struct {

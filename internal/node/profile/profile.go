@@ -17,6 +17,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -25,18 +26,23 @@ const MaxChats = 1000
 
 // Values is a profile's key-value store for small values. Setting an empty value deletes the key.
 type Values interface {
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 }
 
 // Names of the values that identify the profile's owner.
-const (
-	valueAccount = "account" // the account's seed; not on a device that was added to an account
-	valueDevice  = "device"  // the seed of the device's key
-	valueCert    = "cert"    // the DeviceCert of that key
-	valueName    = "name"    // the display name
+var (
+	// the account's seed; not on a device that was added to an account
+	valueAccount = storekey.NewProfile("account", storekey.SavedByOwner, storekey.DeletedOnRestore)
+	// the seed of the device's key
+	valueDevice = storekey.NewProfile("device", storekey.NotInBackup, storekey.DeletedOnRestore)
+	// the DeviceCert of that key
+	valueCert = storekey.NewProfile("cert", storekey.NotInBackup, storekey.DeletedOnRestore)
+	// the display name
+	valueName = storekey.NewProfile("name", storekey.SavedByOwner, storekey.DeletedOnRestore)
 
-	valueNameGuessed = "name-guessed" // set until the user has chosen or confirmed the name
+	// set until the user has chosen or confirmed the name
+	valueNameGuessed = storekey.NewProfile("name-guessed", storekey.NotInBackup, storekey.DeletedOnRestore)
 )
 
 // fallbackName is the display name used when the operating system provides none.
@@ -63,7 +69,7 @@ type Profile struct {
 // Open loads a profile's account and device key, creating them if the profile is new. name sets the display name;
 // if it is empty, the stored name or else the operating system's user name is used.
 func Open(values Values, name string, now demes.Now) (*Profile, error) {
-	for _, record := range []string{valueRenaming, valueReplace} {
+	for _, record := range []storekey.Profile{valueRenaming, valueReplace} {
 		if err := redo(values, record); err != nil {
 			return nil, err
 		}
@@ -158,7 +164,7 @@ func damagedKeysError(what string, cause error) error {
 
 // openKey loads an Ed25519 key from its stored seed, or generates and persists one if there is none. value is the
 // seed's name in the store.
-func openKey(values Values, value string) (ed25519.PrivateKey, error) {
+func openKey(values Values, value storekey.Profile) (ed25519.PrivateKey, error) {
 	seed, err := values.Value(value)
 	if err != nil {
 		return nil, err

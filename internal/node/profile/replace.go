@@ -6,21 +6,23 @@ import (
 	"maps"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/netsettings"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // valueReplace names the write-ahead record, in JSON, of an account that is replacing the profile's current one.
 // After a crash, the next start completes the replacement.
-const valueReplace = "replace"
+var valueReplace = storekey.NewProfile("replace", storekey.NotInBackup, storekey.KeptOnRestore)
 
 // Draft is an in-memory set of profile values, used to stage an account before it is installed. It implements
 // Values.
-type Draft map[string][]byte
+type Draft map[storekey.Profile][]byte
 
 // Value returns the staged value with the given name, or nil. It never fails.
-func (d Draft) Value(name string) ([]byte, error) { return d[name], nil }
+func (d Draft) Value(name storekey.Profile) ([]byte, error) { return d[name], nil }
 
 // SetValue stages a value under the given name. It never fails.
-func (d Draft) SetValue(name string, data []byte) error {
+func (d Draft) SetValue(name storekey.Profile, data []byte) error {
 	d[name] = data
 	return nil
 }
@@ -30,14 +32,13 @@ func (d Draft) SetValue(name string, data []byte) error {
 func Replace(values Values, by Draft) error {
 	next := Draft{}
 	maps.Copy(next, by)
-	for _, name := range []string{valueAccount, valueDevice, valueCert, valueName, valueWordsSaved, valueVerified, valueConsent, valueReturns,
-		valueRevocations, valueDeviceNames, valueRecovered, valueBackupSaved, valueNameGuessed, valueChosenName, valuePortrait, valueRestoreBegun} {
+	for _, name := range storekey.AllDeletedOnRestore() {
 		next[name] = by[name]
 	}
-	if here, err := values.Value(valueNetwork); err != nil {
+	if here, err := values.Value(netsettings.Key); err != nil {
 		return err
 	} else if len(here) > 0 {
-		next[valueNetwork] = stricterNetwork(here, by[valueNetwork])
+		next[netsettings.Key] = netsettings.Stricter(here, by[netsettings.Key])
 	}
 	raw, err := json.Marshal(next)
 	if err != nil {
@@ -64,12 +65,12 @@ func install(values Values, fill func(Draft) error) error {
 
 // redo replays the named write-ahead record, if it exists, and then deletes it. The record is a JSON map of the
 // key-value pairs to store.
-func redo(values Values, record string) error {
+func redo(values Values, record storekey.Profile) error {
 	raw, err := values.Value(record)
 	if err != nil || len(raw) == 0 {
 		return err
 	}
-	next := map[string][]byte{}
+	next := Draft{}
 	if err := json.Unmarshal(raw, &next); err != nil {
 		return fmt.Errorf("read the record %q: %w", record, err)
 	}
@@ -82,7 +83,7 @@ func redo(values Values, record string) error {
 }
 
 // valueRestoreBegun names the flag that is set from the start of a restore until it succeeds or fails.
-const valueRestoreBegun = "restore begun"
+var valueRestoreBegun = storekey.NewProfile("restore begun", storekey.NotInBackup, storekey.DeletedOnRestore)
 
 // BeginRestore persists a flag that a backup is being restored, so that an interruption can be detected. Replace
 // or EndRestore clears it.

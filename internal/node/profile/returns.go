@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-const (
-	// valueReturns names the profile value that lists the chats to rejoin, as JSON.
-	valueReturns = "returns"
-	// MaxReturnContacts limits the contacts listed per chat. The most active members may have left by the time an old
-	// export is imported.
-	MaxReturnContacts = 16
-)
+// valueReturns names the profile value that lists the chats to rejoin, as JSON.
+var valueReturns = storekey.NewProfile("returns", storekey.SavedByOwner, storekey.DeletedOnRestore)
+
+// MaxReturnContacts limits the contacts listed per chat. The most active members may have left by the time an old
+// export is imported.
+const MaxReturnContacts = 16
 
 // Return is a chat that this device has yet to join, without an invite, because its account is a member
 // (spec/members.md#devices). Returns arise when a device is added to the account, renewed, or created from an

@@ -7,12 +7,14 @@ import (
 	"sync/atomic"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// valueRevocations names the profile value that holds all revocations, as a wire.AccountNews.
+var valueRevocations = storekey.NewProfile("revocations", storekey.SavedByOwner, storekey.DeletedOnRestore)
+
 const (
-	// valueRevocations names the profile value that holds all revocations, as a wire.AccountNews.
-	valueRevocations = "revocations"
 	// MaxRevocations limits the revocations accepted from peers per account. Each names a device that the account has
 	// certified, so only a holder of its recovery phrase can reach the limit.
 	MaxRevocations = 256
@@ -57,7 +59,7 @@ func OpenRevocations(values Values) (*Revocations, error) {
 	return r, nil
 }
 
-func loadAccountUpdate(values Values, name string) (*wire.AccountNews, error) {
+func loadAccountUpdate(values Values, name storekey.Profile) (*wire.AccountNews, error) {
 	raw, err := values.Value(name)
 	if err != nil {
 		return nil, err

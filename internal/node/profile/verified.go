@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
+// valueVerified names the profile value that holds the accounts whose safety number the user has compared, as
+// JSON.
+var valueVerified = storekey.NewProfile("verified", storekey.SavedByOwner, storekey.DeletedOnRestore)
+
 const (
-	// valueVerified names the profile value that holds the accounts whose safety number the user has compared, as
-	// JSON.
-	valueVerified = "verified"
 	// maxVerified bounds those accounts, and maxDevices the devices of one; nobody
 	// compares more in person.
 	maxVerified = 10_000

@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // memory holds values of a profile.
-type memory map[string][]byte
+type memory map[storekey.Profile][]byte
 
-func (m memory) Value(name string) ([]byte, error) { return m[name], nil }
+func (m memory) Value(name storekey.Profile) ([]byte, error) { return m[name], nil }
 
-func (m memory) SetValue(name string, data []byte) error {
+func (m memory) SetValue(name storekey.Profile, data []byte) error {
 	m[name] = data
 	return nil
 }
@@ -50,7 +51,7 @@ func TestWhoComesBackByItselfIsNotVerified(t *testing.T) {
 // unreadable holds values that can be written, but not read.
 type unreadable struct{ memory }
 
-func (unreadable) Value(string) ([]byte, error) { return nil, errors.New("the disk fails") }
+func (unreadable) Value(storekey.Profile) ([]byte, error) { return nil, errors.New("the disk fails") }
 
 func TestANewDeviceGetsTheMarksWhileTheStoreCannotBeRead(t *testing.T) {
 	values := memory{}

@@ -9,11 +9,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
+// valueSeen names the profile value that holds the times when other devices were last online.
+var valueSeen = storekey.NewProfile("last seen", storekey.NotInBackup, storekey.KeptOnRestore)
+
 const (
-	// valueSeen names the profile value that holds the times when other devices were last online.
-	valueSeen = "last seen"
 	// seenSaveInterval is how often the times are persisted, in milliseconds, which bounds what a crash loses.
 	seenSaveInterval = 5 * 60_000
 	// maxSeen limits the devices remembered; the most recently seen are retained.

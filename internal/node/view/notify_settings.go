@@ -6,10 +6,11 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // valueNotifying names the profile value that holds the notification settings.
-const valueNotifying = "notifications"
+var valueNotifying = storekey.NewProfile("notifications", storekey.InExport|storekey.InBackup, storekey.KeptOnRestore)
 
 // notifyConfig holds this device's notification settings. It is safe for concurrent use.
 type notifyConfig struct {

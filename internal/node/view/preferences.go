@@ -15,6 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature/preferences"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 const eventPrefs = "desk"
@@ -33,8 +34,8 @@ type chatPrefs struct {
 	published []byte // the JSON last published to the UI; nil before the first view
 }
 
-// prefsName returns the key under which the profile stores a chat's preferences.
-func prefsName(id demes.ChatID) string { return "desk " + id.String() }
+// PrefsValue holds a chat's preferences. A backup leaves out the stars of messages that it lacks.
+var PrefsValue = storekey.NewPerChat("desk ", storekey.InBackup)
 
 // openPrefs loads a chat's preferences. On failure, loading is retried whenever the chat's UI state is rebuilt,
 // and the UI shows the error.
@@ -49,7 +50,7 @@ func (d *chatPrefs) load() error {
 	if d.loaded {
 		return nil
 	}
-	err := readValue(d.cfg.Store, d.cfg.Log, prefsName(d.id), &d.stored)
+	err := readValue(d.cfg.Store, d.cfg.Log, PrefsValue.Of(d.id), &d.stored)
 	d.loaded = err == nil
 	d.setCached(d.stored.Stamped(preferences.StampOf(d.cfg.Me.Device, 0)))
 	return err
@@ -71,7 +72,7 @@ func (d *chatPrefs) save(next preferences.Preferences) error {
 	if err != nil {
 		return fmt.Errorf("encode desk: %w", err)
 	}
-	if err := d.cfg.Store.SetValue(prefsName(d.id), raw); err != nil {
+	if err := d.cfg.Store.SetValue(PrefsValue.Of(d.id), raw); err != nil {
 		return err
 	}
 	d.setCached(next)

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // readRetryDelay is the delay before rebuilding a view after a store read error, in milliseconds.
@@ -20,7 +21,7 @@ const eventReset = "reset"
 // readValue decodes the JSON stored under name in the profile's key-value store. A corrupt value is logged and
 // treated as empty, since a retry would not help. Other errors are returned: the value may still be intact and
 // must not be overwritten.
-func readValue(store Store, log *slog.Logger, name string, into any) error {
+func readValue(store Store, log *slog.Logger, name storekey.Profile, into any) error {
 	raw, err := store.Value(name)
 	if err != nil && !isDamage(err) {
 		return err

@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/internal/p2p/dht"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
+// valueNodes is the profile key under which the known DHT nodes are stored. The value is nodesVersion, an
+// eight-byte hash of the bootstrap nodes, and the output of dht.Client.MarshalNodes.
+var valueNodes = storekey.NewProfile("dht nodes", storekey.NotInBackup, storekey.KeptOnRestore)
+
 const (
-	// valueNodes is the profile key under which the known DHT nodes are stored. The value is nodesVersion, an
-	// eight-byte hash of the bootstrap nodes, and the output of dht.Client.MarshalNodes.
-	valueNodes   = "dht nodes"
 	nodesVersion = 1
 	// minSaveInterval is the minimum time between two writes of the known nodes.
 	minSaveInterval = 10 * time.Minute
@@ -29,8 +31,8 @@ const (
 // Values persists small named values across restarts.
 type Values interface {
 	// Value returns the stored value, or nil if there is none.
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 }
 
 // resolve resolves HOST:PORT bootstrap nodes to IPv4 addresses. The lookups run concurrently, so that a slow one

@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/dht"
 	"github.com/demes-chat/demes/internal/p2p/dht/dhttest"
 	"github.com/demes-chat/demes/internal/p2p/dht/krpc"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -85,13 +86,13 @@ func TestRecordsAreWhereReleasesLookForThem(t *testing.T) {
 // values is a profile in memory.
 type values struct{ sync.Map }
 
-func (v *values) Value(name string) ([]byte, error) {
+func (v *values) Value(name storekey.Profile) ([]byte, error) {
 	kept, _ := v.Load(name)
 	data, _ := kept.([]byte)
 	return data, nil
 }
 
-func (v *values) SetValue(name string, data []byte) error {
+func (v *values) SetValue(name storekey.Profile, data []byte) error {
 	v.Store(name, data)
 	return nil
 }

@@ -18,8 +18,12 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/discovery"
 	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
+
+// valueLinks is the profile key under which the latest invite links are stored as JSON, at most maxInviteLinks.
+var valueLinks = storekey.NewProfile("invite addresses", storekey.NotInBackup, storekey.KeptOnRestore)
 
 const (
 	// joinSearchDelay is how long a join tries its known addresses before the DHT is used.
@@ -45,8 +49,6 @@ const (
 	guestWindow = 10 * time.Minute
 	// mappingTimeout is how long the creation of an invite link waits for a port mapping.
 	mappingTimeout = 4 * time.Second
-	// valueLinks is the profile key under which the latest invite links are stored as JSON, at most maxInviteLinks.
-	valueLinks     = "invite addresses"
 	maxInviteLinks = 4 * maxInvites
 )
 

@@ -7,23 +7,22 @@ import (
 	"sync/atomic"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/netsettings"
+	"github.com/demes-chat/demes/internal/storekey"
 )
-
-// valueSettings is the profile key under which the user's choice is stored: a demes.NetworkChange as JSON.
-const valueSettings = "network settings"
 
 // Values persists small named values across restarts.
 type Values interface {
 	// Value returns the stored value, or nil if there is none.
-	Value(name string) ([]byte, error)
-	SetValue(name string, data []byte) error
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
 }
 
 // NoValues is a Values that persists nothing.
 type NoValues struct{}
 
-func (NoValues) Value(string) ([]byte, error)  { return nil, nil }
-func (NoValues) SetValue(string, []byte) error { return nil }
+func (NoValues) Value(storekey.Profile) ([]byte, error)  { return nil, nil }
+func (NoValues) SetValue(storekey.Profile, []byte) error { return nil }
 
 // Settings holds whether the DHT and port mapping are enabled: the user's choice, unless a flag disables them.
 type Settings struct {
@@ -39,7 +38,7 @@ type Settings struct {
 func OpenSettings(values Values, hasDHT, mayMapPorts bool) *Settings {
 	s := &Settings{values: values, dhtFixed: !hasDHT, portFixed: !mayMapPorts}
 	var chosen demes.NetworkChange
-	raw, err := s.values.Value(valueSettings)
+	raw, err := s.values.Value(netsettings.Key)
 	if err == nil && (raw == nil || json.Unmarshal(raw, &chosen) == nil) {
 		s.dht.Store(chosen.DHT == nil || *chosen.DHT)
 		s.port.Store(chosen.PortMapping == nil || *chosen.PortMapping)
@@ -76,7 +75,7 @@ func (s *Settings) Change(c demes.NetworkChange) error {
 		c.PortMapping = new(s.port.Load())
 	}
 	raw, _ := json.Marshal(c) // never fails
-	if err := s.values.SetValue(valueSettings, raw); err != nil {
+	if err := s.values.SetValue(netsettings.Key, raw); err != nil {
 		return fmt.Errorf("keep network settings: %w", err)
 	}
 	s.dht.Store(*c.DHT)

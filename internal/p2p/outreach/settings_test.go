@@ -6,18 +6,20 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/p2p/netsettings"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // values is a profile in memory.
 type values struct{ sync.Map }
 
-func (v *values) Value(name string) ([]byte, error) {
+func (v *values) Value(name storekey.Profile) ([]byte, error) {
 	kept, _ := v.Load(name)
 	data, _ := kept.([]byte)
 	return data, nil
 }
 
-func (v *values) SetValue(name string, data []byte) error {
+func (v *values) SetValue(name storekey.Profile, data []byte) error {
 	v.Store(name, data)
 	return nil
 }
@@ -40,6 +42,6 @@ func TestSettingsAreKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	want("the DHT was turned off", free, demes.NetworkSettings{PortMapping: true})
-	_ = kept.SetValue(valueSettings, []byte(`{"dht":fa`))
+	_ = kept.SetValue(netsettings.Key, []byte(`{"dht":fa`))
 	want("damaged", free, demes.NetworkSettings{})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // ring is a keychain in memory.
@@ -68,7 +69,7 @@ func keyed(t *testing.T, source keystore.KeySource) (dir string, s *store.Store)
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() })
-	if err := s.SetValue("test-value", []byte("here")); err != nil {
+	if err := s.SetValue(storekey.StoredProfile("test-value"), []byte("here")); err != nil {
 		t.Fatal(err)
 	}
 	return dir, s
@@ -82,7 +83,7 @@ func wantOpens(t *testing.T, dir string, source keystore.KeySource) *store.Store
 		t.Fatalf("open with %T: %v", source, err)
 	}
 	t.Cleanup(func() { _ = s.Close() })
-	if mark, err := s.Value("test-value"); err != nil || string(mark) != "here" {
+	if mark, err := s.Value(storekey.StoredProfile("test-value")); err != nil || string(mark) != "here" {
 		t.Fatalf("the profile holds %q, %v", mark, err)
 	}
 	return s
@@ -193,7 +194,7 @@ func TestPassphraseComesAndGoes(t *testing.T) {
 			if len(r.held) != 0 {
 				t.Error("the keychain still holds the key")
 			}
-			if err := s.SetValue("other", []byte("x")); err != nil {
+			if err := s.SetValue(storekey.StoredProfile("other"), []byte("x")); err != nil {
 				t.Errorf("the store does not go on: %v", err)
 			}
 			closeStore(t, s)

@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/platform/datadir"
 	"github.com/demes-chat/demes/internal/store"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 const (
@@ -139,7 +140,7 @@ func (s Store) Commit(batches []*journal.Batch) error {
 }
 
 // SetValue retries on a full disk.
-func (s Store) SetValue(name string, data []byte) error {
+func (s Store) SetValue(name storekey.Profile, data []byte) error {
 	return s.reserve.try(func() error { return s.Store.SetValue(name, data) })
 }
 

@@ -1,0 +1,13 @@
+package history
+
+import "github.com/demes-chat/demes/internal/storekey"
+
+// Keys of the stored values.
+var (
+	// where the history ends, while it is being fetched
+	ValueTarget = storekey.NewChat("history", storekey.InBackup, storekey.KeptOnRejoin)
+	// the progress, which refers to entries that a backup lacks
+	ValueProven = storekey.NewChat("history.proven", storekey.NotInBackup, storekey.KeptOnRejoin)
+	ValueState  = storekey.NewChat("history.fold", storekey.NotInBackup, storekey.KeptOnRejoin)
+	ValueTree   = storekey.NewChat("history.tree", storekey.NotInBackup, storekey.KeptOnRejoin)
+)
