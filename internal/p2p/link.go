@@ -2,16 +2,11 @@ package p2p
 
 import (
 	"context"
-	"encoding/binary"
-	"errors"
-	"fmt"
-	"io"
 	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
-	"github.com/multiformats/go-multistream"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/inspect/traffic"
@@ -19,8 +14,6 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/faults"
 	"github.com/demes-chat/demes/internal/p2p/framing"
 	"github.com/demes-chat/demes/internal/p2p/libhost"
-	"github.com/demes-chat/demes/internal/platform/timing"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // The protocols between members (spec/wire.md#links).
@@ -29,20 +22,8 @@ const (
 	beatsProtocol  protocol.ID = "/demes/beats/1"
 )
 
-const (
-
-	// minOpenFramesDelay is the initial backoff for opening a frame stream to a device that does not know this one
-	// yet. It doubles, because every member retries each device that is just joining.
-	minOpenFramesDelay = 100 * time.Millisecond
-	// lingerTime is how long a retired link stays open, so that data in flight arrives.
-	lingerTime = 5 * time.Second
-	// A frame stream opens with a greeting: the sender's session (a random number chosen at process start, so a
-	// different one means a restart) and the sender's serial number for the link. The start message follows when the
-	// sender begins to use the link. It holds the serial number of the previous link, which must drain first, or 0 if
-	// there is none.
-	sessionBytes = 8
-	serialBytes  = 8
-)
+// lingerTime is how long a retired link stays open, so that data in flight arrives.
+const lingerTime = 5 * time.Second
 
 // link is one connection to a peer with its streams: frames and heartbeats in both directions. Its goroutines are
 // run (setup, then writing frames), the frame reader, and two for heartbeats; all end when the link is closed.
@@ -223,267 +204,11 @@ func (l *link) remoteSession() uint64 {
 	return l.session
 }
 
-// open performs the link's handshake and returns the outgoing frame stream. It sends a header that identifies this
-// process and the link, opens the heartbeat stream if this side dialled, and waits for the peer's frame stream.
-func (l *link) open() (network.Stream, error) {
-	ctx, cancel := context.WithTimeout(l.pair.t.ctx, framing.SetupTimeout)
-	defer cancel()
-	stream, err := l.openFrames(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("open frame stream: %w", err)
-	}
-	head := binary.BigEndian.AppendUint64(nil, l.pair.t.session)
-	head = binary.BigEndian.AppendUint64(head, l.serial)
-	if _, err := stream.Write(head); err != nil {
-		return nil, fmt.Errorf("open frame stream: %w", err)
-	}
-	if l.dialled {
-		beats, err := framing.OpenStream(ctx, l.conn, beatsProtocol)
-		if err != nil {
-			return nil, fmt.Errorf("open beat stream: %w", err)
-		}
-		l.pair.t.spawn(func() { l.beats.serve(beats) })
-	}
-	select {
-	case <-l.arrived:
-		return stream, nil
-	case <-l.closed:
-		return nil, errors.New("closed while it was set up")
-	case <-ctx.Done():
-		return nil, errors.New("the other side opened no frame stream")
-	}
-}
-
-// framesBackoff spaces the attempts to open the stream of frames.
-var framesBackoff = timing.Backoff[time.Duration]{Min: minOpenFramesDelay, Max: timing.Unbounded}
-
-// openFrames opens the link's outgoing frame stream, and retries with backoff while the peer rejects the protocol.
-// A peer rejects it until it learns that both devices share a chat. The connection must stay open meanwhile,
-// because the peer's join request may be using it.
-func (l *link) openFrames(ctx context.Context) (network.Stream, error) {
-	arrived := l.arrived
-	for wait := framesBackoff.Min; ; wait = framesBackoff.Next(wait) {
-		stream, err := framing.OpenStream(ctx, l.conn, framesProtocol)
-		if unknown := (multistream.ErrNotSupported[protocol.ID]{}); !errors.As(err, &unknown) {
-			return stream, err
-		}
-		select {
-		case <-time.After(wait):
-		case <-arrived: // the peer has accepted this device as a member
-			arrived = nil
-		case <-l.closed:
-			return nil, errors.New("closed while it was set up")
-		case <-ctx.Done():
-			return nil, err
-		}
-	}
-}
-
-// writeLoop writes queued frames to the stream until the link closes. It returns nil only after a graceful
-// shutdown that has drained the queue.
-func (l *link) writeLoop(stream network.Stream) error {
-	out := framing.NewWriter(stream)
-	defer func() { _ = out.Flush() }()
-	started := false // the first message is the start message, not a frame
-	for {
-		item, ok, over := l.queue.Pop()
-		if !ok {
-			if err := out.Flush(); err != nil || over {
-				return err
-			}
-			select {
-			case <-l.closed:
-				return errors.New("closed")
-			case <-l.queue.Signal:
-			}
-			continue
-		}
-		if err := l.awaitFaultDelay(item.Due, out); err != nil {
-			return err
-		}
-		if started {
-			l.tapMessage(traffic.Out, traffic.Frame, item.Frame)
-		}
-		started = true
-		if err := out.Put(item.Frame); err != nil {
-			return err
-		}
-	}
-}
-
-// awaitFaultDelay simulates network faults by delaying an outgoing frame. It blocks until the given time, and for
-// as long as a simulated disconnection lasts. It flushes the writer before it waits.
-func (l *link) awaitFaultDelay(due time.Time, out *framing.Writer) error {
-	faults, device := l.pair.t.faults, l.pair.device
-	if fault, _ := faults.Of(device); !fault.Cut && due.IsZero() {
-		return nil
-	}
-	if err := out.Flush(); err != nil {
-		return err
-	}
-	if !faults.Wait(device, due, l.closed) {
-		return errors.New("closed")
-	}
-	return nil
-}
-
 // retire begins a graceful shutdown of the link by closing its send queue. The writer drains the queue and then
 // closes the stream. pair.mu must be held.
 func (l *link) retire() {
 	l.retired = true
 	l.queue.Finish()
-}
-
-// readLoop reads the peer's frame stream and delivers its frames to the Handler until the stream or the link ends.
-func (l *link) readLoop(stream network.Stream) {
-	p := l.pair
-	if !l.claimInbound() {
-		_ = stream.Reset()
-		l.close("second frame stream")
-		return
-	}
-	in := framing.NewReader(stream, wire.MaxFrame)
-	if err := l.readGreeting(in); err != nil {
-		l.close("greeting: " + err.Error())
-		return
-	}
-	close(l.arrived)
-	select {
-	case <-l.up:
-	case <-l.closed:
-		return
-	}
-	if err := l.awaitPredecessor(in); err != nil {
-		l.handleReadEnd(err)
-		return
-	}
-	for {
-		frame, err := in.Next(time.Time{})
-		if err != nil {
-			l.handleReadEnd(err)
-			return
-		}
-		l.sleepStream.received.Add(1)
-		fault, _ := p.t.faults.Of(p.device)
-		if faults.Lost(fault) {
-			continue
-		}
-		l.inDelay.Submit(len(frame)+framing.FrameCost, fault, p.t.spawn, func() {
-			l.tapMessage(traffic.In, traffic.Frame, frame)
-			p.notify(func(h Handler) { h.Frame(p.device, frame) })
-		})
-		if l.isDead() {
-			return
-		}
-	}
-}
-
-// claimInbound records that the peer has opened its frame stream on this link. It returns false if the peer had
-// already opened one.
-func (l *link) claimInbound() bool {
-	l.pair.mu.Lock()
-	defer l.pair.mu.Unlock()
-	if l.inbound {
-		return false
-	}
-	l.inbound = true
-	return true
-}
-
-// readGreeting reads the header of the peer's frame stream: a random id of the peer's process, and the link's
-// serial number. It closes any links with a different process id, since the peer has then restarted.
-func (l *link) readGreeting(in *framing.Reader) error {
-	var head [sessionBytes + serialBytes]byte
-	if err := in.ReadRaw(head[:], time.Now().Add(framing.SetupTimeout)); err != nil {
-		return err
-	}
-	session := binary.BigEndian.Uint64(head[:])
-	p := l.pair
-	p.mu.Lock()
-	l.session, l.remote = session, binary.BigEndian.Uint64(head[sessionBytes:])
-	var stale []*link
-	for _, other := range p.links {
-		otherSession := other.session != 0 && other.session != session
-		if other != l && other.inbound && otherSession {
-			stale = append(stale, other)
-		}
-	}
-	p.mu.Unlock()
-	close(l.greeted)
-	for _, other := range stale {
-		other.close("its process was started anew")
-	}
-	return nil
-}
-
-// handleReadEnd shuts the link down after the peer's frame stream has ended with err. If err is io.EOF, it waits
-// until the received frames are delivered, and then switches to another link. Any other error closes the link at
-// once.
-func (l *link) handleReadEnd(err error) {
-	l.inDelay.Submit(0, wire.Fault{}, l.pair.t.spawn, func() { l.overOnce.Do(func() { close(l.over) }) })
-	if !errors.Is(err, io.EOF) {
-		l.close("read: " + err.Error())
-		return
-	}
-	select {
-	case <-l.over:
-	case <-l.closed:
-		return
-	}
-	l.pair.mu.Lock()
-	l.ended = true
-	l.pair.mu.Unlock()
-	l.pair.selectActive()
-}
-
-// awaitPredecessor blocks until all frames from the peer's previous link have been delivered, so that frames stay
-// in order when the peer switches links. It waits for at most switchTimeout.
-func (l *link) awaitPredecessor(in *framing.Reader) error {
-	// The first message on a link holds the serial number of the peer's previous link.
-	first, err := in.Next(time.Time{})
-	if err != nil {
-		return err
-	}
-	if len(first) != serialBytes {
-		return errors.New("no start")
-	}
-	serial := binary.BigEndian.Uint64(first)
-	l.pair.handleStart(l, serial)
-	timer := time.NewTimer(switchTimeout)
-	defer timer.Stop()
-	before, unknown := l.pair.linkBefore(l, serial)
-	for before == nil && unknown != nil {
-		select {
-		case <-unknown.greeted:
-		case <-unknown.closed:
-		case <-l.closed:
-			return nil
-		case <-timer.C:
-			return nil
-		}
-		before, unknown = l.pair.linkBefore(l, serial)
-	}
-	if before == nil {
-		return nil
-	}
-	select {
-	case <-before.over:
-	case <-before.closed:
-	case <-l.closed:
-	case <-timer.C:
-		before.close("its frames did not end")
-	}
-	return nil
-}
-
-// queueStart queues the link's first message, which tells the peer that this link replaces the previous one. Pass
-// nil if there was no previous link. pair.mu must be held.
-func (l *link) queueStart(previous *link) {
-	var serial uint64
-	if previous != nil {
-		serial = previous.serial
-	}
-	l.queue.Push(binary.BigEndian.AppendUint64(nil, serial), time.Time{})
 }
 
 // linkOf returns the link of a connection, creating and starting it if necessary. It returns nil if the device is

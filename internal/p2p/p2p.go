@@ -20,11 +20,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
-	"maps"
 	"net/netip"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -47,83 +44,11 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/nat"
 	"github.com/demes-chat/demes/internal/p2p/outreach"
 	"github.com/demes-chat/demes/internal/p2p/packets"
-	"github.com/demes-chat/demes/internal/p2p/pipe"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // drainTimeout is how long Close waits for queued frames to arrive.
 const drainTimeout = 500 * time.Millisecond
-
-// Handler receives the callbacks of a Transport. Calls about one device are serialized and in order; they must not
-// block for long, and must not call Close. There are no calls after Close has returned.
-type Handler interface {
-	// Connected reports that frames can be sent to a device, with the addresses at which it can be dialled.
-	Connected(device demes.DeviceID, addresses []string)
-	// Found reports the addresses that a connected device has advertised, best first.
-	Found(device demes.DeviceID, addresses []string)
-	// Disconnected reports that the link to a device has ended. Frames in flight may be lost.
-	Disconnected(device demes.DeviceID)
-	// AwaitDial returns when a disconnected device may be dialled, or with an error when the context ends. It may block
-	// until then, and run concurrently with other calls about the device.
-	AwaitDial(ctx context.Context, device demes.DeviceID) error
-	// Reached reports that a dial to a device succeeded. No link follows if the device rejects this node. It may run
-	// concurrently with other calls about the device.
-	Reached(device demes.DeviceID)
-	// Foreign reports that no link to a device can be set up, because its release uses an incompatible protocol
-	// version. It may run concurrently with other calls about the device.
-	Foreign(device demes.DeviceID, release demes.Release)
-	// Unreachable reports that the result of IsUnreachable may have changed for a device. It may run concurrently with
-	// other calls about the device.
-	Unreachable(device demes.DeviceID)
-	// Frame delivers a received frame. The Handler takes ownership of the slice.
-	Frame(from demes.DeviceID, frame []byte)
-	// Beat delivers a received heartbeat: the heartbeat interval, and the sender's list of chat hosts (the last full
-	// list if the heartbeat carried none).
-	Beat(from demes.DeviceID, intervalMs uint32, hosting []*wire.Hosting)
-	// Delay reports one round-trip time sample, or one lost heartbeat.
-	Delay(to demes.DeviceID, rttMs float64, lost, relayed bool)
-	// HandleJoin returns the response to a join protocol request. It may block until the context ends. A nil response
-	// resets the requester's stream.
-	HandleJoin(ctx context.Context, from demes.DeviceID, address string, ask []byte) []byte
-	// Files serves a stream of the file protocol, and closes it.
-	Files(from demes.DeviceID, stream wire.Stream)
-	// Packet delivers a packet of a call. The Handler takes ownership of the slice. It may run concurrently with other
-	// calls about the device.
-	Packet(from demes.DeviceID, packet []byte)
-}
-
-// Config configures a Transport.
-type Config struct {
-	Key     ed25519.PrivateKey // of this device
-	Port    int                // for UDP and TCP; 0 picks a free port, which the caller should persist (see Transport.Port)
-	Handler Handler
-	Log     *slog.Logger // nil: slog.Default
-
-	// Loopback restricts the node to this machine: no LAN, no port mapping, no hole punching.
-	Loopback bool
-	// DHT lists the bootstrap nodes of the BitTorrent DHT, as HOST:PORT. The DHT is used to find members whose
-	// addresses have changed; an empty list disables it.
-	DHT []string
-	// NoPortMapping disables port mapping at the router, regardless of the settings.
-	NoPortMapping bool
-	// Values persists the settings and the known DHT nodes; nil persists nothing.
-	Values outreach.Values
-	// Public is the HOST or HOST:PORT at which this node is publicly reachable, according to its user. It implies
-	// Reachable.
-	Public string
-	// Reachable declares that this node is publicly reachable (a public address or a forwarded port). It then relays
-	// for members without waiting for a successful probe.
-	Reachable bool
-	// Pipes, if not nil, makes this node a server: it accepts browsers there, and relays for members.
-	Pipes *pipe.Listener
-	// Browser restricts the node to dialling servers, and circuits through them. It opens no port.
-	Browser bool
-
-	// KeyLog, if not nil, receives the keys of all connections in the NSS key log format.
-	KeyLog io.Writer
-	// Tap, if not nil, observes all sent and received messages.
-	Tap *traffic.Tap
-}
 
 // Transport is a running libp2p node that maintains a link to each of its peers.
 type Transport struct {
@@ -328,103 +253,6 @@ func (t *Transport) isCut(id peer.ID) bool {
 	return hasFault || t.isPaused.Load()
 }
 
-// SetPeers replaces the set of devices to which the transport stays connected. The map gives each device's known
-// addresses, as host:port or multiaddresses, at most wire.MaxAddresses. Each device is dialled until it is
-// connected. Devices outside the set can only send join requests, and devices dropped from the set are
-// disconnected soon.
-func (t *Transport) SetPeers(peers map[demes.DeviceID][]string) {
-	ids := make(map[peer.ID]struct{}, len(peers))
-	t.mu.Lock()
-	if t.closed {
-		t.mu.Unlock()
-		return
-	}
-	t.peerCount.Store(int64(len(peers)))
-	var added, gone, better []*pair
-	for device, texts := range peers {
-		id, err := libhost.PeerID(device)
-		if err != nil || device == t.self {
-			continue
-		}
-		ids[id] = struct{}{}
-		p := t.pairs[device]
-		if p == nil {
-			p = newPair(t, device, id)
-			t.pairs[device] = p
-			added = append(added, p)
-		}
-		p.isBrowser.Store(wire.IsBrowser(texts))
-		if p.dialer.setKnownAddresses(texts) {
-			better = append(better, p)
-		}
-	}
-	for device, p := range t.pairs {
-		if _, ok := ids[p.id]; !ok {
-			delete(t.pairs, device)
-			gone = append(gone, p)
-		}
-	}
-	t.gater.SetMembers(ids)
-	t.mu.Unlock()
-	for _, p := range gone {
-		t.closePair(p)
-	}
-	for _, p := range added {
-		t.host.ConnManager().Protect(p.id, "demes")
-		for _, conn := range t.swarm.ConnsToPeer(p.id) {
-			t.linkOf(conn)
-		}
-		t.spawn(p.dialer.run)
-	}
-	for _, p := range better {
-		p.dialer.redial()
-	}
-	t.sleep.scheduleReconcile()
-}
-
-// closePair closes the connections to a device that has been removed from the peers, and deletes its addresses.
-func (t *Transport) closePair(p *pair) {
-	p.remove("no peer any more")
-	t.beatIntervals.Delete(p.device)
-	t.spawn(func() {
-		_ = t.swarm.ClosePeer(p.id)
-		t.host.ConnManager().Unprotect(p.id, "demes")
-		t.host.Peerstore().RemovePeer(p.id)
-		t.host.Peerstore().ClearAddrs(p.id)
-	})
-}
-
-// Send queues a frame for a connected device, and takes ownership of it. Frames are delivered in order and at most
-// once, and are dropped when the connection ends. It returns false if the device is not connected, its queue is
-// full (wire.MaxQueue bytes), or the frame exceeds wire.MaxFrame.
-func (t *Transport) Send(to demes.DeviceID, frame []byte) bool {
-	p := t.pairOf(to)
-	return p != nil && p.send(frame)
-}
-
-// pairOf returns the connection state for a device, or nil if the device is not a peer.
-func (t *Transport) pairOf(device demes.DeviceID) *pair {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.pairs[device]
-}
-
-// pairByPeerID returns the connection state for a libp2p peer id, or nil if the device is not a peer.
-func (t *Transport) pairByPeerID(id peer.ID) *pair {
-	device, err := libhost.DeviceOf(id)
-	if err != nil {
-		return nil
-	}
-	return t.pairOf(device)
-}
-
-// allPairs returns the connection state of every peer, in no particular order.
-func (t *Transport) allPairs() []*pair {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return slices.AppendSeq(make([]*pair, 0, len(t.pairs)), maps.Values(t.pairs))
-}
-
 // SetRendezvous sets the mDNS service names under which this node announces itself on the local network. There is
 // one name per chat, of at most 15 letters and digits, and only the chat's members can derive it. If there are
 // many, they are rotated.
@@ -507,31 +335,4 @@ func (t *Transport) beginWork() bool {
 	}
 	t.work.Add(1)
 	return true
-}
-
-// Queued returns the total number of bytes in the send queues of all links.
-func (t *Transport) Queued() (bytes int) {
-	for _, p := range t.allPairs() {
-		p.mu.Lock()
-		for _, l := range p.links {
-			bytes += l.queue.Size()
-		}
-		p.mu.Unlock()
-	}
-	return bytes
-}
-
-// mayMapPorts reports whether the configuration allows port mapping at the router.
-func (cfg Config) mayMapPorts() bool {
-	knownReachable := cfg.Reachable || cfg.Public != ""
-	hasRouter := !cfg.Loopback && !cfg.Browser
-	return hasRouter && !cfg.NoPortMapping && !knownReachable
-}
-
-// choosePort returns the port on which the node is to listen, or 0 for a browser.
-func (cfg Config) choosePort() (int, error) {
-	if cfg.Browser || !address.HasSockets {
-		return 0, nil
-	}
-	return libhost.FreePort(cfg.Port, cfg.Loopback)
 }
