@@ -75,7 +75,7 @@ func (cs *chats) send(ctx context.Context, id demes.ChatID, key string, write fu
 // persisted. If the idempotency key was used before, it returns that earlier message instead. It blocks briefly if
 // the user sends faster than the other members can receive.
 func (r *runner) write(ctx context.Context, key string, write func(*chat.Chat, demes.Now) (demes.EventID, error)) (demes.MessageView, error) {
-	defer r.awaitBackpressure(ctx)
+	defer r.backpressure.wait(ctx)
 	var sent demes.EventID // only the chat's goroutine uses it
 	return submitToRunner(ctx, r, func(c *chat.Chat, now demes.Now) (err error) {
 		if seq, known := r.keys.find(key); known {
