@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/demes-chat/demes/internal/project"
 )
 
 // choose returns those of all that a list with commas names, or all if it is empty.
@@ -38,7 +40,7 @@ var threeNumbers = regexp.MustCompile(`^v?((0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\
 func parseVersion(text string) (string, error) {
 	parts := threeNumbers.FindStringSubmatch(text)
 	if parts == nil {
-		return "", fmt.Errorf("the version %q is not three numbers, such as %s", text, nextVersion)
+		return "", fmt.Errorf("the version %q is not three numbers, such as %s", text, project.NextVersion)
 	}
 	for i, bits := range []int{8, 8, 16} {
 		if _, err := strconv.ParseUint(parts[2+i], 10, bits); err != nil {

@@ -19,10 +19,9 @@ import (
 	"regexp"
 	"strings"
 	"syscall"
-)
 
-// nextVersion is the version that this source is released as.
-const nextVersion = "0.1.0"
+	"github.com/demes-chat/demes/internal/project"
+)
 
 var repository = regexp.MustCompile(`^https://github\.com/[A-Za-z0-9-]+/[\w.-]+$`)
 
@@ -61,7 +60,7 @@ func parseOptions(args []string, help io.Writer) (opts options, err error) {
 	flags := flag.NewFlagSet("go run ./release", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	flags.StringVar(&opts.out, "out", "dist", "write the release to `FOLDER`, in place of an earlier one")
-	flags.StringVar(&opts.version, "version", nextVersion, "the release's `VERSION`")
+	flags.StringVar(&opts.version, "version", project.NextVersion, "the release's `VERSION`")
 	flags.StringVar(&opts.home, "home", "", "the GitHub repository at `URL` publishes this release; without it, DeMes links to no download page")
 	flags.StringVar(&opts.web, "web", "", "build only the browser app, as static files in `FOLDER`")
 	flags.StringVar(&opts.webApp, "web-app", "", "the browser app is published at `URL`, which the programs' invitations then name")

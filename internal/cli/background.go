@@ -92,11 +92,12 @@ func (p *program) replaces(ctx context.Context, node *client.Client) bool {
 	return state.Background
 }
 
-// isNewer reports whether a version is later than another. One such as "development" is neither
+// isNewer reports whether a version is later than another. One of unknown age, such as devVersion, is neither
 // earlier nor later than any.
 func isNewer(version, other string) bool {
 	a, b := "v"+strings.TrimPrefix(version, "v"), "v"+strings.TrimPrefix(other, "v")
-	return semver.IsValid(a) && semver.IsValid(b) && semver.Compare(a, b) > 0
+	hasAge := func(v string) bool { return semver.IsValid(v) && semver.Prerelease(v) != "-dev" }
+	return hasAge(a) && hasAge(b) && semver.Compare(a, b) > 0
 }
 
 // startNode starts the node in the background, and waits until it answers.

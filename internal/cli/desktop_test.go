@@ -13,7 +13,8 @@ import (
 )
 
 func TestOnlyALaterVersionIsNewer(t *testing.T) {
-	ascending := []string{"v0.0.0-20261201000000-2b75ff3aaaaa", "0.0.0-20261226000000-abcabcabcabc+dirty", "0.1.0", "0.1.1-0.20270101000000-abcabcabcabc", "0.9.0", "0.10.0"}
+	ascending := []string{"v0.0.0-20261201000000-2b75ff3aaaaa", "0.0.0-20261226000000-abcabcabcabc+dirty",
+		"0.1.0-dev.20261227000000-fffabcabcabc", "0.1.0-dev.20261228000000-000123456789", "0.1.0", "0.1.1-0.20270101000000-abcabcabcabc", "0.9.0", "0.10.0"}
 	for i, a := range ascending {
 		for j, b := range ascending {
 			if isNewer(a, b) != (i > j) {
@@ -21,7 +22,7 @@ func TestOnlyALaterVersionIsNewer(t *testing.T) {
 			}
 		}
 	}
-	for _, other := range []string{"0.1.0+dirty", "development-abc", ""} {
+	for _, other := range []string{"0.1.0+dirty", "development-abc", "0.1.0-dev", "0.1.0-dev+abc", ""} {
 		if isNewer("0.1.0", other) || isNewer(other, "0.1.0") {
 			t.Errorf("one of 0.1.0 and %q would replace the other", other)
 		}

@@ -1,5 +1,8 @@
-// Package project knows where this build of DeMes is published.
+// Package project knows the version of this build of DeMes, and where it is published.
 package project
+
+// NextVersion is the version that this source is released as.
+const NextVersion = "0.1.0"
 
 // Home is the GitHub repository that has the releases and the manual, such as
 // "https://github.com/OWNER/NAME". "go run ./release -home" sets it. It is empty in any other
