@@ -3,6 +3,7 @@
 //
 //	go run ./bench                 everything, about two hours; more than one of them is idle
 //	go run ./bench -only failover  what begins with that name
+//	go run ./bench -only headline  the README's figures
 //	go run ./bench -against HEAD~3 beside the program of that commit, with ratios
 //	go run ./bench torture         random faults, and a verdict; see -help
 //	go run ./bench networks        real nodes behind routers; see -help
@@ -113,7 +114,7 @@ func main() {
 		}
 		return
 	}
-	only := flag.String("only", "", "measure only these: names or their beginnings, separated by commas")
+	only := flag.String("only", "", "measure only these: names or their beginnings, separated by commas; headline stands for those in the README")
 	list := flag.Bool("list", false, "list the names")
 	verbose := flag.Bool("v", false, "print every single time")
 	flag.StringVar(&profiles, "profile", "", "write processor profiles of all nodes into this folder")
@@ -139,9 +140,13 @@ var profiles string
 // printTimes makes times print themselves, to see what a percentile hides.
 var printTimes bool
 
+// headline lists the measurements that the README quotes.
+const headline = "delivery,throughput-3,failover-kill,failover-silent,idle-1"
+
 // choose returns the measurements in a list of names. If none has a name, it stands for all that
 // begin with it.
 func choose(list string) (chosen []measurement, err error) {
+	list = strings.ReplaceAll(list, "headline", headline)
 	for name := range strings.SplitSeq(list, ",") {
 		found := slices.DeleteFunc(slices.Clone(measurements), func(m measurement) bool { return !strings.HasPrefix(m.name, name) })
 		if len(found) == 0 {
