@@ -9,7 +9,10 @@ retry() { # a module or a package may be refused once and served a moment later
   "$@"
 }
 
-get_basics() { retry bash .ci/tools basics; }
+# system_packages GROUP installs a group of .ci/tools. The quick run takes the system as it is.
+system_packages() { [ -n "${is_quick:-}" ] || retry bash .ci/tools "$1"; }
+
+get_basics() { system_packages basics; }
 get_tools() { retry bash .ci/tools; }
 get_wine() { need tools; retry bash .ci/wine; }
 get_android() { need tools; retry bash .ci/android; }
@@ -19,7 +22,8 @@ get_collector() { retry go -C test/collector mod download; }
 get_staticcheck() { command -v staticcheck >/dev/null || retry roomy go install honnef.co/go/tools/cmd/staticcheck@v0.8.2; }
 
 get_page() {
-  retry bash .ci/tools page
+  system_packages page
+  command -v npm >/dev/null || { echo "the checks of the page need Node.js 20.19 or newer, with npm"; return 1; }
   printf 'v20.19\n%s\n' "$(node --version)" | sort -CV || { echo "needs Node.js 20.19 or newer, as in Debian 13"; return 1; }
   # Not npm ci: it refuses a lock file without the linter's builds for systems
   # that a registry does not serve.
@@ -34,7 +38,7 @@ get_relay() { # a Nostr relay that others wrote, for relaytest.Real
 }
 
 get_reader() {
-  retry bash .ci/tools page # for Node.js
+  system_packages page # for Node.js
   retry npm install --prefix spec/reader --no-save --ignore-scripts --no-audit --no-fund
 }
 

@@ -94,7 +94,7 @@ step_worlds() {
 }
 
 step_nodes() { # whole nodes in virtual time
-  DEMES_LONG=1 go_test nodes -timeout 120m -count=1 -vet=off ./internal/node/modeltest
+  DEMES_LONG=1 GOGC=400 go_test nodes -timeout 120m -count=1 -vet=off ./internal/node/modeltest
 }
 
 # These wait for real time, so no other test competes with them.
@@ -194,7 +194,7 @@ step_installed() {
 # offline COMMAND… runs a command in a network with only loopback, where that is possible. It
 # gets the signals that tests send, even if this script was started to ignore them.
 offline() {
-  if unshare --net true 2>/dev/null; then
+  if unshare --net ip link set lo up 2>/dev/null; then
     GOPROXY=off unshare --net sh -c 'ip link set lo up && exec "$@"' sh env --default-signal=INT,HUP "$@"
   else
     echo "no network namespace here: the tests can reach the network" >&2

@@ -44,7 +44,7 @@ func TestFriendsWhoNeverMetGoOnTogether(t *testing.T) {
 // TestFriendsWhoNeverMetFindEachOther: Carol joined while Bob was away, and the only laptop that knew both
 // is gone. Bob cannot check what Carol says, so he is asked.
 func TestFriendsWhoNeverMetFindEachOther(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.AndRace(t)
 	for name, goes := range map[string]func(id demes.ChatID, alice, carol *party){
 		"it has left": func(id demes.ChatID, alice, carol *party) { alice.leavesTo(id, carol) },
 		"it is lost": func(id demes.ChatID, alice, carol *party) {

@@ -178,7 +178,7 @@ func (s *sparseChat) visit(r *rand.Rand, users []*sparseUser) {
 }
 
 func TestWhatADeviceHoldsIsShownCountedAndNotifiedOnce(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.AndRace(t)
 	seeds := 1
 	if os.Getenv("DEMES_LONG") != "" {
 		seeds = 6

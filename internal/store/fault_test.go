@@ -273,7 +273,7 @@ const (
 // TestFailingChangesAreReportedAndGoneOnFrom lets one write, truncation or sync
 // after the other fail once.
 func TestFailingChangesAreReportedAndGoneOnFrom(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.AndRace(t)
 	disk := faulty()
 	for code, failing := range map[demes.Code]error{
 		demes.CodeStorage:     syscall.EIO,
@@ -390,7 +390,7 @@ func powerTrial(t *testing.T, random *rand.Rand, lazySync bool) error {
 }
 
 func TestAcknowledgedBatchesSurvivePowerLoss(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.AndRace(t)
 	seed := anySeed()
 	for trial := range trials(80) {
 		random := rand.New(rand.NewPCG(seed, uint64(trial)))

@@ -13,7 +13,7 @@ import (
 )
 
 func TestTheLargestLetterArrivesAndHoldsUpNoOther(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.Only(t)
 	t.Parallel()
 	inWorld(t, 1, func(w *world) {
 		ann, large := w.open(), letters(1, MaxLetter)[0]
@@ -33,7 +33,7 @@ func TestTheLargestLetterArrivesAndHoldsUpNoOther(t *testing.T) {
 }
 
 func TestALargeBoxComesInBatchesAndStallsNoOther(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.Only(t)
 	t.Parallel()
 	inWorld(t, 2, func(w *world) {
 		sent := letters(3*maxWindow/40_000, 40_000)
@@ -58,7 +58,7 @@ func TestALargeBoxComesInBatchesAndStallsNoOther(t *testing.T) {
 }
 
 func TestALargeBoxSurvivesLostConnectionsAndReopening(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.Only(t)
 	t.Parallel()
 	inWorld(t, 1, func(w *world) {
 		sent := letters(2*maxWindow/40_000+20, 40_000)
@@ -89,7 +89,7 @@ func TestALargeBoxSurvivesLostConnectionsAndReopening(t *testing.T) {
 }
 
 func TestNewLettersThatFindNoRoomAreFetchedLater(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.Only(t)
 	t.Parallel()
 	inWorld(t, 1, func(w *world) {
 		b := w.open()
