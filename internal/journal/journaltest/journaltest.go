@@ -245,7 +245,7 @@ func testValues(s *storeTest) {
 	one := &journal.Batch{Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("1")}, {Key: storekey.StoredChat("b"), Data: []byte("2")}}}
 	two := &journal.Batch{Chat: id, Put: []journal.Put{{Key: storekey.StoredChat("a"), Data: []byte("3")}, {Key: storekey.StoredChat("b")}, {Key: storekey.StoredChat("c")}}}
 	s.commit(one, two)
-	s.restarted(func() { s.equal("values", s.load(id).Values, map[string][]byte{"a": []byte("3")}) })
+	s.restarted(func() { s.equal("values", s.load(id).Values, journal.Values{storekey.StoredChat("a"): []byte("3")}) })
 }
 
 func testRelaxed(s *storeTest) {

@@ -82,7 +82,7 @@ func Open(values Values, name string, now demes.Now) (*Profile, error) {
 	if p.seed, err = openAccount(values, len(cert) > 0); err != nil {
 		return nil, err
 	}
-	if p.Key, err = openKey(values, valueDevice); err != nil {
+	if p.Key, err = openKey(values, valueDevice, "device"); err != nil {
 		return nil, err
 	}
 	p.Device = demes.DeviceID(p.Key.Public().(ed25519.PublicKey))
@@ -112,7 +112,7 @@ func openAccount(values Values, certified bool) (seed []byte, err error) {
 	} else if len(device) > 0 && len(account) == 0 {
 		return nil, damagedKeysError("The account is missing.", nil)
 	}
-	key, err := openKey(values, valueAccount)
+	key, err := openKey(values, valueAccount, "account")
 	if err != nil {
 		return nil, err
 	}
@@ -163,8 +163,8 @@ func damagedKeysError(what string, cause error) error {
 }
 
 // openKey loads an Ed25519 key from its stored seed, or generates and persists one if there is none. value is the
-// seed's name in the store.
-func openKey(values Values, value storekey.Profile) (ed25519.PrivateKey, error) {
+// seed's name in the store, and whose names the key in an error.
+func openKey(values Values, value storekey.Profile, whose string) (ed25519.PrivateKey, error) {
 	seed, err := values.Value(value)
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func openKey(values Values, value storekey.Profile) (ed25519.PrivateKey, error) 
 		return ed25519.NewKeyFromSeed(seed), nil
 	}
 	if len(seed) != 0 {
-		return nil, damagedKeysError(fmt.Sprintf("The %s key has %d bytes.", value, len(seed)), nil)
+		return nil, damagedKeysError(fmt.Sprintf("The %s key has %d bytes.", whose, len(seed)), nil)
 	}
 	seed = newSeed()
 	return ed25519.NewKeyFromSeed(seed), values.SetValue(value, seed)
