@@ -60,6 +60,7 @@ var fewSeeds = []uint64{
 	1410171, // a lying host withholds a commit from one member, who then settles messages of its epoch
 	1500116, // mail: a candidate needs a voter that has missed its addition to the council
 	1500386, // mail: a change of the voters elects a host whom the newest record does not name
+	1520012, // mail: a device is told of its removal while its messages wait
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.

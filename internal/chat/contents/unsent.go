@@ -88,3 +88,12 @@ func (as *Aside) showTooLate(v *demes.MessageView, e *demes.Event) {
 		v.Problem = &demes.ProblemView{Code: demes.CodeWrongPhase, Title: "You are no longer in this chat", Detail: "The others do not have this message."}
 	}
 }
+
+// showStranded marks a waiting message as failed if this device has learned of its removal only from a letter. It
+// sends nothing more, and never learns what has settled before the removal.
+func (as *Aside) showStranded(v *demes.MessageView) {
+	if as.facts.Expelled() && v.State == demes.StatePending {
+		v.State = demes.StateFailed
+		v.Problem = &demes.ProblemView{Code: demes.CodeWrongPhase, Title: "You are no longer in this chat", Detail: "The others may not have this message."}
+	}
+}

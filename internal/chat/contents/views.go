@@ -65,6 +65,7 @@ func (vs *Views) Message(entry journal.Entry) demes.MessageView {
 	}
 	if entry.Index == 0 {
 		vs.aside.showTooLate(&v, e)
+		vs.aside.showStranded(&v)
 	}
 	isOwnUndelivered := v.HeldBy <= 1 && v.State != demes.StateFailed && e.ID.Device == vs.facts.Self()
 	v.Mailed = isOwnUndelivered && vs.facts.Mail().IsDone(e.ID.Seq) && !vs.outbox.IsHeld(e.ID.Seq)
@@ -218,6 +219,7 @@ func (vs *Views) outboxMessage(item journal.OutboxItem) demes.MessageView {
 		HeldBy: 1, Members: len(vs.facts.State().Members), Mine: true,
 	}
 	vs.fillContent(&v, e, 0)
+	vs.aside.showStranded(&v)
 	vs.aside.showTooLate(&v, e)
 	return v
 }
