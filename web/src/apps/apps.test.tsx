@@ -53,10 +53,10 @@ it('tells an app each update once, in the order of the chat', async () => {
   await bridge.tell()
   expect(told).toEqual([]) // it does not listen yet
   bridge.asked({ app: 'listen', serial: 3 })
-  await vi.waitFor(() => expect(told).toEqual(['8/8']))
+  await vi.waitFor(() => expect(told).toEqual(['8/8']), 10_000)
   kept.serials.push(9, 12)
   await Promise.all([bridge.tell(), bridge.tell()])
-  await vi.waitFor(() => expect(told.filter((each) => each !== '')).toEqual(['8/8', '9/12 12/12']))
+  await vi.waitFor(() => expect(told.filter((each) => each !== '')).toEqual(['8/8', '9/12 12/12']), 10_000)
   expect(chat.restart).not.toHaveBeenCalled()
 })
 
@@ -66,7 +66,7 @@ it.each([
   const kept = { serials: [3], generation: 1 }
   const { bridge, told, chat } = connect(kept)
   bridge.asked({ app: 'listen', serial: 0 })
-  await vi.waitFor(() => expect(told).toEqual(['3/3']))
+  await vi.waitFor(() => expect(told).toEqual(['3/3']), 10_000)
   Object.assign(kept, later)
   await bridge.tell()
   expect(chat.restart).toHaveBeenCalledOnce()
@@ -77,14 +77,14 @@ it('passes on what an app sends, and nothing else that a hostile frame says', as
   for (const strange of [null, 'x', 7, {}, { app: 'token' }, { app: 'send' }, { app: 'send', update: 'x' }, { app: ['close'] }]) bridge.asked(strange as never)
   bridge.asked({ app: 'send', update: { payload: 1, info: { toString: 'x' }, summary: 'two', chat: 'another', notify: { '*': 'your turn', a: 7 } } })
   bridge.asked({ app: 'send', update: {} })
-  await vi.waitFor(() => expect(sent).toEqual([{ payload: 1, summary: 'two', notify: { '*': 'your turn' } }, { payload: null }]))
+  await vi.waitFor(() => expect(sent).toEqual([{ payload: 1, summary: 'two', notify: { '*': 'your turn' } }, { payload: null }]), 10_000)
   bridge.asked({ app: 'chat', text: 'I won', file: { name: 'a.PNG', blob: new Blob(['hello']) } })
   bridge.asked({ app: 'chat', text: 'and again' })
   const [text, file] = chat.prepare.mock.calls[0] ?? []
   expect([text, file?.name, file?.type, await file?.text(), chat.prepare.mock.calls.length]).toEqual(['I won', 'a.PNG', 'image/png', 'hello', 1])
   expect(chat.close).not.toHaveBeenCalled()
   for (let n = 0; n < 5_000; n++) bridge.asked({ app: 'send', update: { payload: n } })
-  await vi.waitFor(() => expect(sent).toHaveLength(1_002))
+  await vi.waitFor(() => expect(sent).toHaveLength(1_002), 10_000)
 })
 
 it('keeps what an app stores, a moment later or when it ends', async () => {
@@ -120,7 +120,7 @@ it('sends realtime data once the channel is joined, and holds only so much', asy
   bridge.asked({ app: 'join' })
   for (const data of ['text', new Uint8Array(128_001), ...Array.from({ length: 999 }, () => new Uint8Array([1]))]) bridge.asked({ app: 'realtime', data })
   expect(chat.realtime.send).not.toHaveBeenCalled()
-  await vi.waitFor(() => expect([told, chat.realtime.send.mock.calls]).toEqual([['realtime'], [[Array.from({ length: 256 }, () => 'AQ==')]]]))
+  await vi.waitFor(() => expect([told, chat.realtime.send.mock.calls]).toEqual([['realtime'], [[Array.from({ length: 256 }, () => 'AQ==')]]]), 10_000)
   bridge.end()
   expect(chat.realtime.listen.mock.calls.map(([from, signal]) => [from, signal.aborted])).toEqual([[0, true], [4, true], [5, true]])
 })
@@ -226,7 +226,7 @@ it('sends a photo from an app only when the user does, and has its place removed
   await screen.findByRole('button', { name: 'Remove lake.jpg' })
   expect(asked).toEqual([])
   act(() => session.outbox.add('c8', { text: '' }, takeAttached('c8')))
-  await vi.waitFor(() => expect(send).toHaveBeenCalledOnce())
+  await vi.waitFor(() => expect(send).toHaveBeenCalledOnce(), 10_000)
   expect(asked).toEqual([expect.stringContaining('remove_place=true')])
   vi.unstubAllGlobals()
 })

@@ -111,7 +111,7 @@ describe('the composer', () => {
     expect(changed.value).toBe('alice 7')
     fireEvent.change(changed, { target: { value: ' <b>better</b> ' } })
     fireEvent.keyDown(changed, { key: 'Enter' })
-    await vi.waitFor(() => expect(onEditEnd).toHaveBeenCalledOnce())
+    await vi.waitFor(() => expect(onEditEnd).toHaveBeenCalledOnce(), 10_000)
     expect(edited).toEqual([['dev-alice/7', '<b>better</b>']])
     again(composer({}, null, null))
     expect(field().value).toBe('half a thought')

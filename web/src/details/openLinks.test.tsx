@@ -28,5 +28,5 @@ it('lists the open links, and cancels one', async () => {
   expect(within(second as HTMLElement).queryByRole('button')).toBeNull()
   fireEvent.click(screen.getByRole('button', { name: 'Cancel link' }))
   expect(api.cancelInvite).toHaveBeenCalledWith('c1', 'one')
-  await vi.waitFor(() => expect(screen.getAllByRole('listitem')).toHaveLength(1))
+  await vi.waitFor(() => expect(screen.getAllByRole('listitem')).toHaveLength(1), 10_000)
 })

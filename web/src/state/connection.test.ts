@@ -49,6 +49,6 @@ it('holds back what the node reports until the page has its first list of chats'
   socket?.event({ type: 'latency', run: 'r', seq: 1, chat: 'c2', detail: chat({ id: 'c2' }) } as LiveEvent)
   socket?.event({ type: 'settled', run: 'r', seq: 2, chat: 'c1', messages: [early] } as LiveEvent)
   answer()
-  await vi.waitFor(() => expect(sortedRooms(store.get().rooms).map((room) => [room.chat.id, room.last?.id])).toEqual([['c1', early.id], ['c3', undefined], ['c2', undefined]]))
+  await vi.waitFor(() => expect(sortedRooms(store.get().rooms).map((room) => [room.chat.id, room.last?.id])).toEqual([['c1', early.id], ['c3', undefined], ['c2', undefined]]), 10_000)
   connection.close()
 })

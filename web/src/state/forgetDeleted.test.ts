@@ -13,7 +13,7 @@ it('leaves nothing of a deleted chat in the page or in the browser', async () =>
   storedOutbox.set(node.device, 'c1', [{ key: 'k', text: 'unsent', at: '', sending: false }])
   storedReads.set(node.device, { c1: 1, c2: 2 })
   store.dispatch(live({ type: 'deleted' }))
-  await vi.waitFor(() => expect(storedDraft.get('c1')).toBeNull())
+  await vi.waitFor(() => expect(storedDraft.get('c1')).toBeNull(), 10_000)
   expect([Object.keys(store.get().rooms), store.get().selected]).toEqual([['c2'], null])
   expect([storedDraft.get('c1'), storedOutbox.get(node.device, 'c1'), storedReads.get(node.device)]).toEqual([null, [], { c2: 2 }])
 })

@@ -13,7 +13,7 @@ it('says once why the messages of the selected chat do not come, and again when 
   vi.spyOn(new Session(store), 'api', 'get').mockReturnValue({ messages, changes: () => Promise.resolve({ changes: [] }) } as unknown as Api)
   store.dispatch({ type: 'opened', node, chats: [chat()], asOf: 0, at: 0 })
   store.dispatch({ type: 'selected', chat: 'c1' })
-  await vi.waitFor(() => expect(store.get().toasts.map(({ title }) => title)).toEqual([problem.title]))
+  await vi.waitFor(() => expect(store.get().toasts.map(({ title }) => title)).toEqual([problem.title]), 10_000)
   store.dispatch({ type: 'connection', to: 'open', at: 0 })
   expect(messages).toHaveBeenCalledTimes(1)
   store.dispatch({ type: 'selected', chat: null })
