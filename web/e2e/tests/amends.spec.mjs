@@ -34,7 +34,7 @@ async function started(nodes) {
   const alice = member(nodes.urls.alice)
   await until('three members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 3)
   const [{ id }] = (await alice.call('GET', '/chats')).chats
-  await alice.call('POST', `/chats/${id}/start`)
+  await alice.start(id)
   await until('the chat is live', async () => (await member(nodes.urls.bob).call('GET', `/chats/${id}`)).phase === 'live')
   return id
 }

@@ -212,7 +212,7 @@ test('everyday', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) =
   await until('both are in', async () => (await others.alice.call('GET', '/chats')).chats[0]?.members.length === 2)
   const [{ id }] = (await others.alice.call('GET', '/chats')).chats
   await others.alice.call('PATCH', `/chats/${id}`, { title: 'First' }).catch(() => undefined)
-  await others.alice.call('POST', `/chats/${id}/start`)
+  await others.alice.start(id)
   await until('the chat is live', async () => (await others.bob.call('GET', `/chats/${id}`)).phase === 'live')
   await others.alice.call('PATCH', `/chats/${id}`, { title: 'First' })
   await until('it has its title', async () => (await others.bob.call('GET', `/chats/${id}`)).title === 'First')

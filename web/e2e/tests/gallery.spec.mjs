@@ -143,7 +143,7 @@ test('gallery', async ({ browser, nodes, watch, step }) => {
   const [alice, bob] = [member(nodes.urls.alice), member(nodes.urls.bob)]
   await until('two members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 2)
   const [{ id }] = (await alice.call('GET', '/chats')).chats
-  await alice.call('POST', `/chats/${id}/start`)
+  await alice.start(id)
   await until('bob is in', async () => (await bob.call('GET', '/chats')).chats[0]?.phase === 'live')
   const page = await (await browser.newContext({ viewport: WIDE, serviceWorkers: 'block' })).newPage()
   page.setDefaultTimeout(SOON_MS)

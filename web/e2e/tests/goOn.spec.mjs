@@ -19,7 +19,7 @@ test('goOn', async ({ browser, nodes, watch, step }) => {
   const first = member(nodes.urls.alice)
   await until('two members', async () => (await first.call('GET', '/chats')).chats[0]?.members.length === 2)
   const [{ id }] = (await first.call('GET', '/chats')).chats
-  await first.call('POST', `/chats/${id}/start`)
+  await first.start(id)
   const pages = {}
   for (const [name, url] of Object.entries(nodes.urls)) {
     const page = await (await browser.newContext({ viewport: { width: 1100, height: 800 } })).newPage()

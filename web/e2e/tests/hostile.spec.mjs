@@ -74,7 +74,7 @@ async function hostileMember({ browser, nodes, watch, step, problems }) {
   step('hostile: everybody is in')
   await until('three members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 3)
   const [{ id }] = (await alice.call('GET', '/chats')).chats
-  await alice.call('POST', `/chats/${id}/start`)
+  await alice.start(id)
   await until('the chat is live', async () => (await bob.call('GET', `/chats/${id}`)).phase === 'live')
   await page.getByRole('textbox', { name: 'Message', exact: true }).waitFor()
 

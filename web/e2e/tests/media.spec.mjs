@@ -144,7 +144,7 @@ test('media', { tag: ['@firefox', '@resisting'] }, async ({ browser, kind, nodes
   const alice = member(nodes.urls.alice)
   await until('two members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 2)
   const [{ id }] = (await alice.call('GET', '/chats')).chats
-  await alice.call('POST', `/chats/${id}/start`)
+  await alice.start(id)
   /** Waits for the file whose name begins so, other than the one with the id `except`, and returns it with its content. */
   const stored = async (begin, except) => {
     let file

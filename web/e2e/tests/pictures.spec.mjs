@@ -59,7 +59,7 @@ test('pictures', { tag: ['@chromium', '@firefox'] }, async ({ browser, kind, nod
   const alice = member(nodes.urls.alice)
   await until('three members', async () => (await alice.call('GET', '/chats')).chats[0]?.members.length === 3)
   const [{ id }] = (await alice.call('GET', '/chats')).chats
-  await alice.call('POST', `/chats/${id}/start`)
+  await alice.start(id)
   const open = async (name) => {
     const page = await (await browser.newContext({ viewport: { width: 1100, height: 800 } })).newPage()
     page.setDefaultTimeout(SOON_MS)

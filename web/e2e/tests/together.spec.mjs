@@ -133,7 +133,7 @@ test('together', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) =
   const others = Object.fromEntries(Object.entries(nodes.urls).map(([name, url]) => [name, member(url)]))
   await until('both are in', async () => (await others.alice.call('GET', '/chats')).chats[0]?.members.length === 4)
   const [{ id }] = (await others.alice.call('GET', '/chats')).chats
-  await others.alice.call('POST', `/chats/${id}/start`)
+  await others.alice.start(id)
   await until('the chat is live', async () => (await others.bob.call('GET', `/chats/${id}`)).phase === 'live')
   const alice = await open(browser, nodes.urls.alice, 'alice', watch)
   await deciding({ alice, others, id, step })
