@@ -77,7 +77,7 @@ func (f *inviteFlags) addTo(command *cobra.Command) {
 	command.Flags().IntVar(&f.uses, "uses", 0, "let this `NUMBER` of people join")
 	cmdline.SpanFlag(command, &f.expires, "expires", "stop working after this `TIME`, such as 24h or 7d")
 	command.Flags().BoolVar(&f.history, "history", false, "share everybody's earlier messages too")
-	command.Flags().BoolVar(&f.withoutPast, "without-past", false, "share neither imports nor what the founder wrote alone")
+	command.Flags().BoolVar(&f.withoutPast, "without-past", false, "share neither imports nor what the founder wrote alone (not for the first guest)")
 	command.MarkFlagsMutuallyExclusive("history", "without-past")
 	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one keeper join, which stores encrypted messages")
 	command.Flags().BoolVar(&f.message, "message", false, "print the whole invitation, also into a pipe or a file")

@@ -96,7 +96,10 @@ func LeftOut(chat demes.ChatView, size int64) (words string, isForGood bool) {
 	if len(browsers) > 0 {
 		sentences = append(sentences, "It will not reach "+someNames(browsers)+" in a browser.")
 	}
-	if len(others) > 0 {
+	hasKeeper := slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Keeper && m.Online })
+	if len(others) > 0 && hasKeeper {
+		sentences = append(sentences, "It reaches "+someNames(others)+" through the keeper, once that has it.")
+	} else if len(others) > 0 {
 		sentences = append(sentences, "It reaches "+someNames(others)+" only when you can connect.")
 	}
 	return strings.Join(sentences, " "), len(browsers) > 0

@@ -32,11 +32,14 @@ export function LeftOut({ chat, size, among, lacksCopy = false }: LeftOutProps) 
   const browsers = left.filter(isMailOnly).map((member) => nameOf(member))
   const others = left.filter((member) => !isMailOnly(member)).map((member) => nameOf(member))
   if (left.length === 0) return null
+  const hasKeeper = members.some(({ keeper, online }) => keeper && online)
+  const who = someNames(others)
+  const way = hasKeeper ? t('It reaches {who} through the keeper, once that has it.', { who }) : t('It reaches {who} only when you can connect.', { who })
   return (
     <p className={among === undefined ? 'left-out' : 'file-original'} role={among === undefined ? 'status' : undefined} dir="auto">
       {lacksCopy ? t('This photo is too large for the mailbox, and has no smaller copy.') : t('Too large for the mailbox.')}
       {browsers.length > 0 && ` ${t('It won’t reach {who} in a browser.', { who: someNames(browsers) })}`}
-      {others.length > 0 && ` ${t('It reaches {who} only when you can connect.', { who: someNames(others) })}`}
+      {others.length > 0 && ` ${way}`}
     </p>
   )
 }

@@ -119,3 +119,9 @@ it.each([[true, 'only when you can connect'], [false, 'won’t reach']])('says w
   const { container } = await show(<LeftOut chat={shown.id} size={2} />, [shown])
   expect(container.textContent).toContain(words)
 })
+
+it.each([[true, 'through the keeper'], [false, 'only when you can connect']])('names the way of a large file if the keeper is online: %s', async (online, words) => {
+  const shown = chat({ members: [alice, member('bob', { mail_limit: 1 }), member('box', { keeper: true, online })] })
+  const { container } = await show(<LeftOut chat={shown.id} size={2} />, [shown])
+  expect(container.textContent).toContain(words)
+})

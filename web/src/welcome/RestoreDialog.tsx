@@ -120,7 +120,7 @@ function RestoreForm({ begin }: { begin: string }) {
       {file !== null && <Field label={t('Passphrase for the file')} type="password" value={passphrase} onChange={setPassphrase} autoComplete="off" />}
       {(file !== null || byWords) && canLock && (
         <p className="hint">
-          {t('A passphrase that locks DeMes and automatic backups don’t come back: set them up again. With the 24 words or an older file, check your privacy and network settings too.')}
+          {t('A passphrase that locks DeMes and automatic backups don’t come back: set them up again. Check your privacy and network settings too.')}
         </p>
       )}
       {busy && file !== null && (

@@ -39,9 +39,9 @@ export const backup = {
     'Die Wiederherstellung deiner Sicherung wurde unterbrochen. Wähle „Ich nutze DeMes schon“, um sie zu wiederholen.',
     'بازیابی پشتیبان شما نیمه‌کاره ماند. برای تکرار آن «از قبل DeMes دارم» را انتخاب کنید.',
   ],
-  'A passphrase that locks DeMes and automatic backups don’t come back: set them up again. With the 24 words or an older file, check your privacy and network settings too.': [
-    'Eine Passphrase, die DeMes sperrt, und automatische Sicherungen kommen nicht zurück: Richte sie neu ein. Prüfe bei den 24 Wörtern oder einer älteren Datei auch deine Einstellungen für Privatsphäre und Netzwerk.',
-    'عبارت عبورِ قفل DeMes و پشتیبان‌گیری خودکار برنمی‌گردند: آن‌ها را دوباره تنظیم کنید. با ۲۴ واژه یا فایلی قدیمی‌تر، تنظیمات حریم خصوصی و شبکه را هم بررسی کنید.',
+  'A passphrase that locks DeMes and automatic backups don’t come back: set them up again. Check your privacy and network settings too.': [
+    'Eine Passphrase, die DeMes sperrt, und automatische Sicherungen kommen nicht zurück: Richte sie neu ein. Prüfe auch deine Einstellungen zu Privatsphäre und Netzwerk.',
+    'عبارت عبورِ قفل DeMes و پشتیبان‌گیری خودکار برنمی‌گردند: آن‌ها را دوباره تنظیم کنید. تنظیمات حریم خصوصی و شبکه را هم بررسی کنید.',
   ],
   'Restoring… Keep this page open.': ['Wird wiederhergestellt … Lass diese Seite offen.', 'در حال بازیابی… این صفحه را باز نگه دارید.'],
   'Read-only, from a backup': ['Nur lesbar, aus einer Sicherung', 'فقط خواندنی، از نسخهٔ پشتیبان'],

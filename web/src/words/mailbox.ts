@@ -34,6 +34,7 @@ export const mailbox = {
   'Goes out tomorrow: today’s limit for the mailbox is reached': ['Wird morgen gesendet: Das heutige Limit für den Briefkasten ist erreicht', 'فردا فرستاده می‌شود: سقف امروز صندوق پستی پر شده است'],
   'Too large for the mailbox.': ['Zu groß für den Briefkasten.', 'برای صندوق پستی خیلی بزرگ است.'],
   'It won’t reach {who} in a browser.': ['Bei {who} kommt das im Browser nicht an.', 'در مرورگر به {who} نمی‌رسد.'],
+  'It reaches {who} through the keeper, once that has it.': ['Bei {who} kommt das über den Verwahrer an, sobald der es hat.', 'وقتی نگهدارنده آن را بگیرد، از راه آن به {who} می‌رسد.'],
   'It reaches {who} only when you can connect.': ['Bei {who} kommt das erst an, wenn ihr euch verbinden könnt.', 'فقط وقتی بتوانید به هم وصل شوید به {who} می‌رسد.'],
   'Goes out in a few days: the mailbox has a daily limit': ['Wird in einigen Tagen gesendet: Der Briefkasten hat ein Tageslimit', 'تا چند روز دیگر فرستاده می‌شود: صندوق پستی سقف روزانه دارد'],
   'Files go out over the next days, when DeMes is open.': ['Dateien werden in den nächsten Tagen gesendet, wenn DeMes offen ist.', 'فایل‌ها در روزهای آینده، وقتی DeMes باز باشد، فرستاده می‌شوند.'],
