@@ -72,6 +72,9 @@ var openSeeds = map[string][]uint64{
 	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
 	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
 	"Removed, but still listed": {1510054},
+	// The last running member continues alone, with a pending commit whose secrets it no longer has. Keys.CheckCommit
+	// calls that commit invalid, and no other voter can outvote or supersede it. So none of its later events settle.
+	"not together ten minutes": {1530163},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.
