@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -21,11 +20,14 @@ import (
 // same faults with it and without. The zero value is a world in which nobody does.
 type sleepUse struct{ *rand.Rand }
 
-// drawSleep lets devices sleep in every sixth world, but not in those that were chosen for something else.
+// awakeSeeds were chosen for worlds in which nobody sleeps, and keep theirs.
+var awakeSeeds = []uint64{1, 79}
+
+// drawSleep lets devices sleep in every sixth world. It must not depend on fewSeeds or openSeeds: listing a
+// seed there would change its world.
 func drawSleep(seed uint64) sleepUse {
-	chosen := slices.Concat(append(slices.Collect(maps.Values(openSeeds)), fewSeeds)...)
 	const chosenWithSleep = 930116
-	if (seed%6 != 1 || slices.Contains(chosen, seed)) && seed != chosenWithSleep {
+	if (seed%6 != 1 || slices.Contains(awakeSeeds, seed)) && seed != chosenWithSleep {
 		return sleepUse{}
 	}
 	return sleepUse{rand.New(rand.NewPCG(seed, 3))}
