@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -121,5 +122,35 @@ func TestACommitThatTimeMakesGoodIsJudgedBad(t *testing.T) {
 	})
 	if good, can := other.chat.keys.CheckCommit(e); good || !can {
 		t.Errorf("judged good: %v, %v", good, can)
+	}
+}
+
+// The only voter must not refuse its own commit: nobody could supersede it, and no later event would settle.
+func TestACommitWhoseSecretsAreLostDoesNotBlockItsAuthor(t *testing.T) {
+	for _, members := range []int{1, 2, 3} {
+		t.Run(fmt.Sprint(members), func(t *testing.T) {
+			r := newRoom(t, members)
+			author := r.host()
+			for _, g := range r.guests {
+				g.chat.facts.State().Refreshed = ledger.Instant{} // ends the cooldown between renewals
+			}
+			author.chat.At(r.clock()).membership.RequestRefresh()
+			author.chat.stageCommit()
+			if author.chat.facts.Pending().Commits[author.chat.facts.Self()] == 0 {
+				t.Fatal("no commit is pending")
+			}
+			author.chat.keys.DiscardOwnCommit()
+
+			position := author.chat.facts.State().Position
+			if _, err := author.chat.outbox.SendText("after the commit", nil, ""); err != nil {
+				t.Fatal(err)
+			}
+			r.pump()
+			for _, g := range r.guests {
+				if !r.until(30_000, func() bool { return g.chat.facts.State().Position > position && g.chat.keys.Current() }) {
+					t.Fatalf("%s lacks the message or the keys\n%s", g.Name, r)
+				}
+			}
+		})
 	}
 }

@@ -61,6 +61,7 @@ var fewSeeds = []uint64{
 	1500116, // mail: a candidate needs a voter that has missed its addition to the council
 	1500386, // mail: a change of the voters elects a host whom the newest record does not name
 	1520012, // mail: a device is told of its removal while its messages wait
+	1530163, // the only voter has lost the secrets of its pending commit
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
@@ -72,9 +73,6 @@ var openSeeds = map[string][]uint64{
 	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
 	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
 	"Removed, but still listed": {1510054},
-	// The last running member continues alone, with a pending commit whose secrets it no longer has. Keys.CheckCommit
-	// calls that commit invalid, and no other voter can outvote or supersede it. So none of its later events settle.
-	"not together ten minutes": {1530163},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.

@@ -29,7 +29,8 @@ func (k *Keys) CheckCommit(e *demes.Event) (good, canJudge bool) {
 	}
 	staged, err := k.Receive(commit.GetMls(), k.facts.State().LogMs)
 	if err != nil || !staged.Expelled && !public.Next.MatchesStaged(staged) {
-		return false, true
+		// An author that has lost its commit's secrets abstains. As the only voter it would refuse the commit for ever.
+		return false, e.ID.Device != k.facts.Self()
 	}
 	k.DiscardStaged()
 	k.staged, k.stagedOf = staged, e.Hash // to be used when it settles
