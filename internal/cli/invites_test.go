@@ -50,3 +50,17 @@ func TestALinkShownAgainSaysWhoseMessagesItShares(t *testing.T) {
 		}
 	})
 }
+
+func TestTheListOfLinksSaysThatTheFirstGuestSeesAll(t *testing.T) {
+	inScene(t, func(t *testing.T, s *scene) {
+		const warning = "the first guest sees all"
+		s.Group("Alone", s.ann)
+		s.Group("Together", s.ann, s.Add("Bo"))
+		for title, warns := range map[string]bool{"Alone": true, "Together": false} {
+			s.run("invite", "-c", title)
+			if list := s.run("invites", "-c", title); strings.Contains(list, warning) != warns {
+				t.Errorf("the links of %s are\n%s", title, list)
+			}
+		}
+	})
+}

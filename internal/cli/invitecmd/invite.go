@@ -274,19 +274,30 @@ use demes chat invites cancel.`,
 		}
 		rows := [][]string{{"ID", "BY", "UNTIL", "FOR", "EARLIER MESSAGES"}}
 		for _, i := range open.Invites {
-			history := "not shared"
-			if i.History {
-				history = "shared"
-			} else if !i.Past && !i.Keeper {
-				history = "not shared, nor imports"
-			}
-			rows = append(rows, []string{wording.Short(i.ID), i.By.Name, wording.Minute(i.ExpiresAt), invitees(i), history})
+			rows = append(rows, []string{wording.Short(i.ID), i.By.Name, wording.Minute(i.ExpiresAt), invitees(i), sharedBy(i, t.Chat)})
 		}
 		t.PrintResultTable(open, rows)
 		return nil
 	})
 	command.AddCommand(cancelInviteCommand(p))
 	return command
+}
+
+// sharedBy says which earlier messages the next guest of an invite gets.
+func sharedBy(i demes.OpenInviteView, chat demes.ChatView) string {
+	text := "not shared"
+	switch {
+	case i.History:
+		return "shared"
+	case i.Keeper:
+		return text
+	case !i.Past:
+		text += ", nor imports"
+	}
+	if chat.NextSeesAll {
+		text += "; the first guest sees all"
+	}
+	return text
 }
 
 // invitees says who can still join with an invite.
