@@ -6149,7 +6149,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description OK */
+            /** @description The file, in the chosen format. It is never a JSON string. */
             200: {
                 headers: {
                     "Content-Disposition"?: string;
@@ -6158,6 +6158,9 @@ export interface operations {
                 };
                 content: {
                     "application/json": string;
+                    "application/jsonl": string;
+                    "application/zip": string;
+                    "text/html": string;
                 };
             };
             /** @description Error */
