@@ -124,7 +124,7 @@ func (m *Mailbox) Relays() []string {
 func (m *Mailbox) ProvisionalRelays(unsettled []feature.Change) []string {
 	relays := m.Relays()
 	for _, c := range unsettled {
-		if change := c.Says.GetBoard().GetMailbox(); change != nil && !change.GetRenews() {
+		if change := c.Says.GetBoard().GetMailbox(); change != nil && !change.GetRenews() && !m.isShutOut(c.Event.ID.Device) {
 			relays = change.GetRelays()
 		}
 	}
@@ -180,22 +180,33 @@ func (m *Mailbox) submitBox(change *wire.Mailbox) error {
 // creates the box is settled (committed) at the given log index. The caller has already checked the author's
 // permission.
 func (m *Mailbox) boxSettled(e *demes.Event, change *wire.Mailbox, index uint64) {
-	relays, spares := change.GetRelays(), change.GetSpares()
+	relays, spares, chooser := change.GetRelays(), change.GetSpares(), e.ID.Device
 	if change.GetRenews() {
+		last := m.stored.newest()
+		if m.stored.isDeferring() {
+			last, chooser = &m.stored.Deferred.box, m.stored.Deferred.Author
+		}
 		// A rotation whose author knew less of the log is no improvement. Hosts of different lines would otherwise answer
 		// each other's rotations forever.
-		relays, spares = m.Relays(), m.Spares()
-		if len(relays) == 0 || m.roster.SeenBy(e) < m.stored.newest().Seen {
+		if last == nil || len(last.Relays) == 0 || m.roster.SeenBy(e) < last.Seen {
 			return
 		}
+		relays, spares = last.Relays, last.Spares
 	}
-	m.addBox(&wire.Mailbox{Relays: relays, Spares: spares, Secret: change.GetSecret(), Week: change.GetWeek(), Index: index, Seen: m.roster.SeenBy(e)})
+	m.addOrDeferBox(chooser, &wire.Mailbox{Relays: relays, Spares: spares, Secret: change.GetSecret(), Week: change.GetWeek(), Index: index, Seen: m.roster.SeenBy(e)})
+}
+
+func (m *Mailbox) newBox(info *wire.Mailbox) *box {
+	return &box{
+		ID: journal.ReadNumber(m.newSecret()), Relays: info.GetRelays(), Spares: wire.SparesOf(info),
+		Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen(), Since: m.wall(),
+	}
 }
 
 // addBox makes the given store-and-forward queue the chat's current one, unless a later queue is already known. If
 // there are then more than maxBoxes queues, it evicts the oldest.
 func (m *Mailbox) addBox(info *wire.Mailbox) {
-	b := &box{ID: journal.ReadNumber(m.newSecret()), Relays: info.GetRelays(), Spares: wire.SparesOf(info), Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen(), Since: m.wall()}
+	b := m.newBox(info)
 	k, last := &m.stored, m.stored.newest()
 	switch week := min(b.Week, weekOf(m.wall())+1); {
 	case last == nil:
@@ -266,6 +277,9 @@ func (m *Mailbox) expireWeekly() {
 	}
 	for _, l := range m.stored.Leads {
 		m.stored.changed = l.deleteOldSecrets(now) || m.stored.changed
+	}
+	if b := m.stored.Deferred; b != nil {
+		m.stored.changed = b.deleteOldSecrets(now) || m.stored.changed
 	}
 	if m.wall()-m.stored.LinkAt > linkRelaysTTL {
 		m.stored.LinkRelays = nil
@@ -339,6 +353,9 @@ func (m *Mailbox) Unsettle(to uint64) {
 	}
 	for _, r := range k.Recipients {
 		r.Index, r.Box = min(r.Index, to), min(r.Box, to)
+	}
+	if k.Deferred != nil && k.Deferred.Index > to {
+		k.Deferred = nil
 	}
 	k.Cut = cutOrder{}
 	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)

@@ -6,7 +6,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -66,16 +65,13 @@ func (m *Mailbox) addLead(from demes.DeviceID, s *wire.Slip) {
 		return
 	}
 	isOutdated := slices.ContainsFunc(k.Leads, func(l *lead) bool { return l.From == from && l.Written >= s.GetWrittenMs() })
-	if !wire.ValidMailbox(info) || isOutdated {
+	if !wire.ValidMailbox(info) || isOutdated || m.isShutOut(from) {
 		return
 	}
 	if !isMember && !m.mayFollowStranger(info) {
 		return
 	}
-	b := box{
-		ID: journal.ReadNumber(m.newSecret()), Relays: info.GetRelays(), Spares: wire.SparesOf(info),
-		Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen(), Since: m.wall(),
-	}
+	b := *m.newBox(info)
 	b.deleteOldSecrets(weekOf(m.wall()))
 	k.Leads = slices.DeleteFunc(k.Leads, func(l *lead) bool { return l.From == from })
 	k.Leads = append(k.Leads[max(0, len(k.Leads)+1-maxLeads):], &lead{box: b, From: from, Line: s.GetHead().GetLine(), Written: s.GetWrittenMs()})

@@ -133,7 +133,8 @@ type (
 type storedState struct {
 	changed bool // since it was last persisted
 
-	Boxes []*box // oldest first
+	Boxes    []*box       // oldest first
+	Deferred *deferredBox `json:",omitempty"`
 	storedJoinBoxes
 	storedDispatches
 	storedWaking
@@ -390,6 +391,7 @@ func (m *Mailbox) publishStatus() {
 //
 // Call it whenever the chat processes a frame, command or timer, before new events are signed.
 func (m *Mailbox) Review() {
+	m.applyDeferredBox()
 	if len(m.stored.Boxes) == 0 {
 		return
 	}

@@ -19,7 +19,7 @@ const (
 	Retract                     // deleting one's own message
 	Erase                       // deleting somebody else's
 	Arrange                     // title, description, picture, pins, closing a poll
-	Restrict                    // setting who may post
+	Restrict                    // setting who may post, or the mailbox
 	Alert                       // a notification, the typing indicator, a ringing call
 	Exchange                    // traffic outside the log, in both directions: realtime data and traces
 
@@ -40,7 +40,7 @@ const (
 )
 
 // denies maps each restriction to the effects that it denies. Restrict is allowed even for a blocked admin,
-// because the other devices enforce that setting and hide messages that violate it.
+// because the other devices follow those settings. Package mailbox defers such an admin's change.
 var denies = [...]struct {
 	who  Standing
 	what Effect
@@ -83,7 +83,7 @@ func EffectOf(kind demes.Kind, a *wire.Amend, own bool) Effect {
 	switch {
 	case a.GetTitle() != "":
 		return Arrange
-	case restricts:
+	case restricts, a.GetBoard().GetMailbox() != nil:
 		return Restrict
 	case a.GetBoard().GetPortrait() != nil:
 		return Respond
