@@ -72,12 +72,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 		c.out.Put(session.ValueFirst, saved.Values[session.ValueFirst])
 		c.contents.Fetcher().InheritMissing(saved.Values, keep)
 	}
-	settled, end := c.settledAbove(keep)
-	if end < first.GetIndex() { // the log has a gap where that membership began
-		more, _ := c.settledAbove(first.GetIndex())
-		settled = append(settled, more...)
-	}
-	c.signer.requeueDropped(c.inheritEvents(saved, before, settled))
+	c.signer.requeueDropped(c.inheritEvents(saved, before, c.settledAbove(keep)))
 	stored := max(before.GetIndex(), first.GetIndex()+1) // the state with which it joined has no entry
 	lastRead, earlier := c.readMessageHeads(c.endOfLog(min(stored, keep), keep))
 	var start demes.Head
@@ -195,13 +190,14 @@ func (c *Chat) inheritOutbox(saved *journal.Saved, stayed bool) {
 	}
 }
 
-// settledAbove returns the committed log entries after the given index that contain events. It reads until the
-// stored log ends or has a gap, and also returns the last index read.
-func (c *Chat) settledAbove(index uint64) (events []journal.Entry, end uint64) {
+// settledAbove returns the committed log entries after the given index that contain events. It reads across gaps:
+// the log has one before each membership of this device.
+func (c *Chat) settledAbove(index uint64) (events []journal.Entry) {
+	const pageSize = 256
 	for {
-		entries, err := c.facts.Store().Settled(c.facts.ChatID(), index+1, wire.MaxBatch)
+		entries, err := c.facts.Store().From(c.facts.ChatID(), index+1, pageSize)
 		if err != nil || len(entries) == 0 {
-			return events, index
+			return events
 		}
 		for _, entry := range entries {
 			index = entry.Index

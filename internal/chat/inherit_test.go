@@ -1,9 +1,12 @@
 package chat
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // TestWhoNeverLeftSendsWhatItWrote: somebody writes while nobody is there. The others have gone on without
@@ -46,6 +49,41 @@ func TestWhoNeverLeftSendsWhatItWrote(t *testing.T) {
 		}
 		if done := len(again.out.Batch().OutboxDone); done != 2-c.want {
 			t.Errorf("%s: it forgets %d of 2 texts, want %d", c.name, done, 2-c.want)
+		}
+	}
+}
+
+// Each absence leaves a gap in the device's log.
+func TestEnteringBeforeSeveralGapsKeepsWhatEachMembershipShowed(t *testing.T) {
+	r := newRoom(t, 2)
+	ann, bo := r.guests[0], r.guests[1]
+	early := r.base(ann)
+	var shown []demes.EventID
+	for range 3 {
+		r.done(bo, bo.chat.Leave(r.clock()))
+		r.areOut(bo)
+		r.joinsAgain(bo)
+		shown = append(shown, r.says(ann, "with Bo"))
+	}
+
+	_, secrets := r.wishWith(bo.Author, nil, func(*wire.JoinBody) {})
+	again, err := CheckAndEnter(bo.config(), r.clock(), early, ann.chat.facts.ChatID(), nil, secrets)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := again.Inherit(bo.disk.Load(), true); err != nil {
+		t.Fatal(err)
+	}
+	bo.chat = again
+	bo.sent()
+	aside, err := again.contents.Aside().Aside()
+	if err != nil {
+		t.Fatal(err)
+	}
+	listed := append(aside, again.Views().Unsettled()...)
+	for i, id := range shown {
+		if !slices.ContainsFunc(listed, func(m demes.MessageView) bool { return m.ID == id.String() && m.Text == "with Bo" }) {
+			t.Errorf("the message of membership %d is gone", i+2)
 		}
 	}
 }

@@ -77,12 +77,8 @@ func (c *Chat) grantsMore(next *Chat, door demes.DeviceID) bool {
 // device has signed. The device would then reuse sequence numbers, and could be accused of signing conflicting
 // events.
 func (c *Chat) breaksOwnLog(next *Chat) bool {
-	settled, _ := c.settledAbove(c.sharedWith(next))
-	if len(settled) == 0 {
-		settled, _ = c.settledAbove(max(c.sharedWith(next), c.facts.Log().First()-1))
-	}
 	trial := ledger.NewPending()
-	for _, entry := range settled {
+	for _, entry := range c.settledAbove(c.sharedWith(next)) {
 		trial.Accept(next.facts.State(), entry.Event)
 	}
 	for _, e := range c.facts.Pending().InOrder() {

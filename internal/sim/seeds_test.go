@@ -62,6 +62,7 @@ var fewSeeds = []uint64{
 	1500386, // mail: a change of the voters elects a host whom the newest record does not name
 	1520012, // mail: a device is told of its removal while its messages wait
 	1530163, // the only voter has lost the secrets of its pending commit
+	1540104, // a device with two gaps in its log enters a line that began before both
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
