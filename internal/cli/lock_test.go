@@ -68,6 +68,7 @@ func TestLifeOfAPassphrase(t *testing.T) {
 	h.wants(exitError, "wrong", "correct horse\n", "unlock", "-")
 	h.wants(exitOK, "unlocked", "another horse\n", "unlock", "-")
 	h.wants(exitOK, "", "", "unlock")
+	h.wants(exitUsage, "after that of the profile", "another horse\n", "account", "backup", "save", filepath.Join(h.dir, "backup"), "-")
 	h.wants(exitOK, "", "", "new", "Ducks")
 	h.wants(exitOK, "locked", "", "lock")
 	h.wants(exitError, "locked", "", "chats")

@@ -99,7 +99,7 @@ func saveBackupCommand(p *task.Program) *cobra.Command {
 	return p.NodeCommand(&cobra.Command{
 		Use:     "save FILE [-]",
 		Short:   "Save a backup to a file",
-		Long:    "Save a backup to a new file, encrypted with a passphrase that you choose.\nDisappearing messages are left out." + task.AboutPassphrase,
+		Long:    "Save a backup to a new file, encrypted with a passphrase that you choose.\nDisappearing messages are left out." + task.AboutExportPassphrases,
 		Example: "  demes account backup save chats" + backup.Extension,
 		Args:    cmdline.WordsAndDash("a file"),
 	}, func(ctx context.Context, t *task.Task) error {
@@ -205,7 +205,7 @@ func scheduleBackupsCommand(p *task.Program) *cobra.Command {
 		Long: `Make a backup now, and then every day or week while DeMes runs and is unlocked.
 One that was missed is made at the next start. Choose a folder on another disk,
 or one that is copied elsewhere. The passphrase is not stored. Disappearing
-messages are left out.` + task.AboutPassphrase,
+messages are left out.` + task.AboutExportPassphrases,
 		Args: cmdline.WordsAndDash("daily or weekly", "a folder"),
 	}, func(ctx context.Context, t *task.Task) error {
 		every := t.Args[0]

@@ -13,6 +13,10 @@ const AboutPassphrase = `
 
 The passphrase stays hidden while you type. "-" reads it from standard input.`
 
+// AboutExportPassphrases ends the help of a command that calls ExportPassphrases.
+const AboutExportPassphrases = AboutPassphrase + `
+If the profile has a passphrase, that one comes first, on a line of its own.`
+
 // ProfilePassphrase reads the passphrase of the task's node.
 func (t *Task) ProfilePassphrase(ctx context.Context) (string, error) {
 	return t.PassphraseFor(ctx, t.Folder, len(t.Args) > 0)
@@ -33,8 +37,12 @@ func (t *Task) CurrentPassphrase(ctx context.Context, field string) (map[string]
 // ExportPassphrases asks for the profile's passphrase if there is one, and for that of a new file.
 func (t *Task) ExportPassphrases(ctx context.Context, what string) (map[string]string, error) {
 	body, err := t.CurrentPassphrase(ctx, "current")
+	isPiped := slices.Contains(t.Args, "-")
+	if isPiped && body["current"] != "" {
+		what += " (after that of the profile)"
+	}
 	if err == nil {
-		body["passphrase"], err = t.NewPassphrase(ctx, what, slices.Contains(t.Args, "-"))
+		body["passphrase"], err = t.NewPassphrase(ctx, what, isPiped)
 	}
 	return body, err
 }
