@@ -160,7 +160,7 @@ func (m *responseTracker) status(best answer) (state demes.JoinState, why *demes
 	case best.verdict == outdated:
 		return state, problem(demes.CodeUnreachable, "The members of this chat have to update DeMes", "Their version is too old for yours. You will join when most of them have updated.")
 	case best.verdict == busy && m.refusalRounds == 0 && m.partialRefusalSince.IsZero():
-		return state, problem(demes.CodeTooMany, "The members are busy right now", "Many people may be joining. Trying again in a moment.")
+		return state, problem(demes.CodeTooMany, "The members are busy right now", "Many people may be joining, or another link was just refused. Trying again in a moment.")
 	case best.verdict == declined || best.verdict == busy:
 		return state, problem(demes.CodeRefused, "Not let in yet", "The member who answered does not accept this invite link: it is very new, or no longer works. Trying to reach the others.")
 	case best.verdict == unready:
