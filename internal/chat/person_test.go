@@ -182,6 +182,39 @@ func TestMissedDeletionsAreAskedForAgainOnANewConnection(t *testing.T) {
 	}
 }
 
+func TestMissedDeletionsOfTwoAbsencesArriveIfTheFirstRequestWasNotAnswered(t *testing.T) {
+	r := newRoom(t, 2)
+	ann, bo := r.guests[0], r.guests[1]
+	missesDeletion := func() demes.EventID {
+		id := r.says(ann, "oops")
+		r.done(bo, bo.chat.Leave(r.clock()))
+		r.areOut(bo)
+		if err := ann.chat.At(r.clock()).outbox.Delete(id); err != nil {
+			t.Fatal(err)
+		}
+		r.run(500)
+		return id
+	}
+	first := missesDeletion()
+	r.tap = func(raw []byte) { // nobody can answer
+		if f := (&wire.Frame{}); wire.Unmarshal(raw, f) == nil && f.GetDeletionsAsk() != nil {
+			clear(f.GetDeletionsAsk().GetHeld().GetHash())
+			copy(raw, wire.Marshal(f))
+		}
+	}
+	r.joinsAgain(bo)
+	second := missesDeletion()
+	if bo.shows(first).Deleted {
+		t.Fatal("the first request was answered")
+	}
+	r.tap = nil
+	r.joinsAgain(bo)
+	r.run(1_000)
+	if !bo.shows(first).Deleted || !bo.shows(second).Deleted {
+		t.Errorf("Bo reads %q and %q", bo.shows(first).Text, bo.shows(second).Text)
+	}
+}
+
 func TestAReportAheadOfTheLogIsNotKept(t *testing.T) {
 	r := newRoom(t, 2)
 	ann, bo := r.guests[0], r.guests[1]

@@ -41,21 +41,21 @@ type missed struct {
 // its head, so each head in earlier, which unread entries follow, gets one of its own afterwards. start is the head
 // with which the earlier log began, which serves if no entry followed it.
 func (fr *Fetcher) ScheduleMissedDeletions(start, end demes.Head, earlier []demes.Head) {
-	aside := fr.asideMarks()
-	if end.Index == 0 && len(aside) > 0 {
+	if end.Index == 0 && len(fr.asideMarks()) > 0 {
 		end = start
 	}
-	switch from := cmp.Or(fr.missed.request.GetFrom(), end.Index+1); {
-	case end.Index == 0 && fr.missed.request == nil: // nothing is left of the earlier log
-	case from >= fr.facts.State().MayReadFrom(fr.facts.Self()): // the history has them
-		// This device may fetch the log of that period, so no request is needed.
-		fr.missed = missed{}
-		fr.out.Put(missedValue, nil)
-		fr.setEarlier(nil)
-	case fr.missed.request == nil: // otherwise an earlier request is still outstanding
-		fr.setEarlier(earlier)
-		fr.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(end), From: from, Aside: aside})
+	heads := append([]demes.Head{end}, earlier...)
+	// The requests of a previous absence may be outstanding. The new one covers those that begin at or after its head.
+	for _, head := range append(fr.missed.earlier, wire.GetHead(fr.missed.request.GetHeld())) {
+		if end.Index == 0 || head.Index < end.Index {
+			heads = append(heads, head)
+		}
 	}
+	historyFrom := fr.facts.State().MayReadFrom(fr.facts.Self())
+	heads = slices.DeleteFunc(heads, func(h demes.Head) bool { return h.Index == 0 || h.Index+1 >= historyFrom })
+	slices.SortStableFunc(heads, func(a, b demes.Head) int { return cmp.Compare(b.Index, a.Index) })
+	fr.setEarlier(slices.Compact(heads))
+	fr.finishMissed()
 }
 
 // asideMarks names the newest readable messages that are set aside. They may have settled after the earlier log's end.
@@ -113,7 +113,7 @@ func (fr *Fetcher) finishMissed() {
 	}
 	next := fr.missed.earlier[0]
 	fr.setEarlier(fr.missed.earlier[1:])
-	fr.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(next), From: next.Index + 1})
+	fr.setMissed(&wire.DeletionsAsk{Held: wire.PutHead(next), From: next.Index + 1, Aside: fr.asideMarks()})
 }
 
 // restoreMissed reloads an unanswered request after a restart. The request asks which messages were deleted before
