@@ -158,7 +158,7 @@ func (u *catchUp) verifyChain(w *chain, milestones []demes.Head) error {
 		if t.Index != w.head.Index {
 			continue
 		}
-		if t.Hash != w.head.Hash || t == u.signed.head && !w.leaders.isLegitimateHost(u.signed.host) {
+		if t.Hash != w.head.Hash || t == u.signed.head && !u.maySign(w) {
 			u.chain = nil
 			u.progress.Of(w.from).distrusted = true
 			u.RequestMore()

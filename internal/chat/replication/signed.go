@@ -74,9 +74,9 @@ func (u *catchUp) StepUpToFork(from demes.DeviceID, m *wire.Settled) {
 	}
 }
 
-// leaders tracks the host and the voters along a chain of entries. The last host must have been a voter before, so
-// that no other device can sign an order of its own. An earlier one need not: during a change of the voters, Raft can
-// elect a device that the newest record does not name. Its records name no voters then.
+// leaders tracks the host and the voters along a chain of entries. The last host must have been a voter before, or
+// a voter must vouch for it, so that no other device can sign an order of its own. During a change of the voters, Raft
+// can elect a device that the newest record does not name. Its records name no voters then.
 type leaders struct {
 	host    demes.DeviceID
 	voters  []demes.DeviceID
@@ -106,3 +106,16 @@ func (l *leaders) applyRecord(r *wire.Record) {
 // isLegitimateHost reports whether the given device is the latest host (Raft leader) in the log seen so far, and
 // was one of the known voters.
 func (l *leaders) isLegitimateHost(host demes.DeviceID) bool { return l.host == host && !l.usurped }
+
+// isVouchedFor reports whether the device is the latest host, and the sender of its order one of the known voters.
+// Such a sender could sign an order of its own, so trusting it here gives it no further power.
+func (l *leaders) isVouchedFor(host, sender demes.DeviceID) bool {
+	return l.host == host && slices.Contains(l.voters, sender)
+}
+
+// maySign reports whether the signed head proves a chain that leads to it.
+func (u *catchUp) maySign(w *chain) bool {
+	signer := u.signed.host
+	canBeConvicted := u.facts.State().Members[signer] != nil
+	return w.leaders.isLegitimateHost(signer) || canBeConvicted && w.leaders.isVouchedFor(signer, w.from)
+}

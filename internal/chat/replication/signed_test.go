@@ -35,3 +35,18 @@ func TestOnlyAKnownVoterCanSignAnOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAKnownVoterCanVouchForAHost(t *testing.T) {
+	voter, host, other := demes.DeviceID{'a'}, demes.DeviceID{'d'}, demes.DeviceID{'e'}
+	l := leaders{host: voter, voters: []demes.DeviceID{voter}}
+	body := &wire.HostRecord{Council: [][]byte{host[:], other[:]}}
+	l.applyRecord(&wire.Record{Device: host[:], Body: wire.Marshal(&wire.RecordBody{Kind: &wire.RecordBody_Host{Host: body}})})
+	for sender, want := range map[demes.DeviceID]bool{voter: true, host: false, other: false} {
+		if l.isVouchedFor(host, sender) != want {
+			t.Errorf("%c can vouch for the host: want %v", sender[0], want)
+		}
+	}
+	if l.isVouchedFor(other, voter) {
+		t.Error("a voter can vouch for a signer that is not the last host")
+	}
+}
