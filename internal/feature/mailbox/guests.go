@@ -61,6 +61,7 @@ type guest struct {
 	retryAt    time.Time        // of the next submission
 	yieldUntil time.Time        // until then, another member that is online may welcome the device
 	answer     *wire.LetterBody // the response that waits to be posted, or nil
+	fallback   *guest           // the request to try if this one ends without a membership, or nil
 }
 
 // isDue reports whether the request should be submitted to the chat now.
@@ -99,16 +100,38 @@ func (g *guests) handleLetter(l nostr.Letter, id demes.ChatID, self demes.Device
 	if g.open == nil {
 		g.open = map[demes.DeviceID]*guest{}
 	}
-	old := g.open[from]
 	isRequest := body.GetJoin() != nil && hasReplyKey(body) && len(l.Body) <= wire.MaxJoinAsk
-	hasRoom := old == nil && len(g.open) < maxGuests
-	supersedes := old != nil && old.letter.GetNumber() < body.GetNumber()
+	hasRoom := g.open[from] != nil || len(g.open) < maxGuests
 	switch {
 	case !isRequest:
 		g.recordResponse(body, from, from == self)
-	case from != self && (hasRoom || supersedes):
-		g.open[from] = &guest{letter: body, box: l.Secret}
+	case from != self && hasRoom:
+		g.open[from] = withRequest(g.open[from], &guest{letter: body, box: l.Secret})
 	}
+}
+
+// withRequest adds a request to those of a device, and returns the newest. A device that has opened two links repeats
+// both requests, so the newest may be that of a dead link. The newest in another box is its fallback.
+func withRequest(newest, added *guest) *guest {
+	if newest == nil {
+		return added
+	}
+	isSameBox := newest.box == added.box
+	if added.isNewerThan(newest) {
+		added.fallback, newest.fallback = newest.fallback, nil
+		if !isSameBox {
+			added.fallback = newest
+		}
+		return added
+	}
+	if !isSameBox && added.isNewerThan(newest.fallback) {
+		newest.fallback = added
+	}
+	return newest
+}
+
+func (one *guest) isNewerThan(other *guest) bool {
+	return other == nil || other.letter.GetNumber() < one.letter.GetNumber()
 }
 
 // hasReplyKey reports whether a letter has a key to which a response can be encrypted.

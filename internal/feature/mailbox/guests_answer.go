@@ -35,8 +35,9 @@ func (co *Courier) submitJoinRequests(ctx context.Context, devices []demes.Devic
 		}
 	}
 	type result struct {
-		answer *wire.LetterBody
-		isDone bool
+		answer   *wire.LetterBody
+		isDone   bool
+		isMember bool
 	}
 	results := map[demes.DeviceID]result{} // only the chat's goroutine uses it until the call has returned
 	submit := func(c *chat.Chat) {
@@ -50,7 +51,7 @@ func (co *Courier) submitJoinRequests(ctx context.Context, devices []demes.Devic
 				continue
 			}
 			answer, isDone := co.answerJoin(c, d, open[d])
-			results[d] = result{answer, isDone}
+			results[d] = result{answer, isDone, c.Facts().State().IsMember(d)}
 		}
 	}
 	if !co.doWithRetry(ctx, submit) {
@@ -58,12 +59,17 @@ func (co *Courier) submitJoinRequests(ctx context.Context, devices []demes.Devic
 	}
 	for _, d := range devices {
 		r := results[d]
-		if r.isDone {
+		switch {
+		case !r.isDone:
+			open[d].answer = r.answer
+			co.scheduleResubmit(open[d])
+		case r.isMember || open[d].fallback == nil:
 			delete(open, d)
-			continue
+		default:
+			open[d] = open[d].fallback
+			open[d].attempts, open[d].retryAt = 0, time.Time{}
+			co.signal()
 		}
-		open[d].answer = r.answer
-		co.scheduleResubmit(open[d])
 	}
 	return true
 }

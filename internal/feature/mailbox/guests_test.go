@@ -43,3 +43,16 @@ func TestARequestThatTheChatDropsIsRetriedForSomeMinutes(t *testing.T) {
 		}
 	})
 }
+
+func TestTheFallbackIsTheNewestRequestInAnotherBox(t *testing.T) {
+	boxOf := map[rune]nostr.Secret{'1': {'c'}, '2': {'b'}, '3': {'b'}, '4': {'a'}, '5': {'a'}}
+	for _, arrivals := range []string{"12345", "54321", "45123", "34512", "42531", "5353"} {
+		var newest *guest
+		for _, number := range arrivals {
+			newest = withRequest(newest, &guest{letter: &wire.LetterBody{Number: uint64(number - '0')}, box: boxOf[number]})
+		}
+		if next := newest.fallback; newest.letter.Number != 5 || next.letter.Number != 3 || next.fallback != nil {
+			t.Errorf("after %s come the requests %v and %v, want only 5 and 3", arrivals, newest.letter, next.letter)
+		}
+	}
+}
