@@ -223,6 +223,7 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	case len(last.Relays) == 0 && len(k.Boxes) > 1: // the members still read the previous box
 		m.readers.updateRecipients()
 		k.Boxes = k.Boxes[:len(k.Boxes)-1]
+		m.stragglers.markNewcomers()
 		k.RelaysAt = min(k.RelaysAt, k.newest().Index) // turning it off has moved nobody
 		if m.IsUnannounced() || !m.isWatchedWhileOff() {
 			k.Unheard = b.Index

@@ -71,6 +71,20 @@ func (st *stragglers) markAll() {
 	}
 }
 
+// markNewcomers schedules a slip for the members that have never written a letter. Call it when the mailbox is turned
+// on again: one that was welcomed without keys can neither read that, nor ask while it believes the mailbox off.
+func (st *stragglers) markNewcomers() {
+	if !st.joinBoxes.ReadsAll() {
+		return
+	}
+	newcomers := slices.DeleteFunc(demes.SortedDevices(st.stored.Recipients), func(d demes.DeviceID) bool {
+		return st.roster.IsOut(d) || st.hosts.Online(d) || st.stored.Recipients[d].Number != 0
+	})
+	for _, d := range newcomers[:min(len(newcomers), maxStragglers)] {
+		st.mark(d)
+	}
+}
+
 // mark schedules a slip for one device.
 func (st *stragglers) mark(d demes.DeviceID) {
 	k := st.stored
