@@ -202,7 +202,7 @@ func (w *world) checkOutsider(s *snapshot) error {
 
 func (w *world) checkCaughtUp(s, _ *snapshot) error {
 	lacksHost := w.mail == nil && s.chat.Mode != demes.ModeSettled
-	isLoading := s.chat.History != nil || s.chat.CatchingUp != nil
+	isLoading := s.chat.History != nil || s.chat.CatchingUp != nil || s.chat.AwaitsMember
 	if lacksHost || isLoading || s.chat.Keys.State != demes.KeysGood || s.chat.Problem != nil {
 		return fmt.Errorf("L2: %s has not caught up", s.name)
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 )
 
@@ -215,6 +216,10 @@ func (d *device) mayNeedLink() bool { return d.owner.wantsIn && d.needsLink }
 func (w *mailWorld) answerFoundersPrompts(ben *device) {
 	if w.chosenRelay == "" {
 		w.setRelays(ben, 0)
+	}
+	hasWaitedForDays := time.Until(w.syncDeadline) < (maxRounds-3)*day
+	if hasWaitedForDays && w.hasLostQuorum(ben.view()) {
+		w.pass(recovery.AttemptTimeout * time.Millisecond) // the page offers to continue only then
 	}
 	v := ben.view()
 	if len(v.CanContinue) > 0 && w.hasLostQuorum(v) {

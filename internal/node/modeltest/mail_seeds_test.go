@@ -87,3 +87,18 @@ func TestMailWorldsKeepThePromises(t *testing.T) {
 		})
 	}
 }
+
+func TestMailSeedsThatHaveFoundAFault(t *testing.T) {
+	longtest.Only(t)
+	for name, seed := range map[string]uint64{
+		"a guest's request with a dead link hides that with a good one": 12175,
+		"a voter that is being replaced is elected":                     12176,
+		"guests are welcomed without keys while the mailbox is off":     12007,
+		"two of three voters are lost, so a user has to continue":       11118,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) { runMailSeed(t, seed) })
+		})
+	}
+}
