@@ -124,11 +124,20 @@ func (m *Mailbox) Relays() []string {
 func (m *Mailbox) ProvisionalRelays(unsettled []feature.Change) []string {
 	relays := m.Relays()
 	for _, c := range unsettled {
-		if change := c.Says.GetBoard().GetMailbox(); change != nil && !change.GetRenews() && !m.isShutOut(c.Event.ID.Device) {
+		if change := m.relayChoiceIn(c); change != nil {
 			relays = change.GetRelays()
 		}
 	}
 	return relays
+}
+
+// relayChoiceIn returns the choice of relays that an unsettled change makes for this device, or nil.
+func (m *Mailbox) relayChoiceIn(c feature.Change) *wire.Mailbox {
+	change := c.Says.GetBoard().GetMailbox()
+	if change == nil || change.GetRenews() || m.isShutOut(c.Event.ID.Device) {
+		return nil
+	}
+	return change
 }
 
 // MaySetRelays reports whether the user may change the relays of the chat's mailbox.

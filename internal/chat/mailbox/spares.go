@@ -24,7 +24,7 @@ func (m *Mailbox) Spares() []string {
 func (m *Mailbox) ProvisionalSpares(unsettled []feature.Change) []string {
 	spares := m.Spares()
 	for _, c := range unsettled {
-		if change := c.Says.GetBoard().GetMailbox(); change != nil && !change.GetRenews() && !m.isShutOut(c.Event.ID.Device) {
+		if change := m.relayChoiceIn(c); change != nil {
 			spares = wire.SparesOf(change)
 		}
 	}
