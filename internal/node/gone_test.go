@@ -231,6 +231,11 @@ func TestWhatWillNeverBeSentExpires(t *testing.T) {
 		if !strings.Contains(s.stored(cy), "secret") {
 			t.Fatal("it is gone before its time")
 		}
+		saved, err := cy.store.Load(s.id)
+		s.do(err)
+		if len(saved.Tail) > 0 { // Cy has signed them just before he heard of his removal (spec/contents.md#timers)
+			time.Sleep(contents.SettleTimeout * time.Millisecond)
+		}
 		time.Sleep(time.Minute)
 		s.wantGone(cy)
 	})
