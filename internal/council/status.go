@@ -1,6 +1,10 @@
 package council
 
-import "github.com/demes-chat/demes"
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+)
 
 // Host returns the current Raft leader and its term. If RawNode knows no leader, Host returns the device that last
 // announced itself as leader in a heartbeat. known is false if no leader is known, or the leader is suspected of
@@ -28,6 +32,20 @@ func (g *Group) Voters() []demes.DeviceID { return g.peers.devices(g.replica.vot
 
 // Size returns the number of voters in the applied configuration, including those that are no longer members.
 func (g *Group) Size() int { return len(g.replica.log.conf.GetVoters()) }
+
+// ActingVoters returns the voters from before a joint change that is under way, and otherwise the current ones. Every
+// decision needs a majority of them. A voter that is no longer a member may be the zero id.
+func (g *Group) ActingVoters() (out []demes.DeviceID) {
+	ids := g.replica.log.conf.GetVotersOutgoing()
+	if len(ids) == 0 {
+		ids = g.replica.log.conf.GetVoters()
+	}
+	for _, id := range ids {
+		out = append(out, g.peers.device(id))
+	}
+	slices.SortFunc(out, demes.DeviceID.Compare)
+	return out
+}
 
 // IsVoter reports whether this device is a voter in the applied configuration.
 func (g *Group) IsVoter() bool { return g.replica.hasVote(g.replica.self) }

@@ -1,6 +1,8 @@
 package mailbox
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
@@ -14,9 +16,10 @@ type exchange struct {
 	unreachable bool // no relay of the newest box answers
 
 	// What the view was last notified of.
-	state  demes.MailState
-	own    uint64
-	posted span
+	state            demes.MailState
+	own              uint64
+	posted           span
+	isChangingVoters bool
 }
 
 // SetUnreachable records whether all relays of the newest box have failed.
@@ -72,11 +75,12 @@ func (m *Mailbox) isAwaitedByMail(message journal.Entry) bool {
 	return false
 }
 
-// notifyExchange has the view rebuilt if State or HasUnposted may have changed.
+// notifyExchange has the view rebuilt if State, HasUnposted or the acting voters may have changed.
 func (m *Mailbox) notifyExchange() {
 	self, now := m.facts.Self(), exchange{unreachable: m.exchange.unreachable}
 	if m.IsOn() {
 		now.state, now.own, now.posted = m.State(), m.lastSeqOf(self), m.stored.Posted[self]
+		now.isChangingVoters = !slices.Equal(m.hosts.ActingVoters(), m.facts.State().Council)
 	}
 	if now != m.exchange {
 		m.exchange = now

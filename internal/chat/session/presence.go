@@ -81,10 +81,24 @@ func (a Absent) String() string {
 	return fmt.Sprintf("%d of %s", a.Needed, strings.Join(a.Names, ", "))
 }
 
+// ActingVoters returns the voters to show to the user. The settled log names a new council before Raft changes to it.
+// By mail that change can take weeks, in which the chat still needs a majority of the former voters.
+func (hs *Hosts) ActingVoters() []demes.DeviceID {
+	g := hs.Raft().Group()
+	_, isHosted := hs.CurrentHost()
+	if isHosted || g == nil || !g.Mail().HasIncumbent() {
+		return hs.facts.state.Council
+	}
+	if voters := g.ActingVoters(); len(voters) > 1 {
+		return voters
+	}
+	return hs.facts.state.Council // this device has no configuration yet, or the only vote is passed on
+}
+
 // WaitsFor returns the offline members that a leaderless chat is waiting for. Normally these members are the Raft
 // voters needed for a quorum.
 func (hs *Hosts) WaitsFor() Absent {
-	absent := hs.Missing(hs.facts.state.Council)
+	absent := hs.Missing(hs.ActingVoters())
 	if g := hs.Raft().Group(); absent.Needed == 0 && g != nil && !g.IsMajority(hs.peers.Present) {
 		absent = hs.Missing(g.Voters()) // the former voters have yet to confirm a change of the council
 	}

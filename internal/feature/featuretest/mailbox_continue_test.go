@@ -1,6 +1,7 @@
 package featuretest
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -216,4 +217,36 @@ func TestByMailTooTheUserIsAskedAboutASideOfStrangers(t *testing.T) {
 			}
 		})
 	})
+}
+
+// Bo is lost, and Eve is to replace him. Cy is lost too, at each step of that change.
+func TestAChatGoesOnWhenASecondVoterIsLostWhileTheFirstIsReplaced(t *testing.T) {
+	longtest.Only(t)
+	for rounds := 1; rounds <= 4; rounds++ {
+		t.Run(fmt.Sprint(rounds), func(t *testing.T) {
+			inMailWorld(t, func(w *mailWorld) {
+				ann, bo, cy := w.settledFamily()
+				eve := w.offline("Eve")
+				var link string
+				w.visit(ann, func() { link = w.invite(ann, 1) })
+				w.visit(eve, func() { w.join(eve, link) })
+				w.takeTurns(w.countsMembers(4), ann, cy)
+				for range 2 {
+					w.turns(2, ann, cy, eve)
+					time.Sleep(8 * day)
+					w.visit(eve, w.says(eve, "Hello"))
+				}
+				w.turns(rounds, ann, cy, eve)
+				w.turns(3, ann, eve)
+
+				w.visit(ann, func() {
+					err := ann.ContinueChat(ctx, w.chat, []demes.DeviceID{bo.DeviceID, cy.DeviceID})
+					t.Log("continuing:", err) // it is refused if Ann and Eve are a quorum
+					time.Sleep(10 * time.Second)
+					w.must(ann.RemoveMember(ctx, w.chat, bo.DeviceID))
+				})
+				w.takeTurns(w.countsMembers(3), ann, eve)
+			})
+		})
+	}
 }

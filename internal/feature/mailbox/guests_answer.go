@@ -190,8 +190,10 @@ func encloseResponse(request *wire.LetterBody, reply *wire.JoinAnswer) (answer *
 
 // voters returns the members of the chat's council, with their names.
 func voters(c *chat.Chat) (all []*wire.Contact) {
-	for _, d := range c.Facts().State().Council {
-		all = append(all, &wire.Contact{Device: d[:], Name: c.Roster().Name(d), Votes: true})
+	for _, d := range c.Hosts().ActingVoters() {
+		if c.Facts().State().IsMember(d) {
+			all = append(all, &wire.Contact{Device: d[:], Name: c.Roster().Name(d), Votes: true})
+		}
 	}
 	return all
 }
