@@ -91,12 +91,22 @@ func (r reader) IsDeleted(message demes.EventID) bool {
 func (r reader) MayHave(message demes.EventID) bool {
 	facts := r.c.facts
 	isIt := func(entry journal.Entry) bool { return entry.Event != nil && entry.Event.ID == message }
-	// A device that is entitled to the chat's whole history might fetch any message.
-	if facts.State().MayReadFrom(facts.Self()) <= 1 || facts.Pending().Get(message) != nil || slices.ContainsFunc(r.c.out.Batch().Settled, isIt) {
+	if r.mayFetchAny() || facts.Pending().Get(message) != nil || slices.ContainsFunc(r.c.out.Batch().Settled, isIt) {
 		return true
 	}
 	_, known := r.Stored(message)
 	return known || r.c.aside.events.has(message)
+}
+
+// mayFetchAny reports whether an unknown message may come with a history: this device is entitled to the whole log,
+// or has not stored the part that its person's earlier devices have seen.
+func (r reader) mayFetchAny() bool {
+	facts := r.c.facts
+	from := facts.State().MayReadFrom(facts.Self())
+	member := facts.State().Members[facts.Self()]
+	hasHistory := member != nil && from < member.SinceIndex
+	isIncomplete := from < facts.Log().First() || r.c.out.Batch().Adopt != 0
+	return from <= 1 || hasHistory && isIncomplete
 }
 
 // Shows reports whether the UI displays a message: it is stored on this device, is not deleted, and is not hidden,

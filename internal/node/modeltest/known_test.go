@@ -6,10 +6,7 @@ import (
 )
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
-var knownFailures = map[string]string{
-	"TestMailWorldsKeepThePromises/13076": "a restored device lacks the pin of a message; the cause is unknown",
-	"TestMailWorldsKeepThePromises/13087": "nobody gets in after one voter was revoked and another is lost; probably in the middle of a change of the voters",
-}
+var knownFailures = map[string]string{}
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
 func skipIfKnown(t *testing.T) {
