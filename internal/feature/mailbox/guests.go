@@ -20,6 +20,8 @@ const (
 	// maxGuests bounds, for one chat, both the open join requests from relays and the responses other than welcomes
 	// that are posted.
 	maxGuests = 256
+	// maxRequestsPerGuest bounds the open requests of one device, each of which is for another link.
+	maxRequestsPerGuest = 8
 	// maxResponses bounds the remembered responses of other devices. Beyond it, a request may be answered twice.
 	maxResponses = 8 * maxGuests
 	// postRetryDelay is the delay before a join request or response that no relay has accepted is posted again.
@@ -110,28 +112,25 @@ func (g *guests) handleLetter(l nostr.Letter, id demes.ChatID, self demes.Device
 	}
 }
 
-// withRequest adds a request to those of a device, and returns the newest. A device that has opened two links repeats
-// both requests, so the newest may be that of a dead link. The newest in another box is its fallback.
+// withRequest adds a request to those of a device, and returns the newest. A device repeats its request for each link
+// that it has opened, so the newest may be that of a dead link. Its fallbacks are the newest of each other box.
 func withRequest(newest, added *guest) *guest {
-	if newest == nil {
-		return added
-	}
-	isSameBox := newest.box == added.box
-	if added.isNewerThan(newest) {
-		added.fallback, newest.fallback = newest.fallback, nil
-		if !isSameBox {
-			added.fallback = newest
+	all := []*guest{added}
+	for one := newest; one != nil; one = one.fallback {
+		switch {
+		case one.box != added.box:
+			all = append(all, one)
+		case one.letter.GetNumber() >= added.letter.GetNumber():
+			return newest
 		}
-		return added
 	}
-	if !isSameBox && added.isNewerThan(newest.fallback) {
-		newest.fallback = added
+	slices.SortStableFunc(all, func(a, b *guest) int { return cmp.Compare(a.letter.GetNumber(), b.letter.GetNumber()) })
+	var head *guest
+	for _, one := range all[max(0, len(all)-maxRequestsPerGuest):] {
+		one.fallback = head
+		head = one
 	}
-	return newest
-}
-
-func (one *guest) isNewerThan(other *guest) bool {
-	return other == nil || other.letter.GetNumber() < one.letter.GetNumber()
+	return head
 }
 
 // hasReplyKey reports whether a letter has a key to which a response can be encrypted.

@@ -1,6 +1,7 @@
 package mailbox
 
 import (
+	"slices"
 	"context"
 	"testing"
 	"testing/synctest"
@@ -44,15 +45,32 @@ func TestARequestThatTheChatDropsIsRetriedForSomeMinutes(t *testing.T) {
 	})
 }
 
-func TestTheFallbackIsTheNewestRequestInAnotherBox(t *testing.T) {
+func TestTheFallbacksAreTheNewestRequestsOfTheOtherBoxes(t *testing.T) {
 	boxOf := map[rune]nostr.Secret{'1': {'c'}, '2': {'b'}, '3': {'b'}, '4': {'a'}, '5': {'a'}}
-	for _, arrivals := range []string{"12345", "54321", "45123", "34512", "42531", "5353"} {
+	for _, arrivals := range []string{"12345", "54321", "45123", "34512", "42531", "531531"} {
 		var newest *guest
 		for _, number := range arrivals {
 			newest = withRequest(newest, &guest{letter: &wire.LetterBody{Number: uint64(number - '0')}, box: boxOf[number]})
 		}
-		if next := newest.fallback; newest.letter.Number != 5 || next.letter.Number != 3 || next.fallback != nil {
-			t.Errorf("after %s come the requests %v and %v, want only 5 and 3", arrivals, newest.letter, next.letter)
+		if got := requestNumbers(newest); !slices.Equal(got, []uint64{5, 3, 1}) {
+			t.Errorf("after %s come the requests %v, want 5, 3 and 1", arrivals, got)
 		}
 	}
+}
+
+func TestOnlyTheNewestRequestsOfAGuestAreKept(t *testing.T) {
+	var newest *guest
+	for number := range byte(maxRequestsPerGuest + 1) {
+		newest = withRequest(newest, &guest{letter: &wire.LetterBody{Number: uint64(number)}, box: nostr.Secret{number}})
+	}
+	if got := requestNumbers(newest); len(got) != maxRequestsPerGuest || slices.Contains(got, 0) {
+		t.Errorf("the requests are %v, want all but the oldest", got)
+	}
+}
+
+func requestNumbers(newest *guest) (numbers []uint64) {
+	for one := newest; one != nil; one = one.fallback {
+		numbers = append(numbers, one.letter.GetNumber())
+	}
+	return numbers
 }
