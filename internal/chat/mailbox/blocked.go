@@ -33,6 +33,9 @@ func (m *Mailbox) addOrDeferBox(author demes.DeviceID, info *wire.Mailbox) {
 	}
 }
 
+// hasAnyBox reports whether there is a box in use, or a deferred one. Otherwise nothing is persisted.
+func (k *storedState) hasAnyBox() bool { return len(k.Boxes) > 0 || k.Deferred != nil }
+
 // isDeferring reports whether a deferred box is newer than the one in use.
 func (k *storedState) isDeferring() bool {
 	return k.Deferred != nil && (k.newest() == nil || k.newest().Index < k.Deferred.Index)

@@ -364,13 +364,14 @@ func (m *Mailbox) Unsettle(to uint64) {
 	for _, r := range k.Recipients {
 		r.Index, r.Box = min(r.Index, to), min(r.Box, to)
 	}
+	m.persist()
 	if k.Deferred != nil && k.Deferred.Index > to {
 		k.Deferred = nil
 	}
 	k.Cut = cutOrder{}
 	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)
 	k.Order, k.Settled, k.Signed = min(k.Order, to), min(k.Settled, to), signedHead{}
-	m.readers.recent, m.inbox.order, k.changed = recentMessages{}, 0, len(k.Boxes) > 0
+	m.readers.recent, m.inbox.order = recentMessages{}, 0
 }
 
 // wireAt encodes this relay queue's URLs and current weekly secret for another member. now is in Unix ms.

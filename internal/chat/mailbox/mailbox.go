@@ -246,7 +246,7 @@ func (m *Mailbox) initParts() {
 }
 
 // persist makes the next Save store the state. A chat without a mailbox stores none.
-func (m *Mailbox) persist() { m.stored.changed = m.stored.changed || len(m.stored.Boxes) > 0 }
+func (m *Mailbox) persist() { m.stored.changed = m.stored.changed || m.stored.hasAnyBox() }
 
 // announce makes a letter due at once.
 func (m *Mailbox) announce() {
@@ -429,7 +429,7 @@ func (m *Mailbox) Review() {
 // Save persists the state of the mailbox if it has changed, and schedules the next post to the relays. Call it
 // after the chat has processed a frame, command or timer.
 func (m *Mailbox) Save() {
-	if len(m.stored.Boxes) > 0 && m.hasEnded() {
+	if m.stored.hasAnyBox() && m.hasEnded() {
 		m.queueFarewell(wire.Slip_OUT)
 		m.stored, m.inbox = storedState{changed: true}, inbox{}
 		m.initParts()
@@ -448,7 +448,7 @@ func (m *Mailbox) Save() {
 	}
 	var value []byte
 	m.stored.changed = false
-	if len(m.stored.Boxes) > 0 {
+	if m.stored.hasAnyBox() {
 		value, _ = json.Marshal(m.stored) // never fails
 	}
 	m.out.Put(Value, value)

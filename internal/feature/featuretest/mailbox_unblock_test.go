@@ -92,3 +92,19 @@ func TestABlockedPersonsPointerIsFollowedOnlyAfterUnblocking(t *testing.T) {
 		w.visit(bo, w.hasRelays(bo, 1))
 	})
 }
+
+func TestAFirstMailboxOfABlockedPersonOutlastsARestart(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.person("Ann"), w.person("Bo")
+		w.chat = w.Group("Ducks", ann, bo)
+		w.blocks(bo, ann, true)()
+		w.turnOn(ann)
+		w.hasRelays(bo, 0)()
+		ann.Kill()
+		bo.Kill()
+		w.visit(bo, w.hasRelays(bo, 0), w.blocks(bo, ann, false), w.hasRelays(bo, 3), w.says(bo, "Sorry"))
+		w.turns(1, ann, bo) // a device that is new to a mailbox posts only after a member has confirmed it
+		w.visit(ann, w.sees(ann, "Sorry"))
+	})
+}
