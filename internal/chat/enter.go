@@ -64,8 +64,9 @@ func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyP
 }
 
 // CheckAndEnter validates a base (join snapshot) and returns the chat that this device has joined with it. The
-// chat inherits the cache of valid signatures. If secrets is nil, this device joins as a keeper.
-func CheckAndEnter(cfg session.Config, now demes.Now, base *wire.Base, id demes.ChatID, inviter *demes.AccountID, secrets *mls.KeyPackageSecrets) (*Chat, error) {
+// chat inherits the cache of valid signatures. If secrets is nil, this device joins as a keeper. others belong to
+// its other join requests, and are tried if secrets do not open the MLS welcome.
+func CheckAndEnter(cfg session.Config, now demes.Now, base *wire.Base, id demes.ChatID, inviter *demes.AccountID, secrets *mls.KeyPackageSecrets, others ...*mls.KeyPackageSecrets) (*Chat, error) {
 	check := checkMemberBase
 	if secrets == nil {
 		check = checkKeeperBase
@@ -77,20 +78,20 @@ func CheckAndEnter(cfg session.Config, now demes.Now, base *wire.Base, id demes.
 	if err := checkRules(base.GetState(), cfg); err != nil {
 		return nil, err
 	}
-	return enterState(cfg, now, state, base, secrets)
+	return enterState(cfg, now, state, base, secrets, others...)
 }
 
 // enterState builds a newly joined chat from a join snapshot and the state decoded from it.
-func enterState(cfg session.Config, now demes.Now, state *ledger.State, base *wire.Base, secrets *mls.KeyPackageSecrets) (*Chat, error) {
+func enterState(cfg session.Config, now demes.Now, state *ledger.State, base *wire.Base, secrets *mls.KeyPackageSecrets, others ...*mls.KeyPackageSecrets) (*Chat, error) {
 	if state.FirstRelease() { // such a line has no host, and a malicious sender must not be able to activate its rules
 		return nil, wire.ErrFirstRelease
 	}
-	return newChat(cfg, now, state).enterBase(base, secrets, false)
+	return newChat(cfg, now, state).enterBase(base, secrets, false, others...)
 }
 
 // enterBase initializes a newly joined chat's components from the snapshot received on joining. c must already
 // hold the snapshot's state. If first is true, this device starts a new Raft group as its only voter.
-func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first bool) (*Chat, error) {
+func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first bool, others ...*mls.KeyPackageSecrets) (*Chat, error) {
 	state := c.facts.State()
 	if m := state.Members[c.facts.Self()]; m == nil || m.LastSeq == 0 {
 		c.status.MarkChecked() // it has written nothing that anyone could remember
@@ -109,6 +110,9 @@ func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first 
 	c.contents.Prologue().InitFromBase(base.GetPrologue())
 	c.mailbox.InitFromBase(base, secrets)
 	c.keys.EnterGroup(base, secrets)
+	for _, other := range others {
+		c.keys.EnterGroup(base, other)
+	}
 	c.outbox.ReadMarks().MarkRead(base.GetRead())
 	c.membership.JoinServer().SaveAdmission(base.GetAdmission())
 	c.membership.ImportRemovals(base.GetRemovals())

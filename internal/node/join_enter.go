@@ -85,13 +85,13 @@ func (e *joinChats) isMemberAnd(ctx context.Context, id demes.ChatID, cond func(
 // Enter completes joining a chat: it validates the snapshot received from a member, and then starts and persists
 // the chat. Any earlier local copy of the chat is replaced. inviter is the account that made the invite, or nil.
 // If keys is nil, this device joins as a storage-only peer.
-func (e *joinChats) Enter(ctx context.Context, id demes.ChatID, from demes.DeviceID, base *wire.Base, inviter *demes.AccountID, keys *mls.KeyPackageSecrets) error {
+func (e *joinChats) Enter(ctx context.Context, id demes.ChatID, from demes.DeviceID, base *wire.Base, inviter *demes.AccountID, keys *mls.KeyPackageSecrets, otherKeys ...*mls.KeyPackageSecrets) error {
 	e.entering.Lock()
 	defer e.entering.Unlock()
 	if e.restoring.Load() {
 		return errRestoring
 	}
-	c, err := chat.CheckAndEnter(e.chatConfig(), e.now(), base, id, inviter, keys)
+	c, err := chat.CheckAndEnter(e.chatConfig(), e.now(), base, id, inviter, keys, otherKeys...)
 	if err != nil {
 		return err
 	}

@@ -161,7 +161,7 @@ func (k *Keys) newGroup(suite mls.Suite, id []byte) (*mls.Group, error) {
 // EnterGroup joins the chat's MLS group, using the Welcome message in the join snapshot base. If joining fails or
 // the group does not match the log, this device is left without keys and rejoins later with an external commit.
 func (k *Keys) EnterGroup(base *wire.Base, secrets *mls.KeyPackageSecrets) {
-	if len(base.GetWelcome()) == 0 || secrets == nil {
+	if k.group != nil || len(base.GetWelcome()) == 0 || secrets == nil {
 		return
 	}
 	group, err := mls.Join(base.GetWelcome(), base.GetTree(), secrets, k.facts.Policy())

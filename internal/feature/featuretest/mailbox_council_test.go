@@ -116,3 +116,19 @@ func TestASilentChatPostsNothing(t *testing.T) {
 		}
 	})
 }
+
+func TestAGuestWhoOpensASecondLinkGetsTheKeysOfTheFirstRequest(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo, _ := w.settledFamily()
+		eve := w.offline("Eve")
+		for range 2 {
+			var link string
+			w.visit(ann, func() { link = w.invite(ann, 1) })
+			w.visit(eve, func() { w.join(eve, link) })
+		}
+		w.takeTurns(w.countsMembers(4), ann, bo)
+		w.visit(ann, w.says(ann, "Welcome"))
+		w.visit(eve, w.sees(eve, "Welcome"))
+	})
+}

@@ -104,7 +104,7 @@ func (closing) Join(context.Context, wire.Target, []byte) ([]byte, demes.DeviceI
 	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_WELCOME}), demes.DeviceID{}, nil
 }
 
-func (closing) Enter(context.Context, demes.ChatID, demes.DeviceID, *wire.Base, *demes.AccountID, *mls.KeyPackageSecrets) error {
+func (closing) Enter(context.Context, demes.ChatID, demes.DeviceID, *wire.Base, *demes.AccountID, *mls.KeyPackageSecrets, ...*mls.KeyPackageSecrets) error {
 	return demes.ShuttingDown()
 }
 

@@ -182,7 +182,7 @@ func (j *join) enter(ctx context.Context, from demes.DeviceID, base *wire.Base) 
 		account := demes.AccountID(wire.HashOf(j.link.GetAccount()))
 		inviter = &account
 	}
-	return j.joins.cfg.Chats.Enter(ctx, j.chat, from, base, inviter, j.keys)
+	return j.joins.cfg.Chats.Enter(ctx, j.chat, from, base, inviter, j.keys, j.otherKeys()...)
 }
 
 // recordAttempt records the result of the latest join request to an address, for display in the UI.

@@ -93,6 +93,7 @@ func TestMailSeedsThatHaveFoundAFault(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"a guest's request with a dead link hides that with a good one": 12175,
 		"a pin settles before a restored device has its history":        13076,
+		"a restored device is added, and then opens a link":             14060,
 		"a voter that is being replaced is elected":                     12176,
 		"guests are welcomed without keys while the mailbox is off":     12007,
 		"two of three voters are lost, so a user has to continue":       11118,
