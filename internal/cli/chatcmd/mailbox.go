@@ -2,6 +2,7 @@ package chatcmd
 
 import (
 	"context"
+	"regexp"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -86,6 +87,10 @@ func closeMailbox(ctx context.Context, t *task.Task) error {
 			return err
 		}
 	}
+	before, err := client.Get[demes.MailboxView](ctx, t.Node, t.InChat("mailbox"))
+	if err != nil {
+		return err
+	}
 	if err := t.Node.Call(ctx, "DELETE", t.InChat("mailbox"), nil, nil); err != nil {
 		return err
 	}
@@ -97,8 +102,29 @@ func closeMailbox(ctx context.Context, t *task.Task) error {
 		t.Warn(closingSign, "To see whether it is off: demes chat mailbox")
 		return nil
 	}
-	t.Warn("Messages now travel only while members are online together", "To undo that: demes chat mailbox on")
+	t.Warn("Messages now travel only while members are online together", "To undo that: "+reopenCommand(t.Chat, before))
 	return nil
+}
+
+// shellSafeURL matches what no shell interprets. Another member may have chosen a relay's URL.
+var shellSafeURL = regexp.MustCompile(`^[\w:/.-]+$`)
+
+// reopenCommand returns the command that gives a chat this mailbox again. A plain "on" would choose public relays.
+func reopenCommand(chat demes.ChatView, mailbox demes.MailboxView) string {
+	if chat.OwnMailbox {
+		return "demes chat server on"
+	}
+	command := "demes chat mailbox on"
+	for i, relay := range slices.Concat(mailbox.Relays, mailbox.Spares) {
+		if !shellSafeURL.MatchString(relay.URL) {
+			return "demes chat mailbox on RELAY..."
+		}
+		if i >= len(mailbox.Relays) {
+			command += " --spare"
+		}
+		command += " " + relay.URL
+	}
+	return command
 }
 
 func relayRows(mailbox demes.MailboxView) [][]string {
