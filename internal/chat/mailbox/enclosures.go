@@ -35,6 +35,7 @@ func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 	}
 	r := m.readers.recipient(guest)
 	ask := &wire.EnclosureAsk{Key: request.GetKey(), History: index, Prologue: m.contents.Prologue().IsOwedTo(guest)}
+	ask.Contents = m.writtenUnawareOf(index)
 	if request.GetCursor() != nil {
 		ask.Cursor = &wire.HistoryCursor{Entry: 1, Content: index}
 	}
@@ -48,6 +49,20 @@ func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 	}
 	m.repostAfter(index)
 	m.Flush()
+}
+
+// unawareWindow is how many entries after a join writtenUnawareOf reads. The guest requests later contents itself.
+const unawareWindow = 128
+
+// writtenUnawareOf returns the events that have settled after the join at an index, although their authors had not
+// seen it. They are encrypted for an epoch that the guest has no keys of.
+func (m *Mailbox) writtenUnawareOf(index uint64) (refs []*wire.EventRef) {
+	for entry := range m.entries(index+1, min(index+unawareWindow, m.facts.State().Head.Index)) {
+		if e := entry.Event; e != nil && e.Kind.HasContent() && e.Seen.Index < index {
+			refs = append(refs, wire.PutRef(e.ID))
+		}
+	}
+	return refs
 }
 
 // sealEnclosures builds and encrypts the responses to members' requests for message contents and chat history, as
