@@ -75,6 +75,13 @@ func (m *Membership) hasLeftSince(joiner demes.DeviceID, body *wire.JoinBody, be
 	return beganMs != 0 && m.roster.HasLeftSince(accountOf(body), beganMs, joiner)
 }
 
+// BeganAfterLeaving reports whether the owner of a joining device is known to have left the chat, and to have
+// started the join at beganMs only afterwards.
+func (js *JoinServer) BeganAfterLeaving(joiner demes.DeviceID, body *wire.JoinBody, beganMs int64) bool {
+	hasLeft := js.roster.HasLeftSince(accountOf(body), 0, joiner)
+	return hasLeft && !js.roster.HasLeftSince(accountOf(body), beganMs, joiner)
+}
+
 // isBeingAdded reports whether a pending MLS commit adds the device to the chat.
 func (js *JoinServer) isBeingAdded(device demes.DeviceID) bool { return js.beingAddedFrom(0)[device] }
 

@@ -275,3 +275,47 @@ func TestAHistoryAboveOneEnclosureArrivesByMail(t *testing.T) {
 		w.visit(bo, w.sees(bo, append(want, "Hello")...))
 	})
 }
+
+func TestAFormerMemberWhoOpensTheOldLinkIsAnswered(t *testing.T) {
+	longtest.OrRace(t)
+	for _, how := range []string{"left", "removed"} {
+		t.Run(how, func(t *testing.T) {
+			inMailWorld(t, func(w *mailWorld) {
+				ann, bo := w.founder("Ann"), w.offline("Bo")
+				var link, join string
+				w.visit(ann, func() { link = w.invite(ann, 10) })
+				w.visit(bo, func() { w.join(bo, link) })
+				w.turns(1, ann, bo)
+				want := demes.JoinJoined
+				if how == "left" {
+					w.visit(bo, func() { w.must(bo.LeaveChat(ctx, w.chat)) })
+				} else {
+					w.visit(ann, func() { w.must(ann.RemoveMember(ctx, w.chat, bo.DeviceID)) })
+					want = demes.JoinRefused
+				}
+				w.visit(ann)
+				w.visit(bo, func() { join = w.join(bo, link) })
+				w.visit(ann)
+				w.visit(bo, func() {
+					if v, err := bo.JoinStatus(ctx, join); err != nil || v.State != want {
+						t.Errorf("the join is %s (%v), want %s", v.State, err, want)
+					}
+				})
+			})
+		})
+	}
+}
+
+func TestAGuestReadsAtOnceWhatWasWrittenWhileItWaited(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
+		w.joinByMail(ann, bo)
+		var link string
+		w.visit(ann, func() { link = w.invite(ann, 1) })
+		w.visit(cy, func() { w.join(cy, link) })
+		w.visit(bo, w.says(bo, "Between"))
+		w.visit(ann)
+		w.visit(cy, w.sees(cy, "Between"))
+	})
+}

@@ -77,7 +77,7 @@ func (co *Courier) submitJoinRequests(ctx context.Context, devices []demes.Devic
 // decide returns the chat's reply to a valid request.
 func decide(c *chat.Chat, d demes.DeviceID, ask *wire.JoinAsk, join joinbox.MailedJoin) *wire.JoinAnswer {
 	refusal := &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
-	if join.Late {
+	if join.Late || join.Former && join.Spent {
 		return refusal
 	}
 	reply := c.HandleMailedJoin(d, ask)

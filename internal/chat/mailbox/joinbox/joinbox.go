@@ -214,6 +214,7 @@ type MailedJoin struct {
 	OwnInvite bool // it uses an invite of this device
 	Spent     bool // its invite can no longer let it in
 	Late      bool // its invite had expired before any member saw it
+	Former    bool // its device left or was removed after the invite was made
 
 	invite *invite
 }
@@ -235,7 +236,13 @@ func (b *Boxes) CheckJoin(from demes.DeviceID, box demes.Hash, ask *wire.JoinAsk
 		return MailedJoin{}, false
 	}
 	spent := used.Settled && b.membership.JoinServer().IsSpent(key, from)
-	return MailedJoin{OwnInvite: !used.Foreign, Spent: spent, Late: b.isLate(from, used), invite: used}, b.awaitsAnswer(from, used.Index)
+	state := b.facts.State()
+	isFormer := !state.IsMember(from) && state.Gone[from].Index > used.Index
+	join := MailedJoin{OwnInvite: !used.Foreign, Spent: spent, Late: b.isLate(from, used), Former: isFormer, invite: used}
+	if isFormer { // the request may be a replay, which must not bring it back
+		return join, spent || b.membership.JoinServer().BeganAfterLeaving(from, body, ask.GetBeganMs())
+	}
+	return join, b.awaitsAnswer(from, used.Index)
 }
 
 // awaitsAnswer reports whether a device may still wait for the answer to a join request that it made after the given
