@@ -12,7 +12,7 @@ import (
 // newest request, but may have added the device with the key package of an earlier one.
 func (j *join) otherKeys() (all []*mls.KeyPackageSecrets) {
 	cfg, chat := j.joins.cfg, j.chat.String()
-	if cfg.Restored || cfg.Keeper {
+	if cfg.Restored || j.keys == nil { // a keeper has none
 		return nil
 	}
 	// They are read from the store, because only a join's own goroutine may use its fields.
