@@ -91,6 +91,12 @@ func (m *Mail) State() *wire.VoterState {
 // terms. A device that is not eligible still votes and acknowledges, but its own terms count for nothing.
 func (m *Mail) Observe(states map[demes.DeviceID]*wire.VoterState, eligible func(demes.DeviceID) bool) {
 	m.states, m.eligible = map[uint64]*wire.VoterState{}, eligible
+	m.replica.endorsed = nil
+	for device, s := range states {
+		if slices.Contains(m.replica.council, raftID(device)) && eligible(device) {
+			m.replica.endorsed = append(m.replica.endorsed, s.GetVote())
+		}
+	}
 	for device, s := range states {
 		p, limit := m.peers.member(device), min(m.replica.view.term+maxTermJump, maxTerm-1)
 		if !eligible(device) {

@@ -19,6 +19,8 @@ type replica struct {
 	// council holds the Raft ids of the voters that the settled log names. It can be newer than the configuration in
 	// this device's Raft log.
 	council []uint64
+	// endorsed holds the Raft ids for which devices of the council have voted by mail; see mayVote.
+	endorsed []uint64
 	// changed is called after each call to RawNode, with the view before it.
 	changed func(before view)
 
@@ -134,8 +136,12 @@ func (r *replica) hasVote(id uint64) bool {
 }
 
 // mayVote reports whether id is a voter according to either the local Raft configuration or the chat's committed
-// state.
-func (r *replica) mayVote(id uint64) bool { return r.hasVote(id) || slices.Contains(r.council, id) }
+// state. A new voter has no configuration yet, so it learns of an outgoing voter from the others' votes. That one may
+// have the only log that can win.
+func (r *replica) mayVote(id uint64) bool {
+	isEndorsed := id != r.self && !r.hasVote(r.self) && slices.Contains(r.endorsed, id)
+	return r.hasVote(id) || slices.Contains(r.council, id) || isEndorsed
+}
 
 // mayLead reports whether this device may campaign for leader, which requires it to be a voter. A device that once
 // lost its Raft state must also have caught up to the log index Config.From.

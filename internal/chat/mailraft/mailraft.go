@@ -177,8 +177,12 @@ func (r *Raft) Review(isActive, isOnline func(demes.DeviceID) bool) {
 func (r *Raft) isEligible(d demes.DeviceID) bool { return !r.roster.IsOut(d) }
 
 // possibleVoters lists the voters of this device's Raft configuration and of the settled log, with duplicates.
+// A new voter does not know the outgoing ones, so for it any member may be one.
 func (r *Raft) possibleVoters() []demes.DeviceID {
 	state := r.facts.State()
+	if state.Votes(r.facts.Self()) && !r.hosts.Raft().Group().IsVoter() {
+		return append(demes.SortedDevices(state.Members), state.Council...)
+	}
 	voters := append(r.hosts.Raft().Group().Voters(), state.Council...)
 	if state.IsPassingVote() {
 		voters = append(voters, state.Host)
