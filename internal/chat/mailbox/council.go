@@ -13,8 +13,27 @@ import (
 func (m *Mailbox) reviewCouncil() {
 	if m.read {
 		m.council.Review(m.WroteRecently, m.readers.isOnline)
+		m.vouchForOrder()
 	} else {
 		m.council.Pause()
+	}
+}
+
+// vouchForOrder has a voter post the order for a member that is stuck, even if another has just done so. The member may
+// not know the leader as a voter, and then accepts its order only from one that it knows.
+func (m *Mailbox) vouchForOrder() {
+	if m.hosts.Raft().Group() == nil {
+		return
+	}
+	for _, r := range m.stored.Recipients {
+		if !r.IsStuck {
+			continue
+		}
+		r.IsStuck, m.stored.changed = false, true
+		if r.Index == r.ResendFrom && r.Index < m.facts.State().Head.Index {
+			r.Answered = false
+			m.repostAfter(r.Index)
+		}
 	}
 }
 

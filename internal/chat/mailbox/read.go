@@ -219,6 +219,8 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	m.recordOnline(l.from)
 	r.Subscription, r.Wakes = m.waking.HandleLetter(l.from, l.LetterBody), l.GetWakes()
 	if id := l.GetResend(); id != 0 && id != r.Resend && !m.roster.IsOut(l.from) {
+		r.IsStuck = r.Answered && r.ResendFrom == index
+		r.ResendFrom = index
 		r.Resend, r.Answered, r.Index = id, false, index
 		m.repostFor(l.from, r)
 	}

@@ -117,5 +117,13 @@ func (l *leaders) isVouchedFor(host, sender demes.DeviceID) bool {
 func (u *catchUp) maySign(w *chain) bool {
 	signer := u.signed.host
 	canBeConvicted := u.facts.State().Members[signer] != nil
-	return w.leaders.isLegitimateHost(signer) || canBeConvicted && w.leaders.isVouchedFor(signer, w.from)
+	isTrusted := w.leaders.isVouchedFor(signer, w.from) || w.leaders.host == signer && u.isFellowVoter(signer)
+	return w.leaders.isLegitimateHost(signer) || canBeConvicted && isTrusted
+}
+
+// isFellowVoter reports whether this device and d both vote in this device's Raft configuration. This device would
+// then follow d as a leader too.
+func (u *catchUp) isFellowVoter(d demes.DeviceID) bool {
+	g := u.hosts.Raft().Group()
+	return g != nil && g.IsVoter() && slices.Contains(g.Voters(), d)
 }
