@@ -58,10 +58,13 @@ func (m *Mail) addNominees() {
 }
 
 // isNominated reports whether another voter has begun the newest term for this device, which can still accept that.
+// It need not have a vote in its own configuration: a former voter may have the only log that can win. Its own vote
+// does not count then.
 func (m *Mail) isNominated() bool {
 	own, term := m.State(), m.newestTerm()
 	hasVoted := own.Term == term && own.Vote != 0
-	return !hasVoted && m.mayLead() && slices.ContainsFunc(m.voters(), func(id uint64) bool {
+	mayRun := m.replica.log.applied >= m.replica.from && m.eligible(m.peers.device(m.replica.self))
+	return !hasVoted && mayRun && slices.ContainsFunc(m.voters(), func(id uint64) bool {
 		s := m.stateOf(id)
 		return s.GetRole() == wire.VoterState_NOMINATOR && s.GetTerm() == term && s.GetVote() == m.replica.self
 	})
@@ -135,10 +138,10 @@ func voteRequest(term uint64, log *wire.VoterState) *pb.Message {
 }
 
 // WaitingState returns State together with what this device waits for, given that something needs the order. The
-// incumbent waits for nothing.
+// incumbent waits for nothing. A former voter waits too, because it still counts for those with an older configuration.
 func (m *Mail) WaitingState() *wire.VoterState {
 	own, incumbent := m.State(), m.incumbent()
-	if incumbent == m.replica.self || !m.replica.mayVote(m.replica.self) {
+	if incumbent == m.replica.self {
 		return own
 	}
 	own.AwaitedTerm, own.AwaitedStep, own.Rounds = m.newestTerm(), m.newestStep(), 1
@@ -226,9 +229,10 @@ func (m *Mail) favorite() uint64 {
 }
 
 // electableBy returns one of the selected voters that a quorum of them would elect, or 0 if there is none. It prefers
-// this device.
+// this device, and then the settled council, which no voter ignores.
 func (m *Mail) electableBy(selected func(id uint64) bool) uint64 {
-	for _, candidate := range append([]uint64{m.replica.self}, m.voters()...) {
+	named := slices.DeleteFunc(m.voters(), func(id uint64) bool { return !slices.Contains(m.replica.council, id) })
+	for _, candidate := range slices.Concat([]uint64{m.replica.self}, named, m.voters()) {
 		log := m.stateOf(candidate)
 		wouldVote := func(id uint64) bool { return selected(id) && compareLogs(m.stateOf(id), log) <= 0 }
 		mayRun := selected(candidate) && m.eligible(m.peers.device(candidate))
