@@ -89,16 +89,20 @@ func (hs *Hosts) ActingVoters() []demes.DeviceID {
 	if isHosted || g == nil || !g.Mail().HasIncumbent() {
 		return hs.facts.state.Council
 	}
-	if voters := g.ActingVoters(); len(voters) > 1 {
+	isCurrent := g.Applied() >= hs.facts.state.Slot
+	if voters := g.ActingVoters(); isCurrent && len(voters) > 1 { // an only vote that is passed on waits for its receiver
 		return voters
 	}
-	return hs.facts.state.Council // this device has no configuration yet, or the only vote is passed on
+	return hs.facts.state.Council
 }
 
 // WaitsFor returns the offline members that a leaderless chat is waiting for. Normally these members are the Raft
 // voters needed for a quorum.
 func (hs *Hosts) WaitsFor() Absent {
 	absent := hs.Missing(hs.ActingVoters())
+	if absent.Needed == 0 {
+		absent = hs.Missing(hs.facts.state.Council)
+	}
 	if g := hs.Raft().Group(); absent.Needed == 0 && g != nil && !g.IsMajority(hs.peers.Present) {
 		absent = hs.Missing(g.Voters()) // the former voters have yet to confirm a change of the council
 	}
