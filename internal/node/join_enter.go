@@ -38,7 +38,9 @@ func (e *joinChats) IsAlone(ctx context.Context, id demes.ChatID) bool {
 func (e *joinChats) IsInTouchByMail(ctx context.Context, id demes.ChatID, invite ed25519.PublicKey) bool {
 	return e.isMemberAnd(ctx, id, func(c *chat.Chat) bool {
 		knowsInvite := invite == nil || c.Facts().State().Invites[wire.HashOf(invite)] != nil
-		return knowsInvite && len(c.Mailbox().Relays()) > 0 && c.Recovery().Apart() == nil
+		// After a start, Apart knows nothing until the mailbox is read. A user's join must not end before that.
+		isApart := c.Recovery().Apart() != nil || invite != nil && c.Mailbox().HasRival()
+		return knowsInvite && len(c.Mailbox().Relays()) > 0 && !isApart
 	})
 }
 

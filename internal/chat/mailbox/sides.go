@@ -62,8 +62,8 @@ func (m *Mailbox) publishSides() {
 	}
 }
 
-// hasRival reports whether a member has recently written from another line.
-func (m *Mailbox) hasRival() bool {
+// HasRival reports whether a member has recently written from another line.
+func (m *Mailbox) HasRival() bool {
 	for d, r := range m.stored.Recipients {
 		isElsewhere := r.Side != nil && r.Side.Line != m.facts.State().Head.Line
 		if isElsewhere && m.WroteRecently(d) && !m.roster.IsOut(d) {
@@ -76,7 +76,7 @@ func (m *Mailbox) hasRival() bool {
 // currentSideNews returns what the other members need to know of this device's side now.
 func (m *Mailbox) currentSideNews() sideNews {
 	news := sideNews{Line: m.facts.State().Head.Line, Known: len(m.facts.Lines().Known)}
-	if news.Known > 0 && m.hasRival() {
+	if news.Known > 0 && m.HasRival() {
 		news.Followers = m.recovery.SideForLetter(false).GetFollowers()
 	}
 	return news

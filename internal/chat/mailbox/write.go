@@ -264,7 +264,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 		}
 	}
 	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(m.wall())), body: body, parcel: p, cursors: cursors}
-	body.Side, body.Keys, l.side = m.recovery.SideForLetter(len(body.Resent) > 0), m.rejoins.keyFrameToPost(m.hasRival()), m.currentSideNews()
+	body.Side, body.Keys, l.side = m.recovery.SideForLetter(len(body.Resent) > 0), m.rejoins.keyFrameToPost(m.HasRival()), m.currentSideNews()
 	if !p.isOld {
 		body.Enclosures = m.sealEnclosures()
 	}

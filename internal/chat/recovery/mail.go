@@ -163,6 +163,30 @@ func (r *Recovery) mailedSides(mailed []hostClaim) (out []*side) {
 	return out
 }
 
+// membersWhoMissedJoin returns the members from before this device's join, if all of them write from lines that lack
+// that join. They ignore this device's letters, and nobody whom they know can tell them of its line.
+func (r *Recovery) membersWhoMissedJoin() (out []demes.DeviceID) {
+	state := r.facts.State()
+	me := state.Members[r.facts.Self()]
+	if me == nil {
+		return nil
+	}
+	for _, d := range demes.SortedDevices(state.Members) {
+		if state.Members[d].SinceIndex >= me.SinceIndex || r.roster.IsOut(d) {
+			continue
+		}
+		report, hasWritten := r.mail.reports[d]
+		_, knowsPath := r.facts.Lines().Path(report.Line)
+		isElsewhere := hasWritten && knowsPath && report.Line != state.Head.Line
+		hearsOfThisLine := r.peers.IsConnected(d) || slices.Contains(report.Knows, state.Head.Line)
+		if !isElsewhere || hearsOfThisLine || r.facts.Lines().SharedUpTo(report.Line, state.Head.Line) >= me.SinceIndex {
+			return nil
+		}
+		out = append(out, d)
+	}
+	return out
+}
+
 // approachMailedSide takes the next step towards the highest side that letters tell of, and returns the progress to
 // show in the UI, or nil. A device that follows a host over a link leaves the decision to that host, or the link
 // would bring it back at once.
@@ -172,6 +196,9 @@ func (r *Recovery) approachMailedSide() *demes.ApartView {
 	maySign := r.facts.Checked() && r.facts.FatalError() == nil
 	if len(w.reports) == 0 || !maySign || r.followsOtherHost() {
 		return nil
+	}
+	if unaware := r.membersWhoMissedJoin(); len(unaware) > 0 && !r.isLeaving() {
+		return r.newStepView(demes.ApartAskInvite, unaware...)
 	}
 	mailed := r.mailedClaims()
 	own, _ := r.rankByMail(mailed)

@@ -203,6 +203,7 @@ func (w *mailWorld) answerPrompts(d *device) {
 		w.tracef("%s joins the others", d.name)
 		w.decide(d, d.JoinThem(ctx, w.chat))
 	}
+	w.answerPrivatePrompts(d)
 	if d.mayNeedLink() && !d.isMember() && d.pastedLink != w.link && w.hasFreshLink {
 		w.tracef("%s gets a new link", d.name)
 		d.pastedLink = w.link

@@ -18,6 +18,42 @@ func (d *device) privateChats() (private []demes.ChatView) {
 	return private
 }
 
+// answerPrivatePrompts has a user ask Ben for a link where a private chat says so, and open it at a later visit.
+func (w *mailWorld) answerPrivatePrompts(d *device) {
+	if w.privateLinks == nil {
+		w.privateLinks = map[demes.ChatID]string{}
+	}
+	for _, v := range d.privateChats() {
+		chat := w.chatID(v, nil)
+		link, isAsked := w.privateLinks[chat]
+		switch {
+		case d.owner == w.ben && isAsked && link == "":
+			made, _, err := d.Invite(ctx, chat, 1, 0, false)
+			w.must(err)
+			w.privateLinks[chat] = made
+		case v.Apart == nil || v.Apart.Step != demes.ApartAskInvite:
+		case link == "":
+			w.privateLinks[chat] = ""
+		default:
+			w.tracef("%s gets a link to the private chat", d.name)
+			_, err := d.Join(ctx, link, "", "")
+			w.must(err)
+		}
+	}
+}
+
+// Ben hears of the revocation first, and so ignores the letter in which the stolen device has added the other.
+func TestMailMendsAPrivateChatThatARevokedDeviceHasExtended(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, phone, ben, _ *device) {
+		w.visit(phone, "private")
+		w.takeTurns(2, ben, phone)
+		w.takeTurns(2, ana, phone)
+		w.during(ana, func() { w.revokeStolen(ana, phone) })
+		w.visit(ben)
+		w.visit(ana, "private")
+	})
+}
+
 func TestMailBeginsAPrivateChatWithWhoIsAwayForMonths(t *testing.T) {
 	mailScene(t, neverMet, func(w *mailWorld, _, _, _, cy *device) {
 		w.visit(cy, "private")

@@ -31,8 +31,9 @@ type mailWorld struct {
 	chosenRelay       string // by Ben's last decision; empty: the mailbox is off
 	hasChangedMailbox bool
 	hasLargeFiles     bool
-	hasFreshLink      bool      // Ben has made one during this sync
-	syncDeadline      time.Time // of the latest sync
+	privateLinks      map[demes.ChatID]string // that Ben was asked for; empty until he has made one
+	hasFreshLink      bool                    // Ben has made one during this sync
+	syncDeadline      time.Time               // of the latest sync
 	thefts            []*theft
 	others            []*otherChat
 	server            *ownServer // nil: none

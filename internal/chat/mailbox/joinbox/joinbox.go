@@ -256,7 +256,8 @@ func (b *Boxes) awaitsAnswer(from demes.DeviceID, made uint64) bool {
 		}
 		neverSeen := !b.owner.HasArrived(from)
 		wasMemberBefore := state.Gone[from].Index != 0
-		return neverSeen || wasMemberBefore
+		mayBeFromOtherLine := state.Head.Line != 0 // its letters then prove no welcome
+		return neverSeen || wasMemberBefore || mayBeFromOtherLine
 	}
 	return state.Gone[from].Index <= made
 }
