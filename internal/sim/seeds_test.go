@@ -74,6 +74,9 @@ var openSeeds = map[string][]uint64{
 	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
 	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
 	"Removed, but still listed": {1510054},
+	// A voter has missed that the host got a vote, and knows none of its followers. It takes no log until its user
+	// confirms. The host expects it to, and so sends it no settled events meanwhile.
+	"P5: A lacks F/7": {1570154},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.
