@@ -1,8 +1,8 @@
 package mailbox
 
 import (
-	"slices"
 	"context"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
