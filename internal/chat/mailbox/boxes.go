@@ -364,7 +364,7 @@ func (m *Mailbox) Unsettle(to uint64) {
 	for _, r := range k.Recipients {
 		r.Index, r.Box = min(r.Index, to), min(r.Box, to)
 	}
-	m.persist()
+	m.persist() // first, because the deferred box may be the only one
 	if k.Deferred != nil && k.Deferred.Index > to {
 		k.Deferred = nil
 	}
