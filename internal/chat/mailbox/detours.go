@@ -82,6 +82,12 @@ func (m *Mailbox) endLook() {
 	m.judgeExpulsions()
 }
 
+// hasMissedOff reports whether a member does not know that the mailbox is off. Nothing is repeated while it is, so
+// each letter of such a member counts as a request for that news.
+func (m *Mailbox) hasMissedOff(d demes.DeviceID, r *recipient) bool {
+	return !m.isOpen() && !m.roster.IsOut(d) && !r.reads(m.stored.newest())
+}
+
 // lastOpen returns the newest box that has relays, or nil.
 func (k *storedState) lastOpen() *box {
 	for _, b := range slices.Backward(k.Boxes) {

@@ -223,6 +223,8 @@ func (m *Mailbox) handleReceipt(l *letter) {
 		r.ResendFrom = index
 		r.Resend, r.Answered, r.Index = id, false, index
 		m.repostFor(l.from, r)
+	} else if m.hasMissedOff(l.from, r) {
+		m.repostFor(l.from, r)
 	}
 	m.queueEnclosureRequest(l, r)
 }

@@ -6,9 +6,7 @@ import (
 )
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
-var knownFailures = map[string]string{
-	"TestMailWorldsKeepThePromises/17083": "a voter continues the chat while the mailbox is being turned off; the other turns it on again, and they stay apart",
-}
+var knownFailures = map[string]string{}
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
 func skipIfKnown(t *testing.T) {

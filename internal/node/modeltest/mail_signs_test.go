@@ -68,3 +68,17 @@ func TestMailIsOnAgainAtTheNextStartOfEachMember(t *testing.T) {
 		})
 	})
 }
+
+func TestMailRepeatsThatItIsOffForWhoWritesOn(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, ana, _, ben, _ *device) {
+		w.during(ben, func() { w.turnMailboxOff(ben) })
+		w.allRelays[0].Forget()
+		w.visit(ana, "say")
+		w.visit(ben)
+		w.during(ana, func() {
+			if ana.view().Mailbox {
+				w.fatalf("T1: Ana believes that the mailbox is on, and is told %q", ana.sign(w.chat))
+			}
+		})
+	})
+}
