@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
@@ -138,4 +139,35 @@ func TestTheNewcomerIsOfferedToContinueFirst(t *testing.T) {
 func TestAnIdleNewcomerOnlyDelaysTheOfferToContinue(t *testing.T) {
 	w, behind, _ := leftWithANewcomer(t)
 	awaits(t, w, 45_000, "the member is offered to continue", func() bool { return len(behind.chat.View().CanContinue) > 0 })
+}
+
+// A voter has missed that the host got a vote, and knows none of its followers. It takes no log until its user confirms.
+func TestAVoterGetsTheMessagesOfAHostThatItDoesNotTrustYet(t *testing.T) {
+	w := linked(t, 1, 4, lan.Planted)
+	w.Run(30_000)
+	old := w.Host()
+	votes := func(n *Node) bool { return slices.Contains(old.chat.Facts().State().Council, n.ID) }
+	host := w.Nodes[slices.IndexFunc(w.Nodes, func(n *Node) bool { return !votes(n) })]
+	voters := slices.DeleteFunc(slices.Clone(w.Nodes), func(n *Node) bool { return n == old || n == host })
+	behind, newcomer := voters[0], w.addLate(1)[0]
+	behind.Crash()
+	w.Run(5_000)
+	w.comesInAt(newcomer, old)
+	awaits(t, w, 60_000, "the voter is replaced", func() bool { return !votes(behind) })
+	w.Run(5_000)
+	voters[1].Crash()
+	awaits(t, w, 90_000, "two others vote", func() bool { return votes(host) && votes(newcomer) })
+	w.Run(15_000)
+	old.input(func() { _ = old.chat.At(old.clock()).Hosting().Handover(&host.ID) })
+	awaits(t, w, 20_000, "the handover", func() bool { return w.Host() == host })
+	old.Crash()
+	if err := host.Say("settled meanwhile"); err != nil {
+		t.Fatal(err)
+	}
+	w.Run(2_000)
+	startAll(t, []*Node{behind})
+	awaits(t, w, 40_000, "its user is asked", func() bool { return behind.step() == demes.ApartConfirm })
+	if lacking := behind.lacksOf(host); lacking != "" {
+		t.Error(lacking)
+	}
 }

@@ -63,6 +63,7 @@ var fewSeeds = []uint64{
 	1520012, // mail: a device is told of its removal while its messages wait
 	1530163, // the only voter has lost the secrets of its pending commit
 	1540104, // a device with two gaps in its log enters a line that began before both
+	1570154, // mail: a voter does not trust the host yet, and needs its settled events
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
@@ -74,9 +75,6 @@ var openSeeds = map[string][]uint64{
 	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
 	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
 	"Removed, but still listed": {1510054},
-	// A voter has missed that the host got a vote, and knows none of its followers. It takes no log until its user
-	// confirms. The host expects it to, and so sends it no settled events meanwhile.
-	"P5: A lacks F/7": {1570154},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.

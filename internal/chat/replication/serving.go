@@ -74,7 +74,7 @@ func (v *serving) push(to demes.DeviceID, theirs map[demes.DeviceID]uint64) (sen
 		return size <= maxPushBytes
 	}
 	// A device that may get no log from a Raft leader is sent committed events too, ahead of the pending ones.
-	if !v.knowsHost(to) {
+	if !v.knowsHost(to) || v.staysHostless(to) {
 		for _, e := range v.settledAfter(to) {
 			if !add(e) {
 				break
@@ -99,6 +99,14 @@ func (v *serving) knowsHost(d demes.DeviceID) bool {
 	hostSince, _ := v.facts.State().JoinedAt(host)
 	since, _ := v.facts.State().JoinedAt(d)
 	return known && hostSince <= max(v.peers.SettledBy(d), since)
+}
+
+// staysHostless reports whether a member follows no Raft leader, although it has had the time to find one. It may not
+// trust this device's leader until its user confirms.
+func (v *serving) staysHostless(d demes.DeviceID) bool {
+	p := v.peers.Peer(d)
+	hadTime := v.facts.Now().Mono-p.Since() >= session.StallTimeout
+	return v.facts.State().IsMember(d) && p.Hosting() == nil && hadTime
 }
 
 // settledAfter returns the events from the part of the committed log that a device lacks, up to about
