@@ -37,7 +37,8 @@ type Node struct {
 	up      bool
 	paused  bool
 	writing *journal.Batch // a commit that is under way
-	life    int            // counts starts: what was scheduled for an earlier life is void
+	invites inviteWrites
+	life    int // counts starts: what was scheduled for an earlier life is void
 	skew    int64
 	inbox   []func()
 	timer   int64 // the deadline that is scheduled; 0: none
@@ -184,6 +185,7 @@ func (n *Node) turn() {
 		n.survey()
 	}
 	if !more {
+		n.invites.markStored()
 		n.arm()
 		n.world.check.checkTurn(n)
 		n.visit()
@@ -411,6 +413,7 @@ func (n *Node) Crash() {
 		n.losePower(n.world.Rand.IntN(unsynced))
 	}
 	n.up, n.writing, n.paused, n.inbox, n.timer = false, nil, false, nil, 0
+	n.invites.interrupt()
 	n.life++
 	n.chat, n.next, n.power.Mode = nil, nil, demes.PowerAwake
 	for _, other := range n.world.Nodes {

@@ -113,8 +113,8 @@ func (c *checker) checkRemovalsDone(members []*Node) {
 	}
 }
 
-// relink gives a joiner a new link if a removal has cancelled the one that it has, or its maker was lost or
-// has left, as a member would who wants it in. It returns the request to go on with.
+// relink gives a joiner a new link if a removal has cancelled the one that it has, or its maker was lost, has left or
+// crashed before storing it, as a member would who wants it in. It returns the request to go on with.
 func (w *World) relink(n, contact *Node, ask *wire.JoinAsk) *wire.JoinAsk {
 	body, _, err := wire.OpenJoin(ask.GetRequest())
 	key, invited := wire.Bytes32(body.GetInviteKey())
@@ -123,7 +123,8 @@ func (w *World) relink(n, contact *Node, ask *wire.JoinAsk) *wire.JoinAsk {
 	cancelled := slices.ContainsFunc(w.Nodes, knows) || slices.ContainsFunc(w.check.removals, made)
 	maker := w.links[string(key[:])]
 	makerIsGone := w.lost[maker] || maker != nil && contact.chat.Roster().Departed(maker.ID)
-	endedWithMaker := makerIsGone && contact.chat.Facts().State().Invites[key] == nil
+	wasInterrupted := maker != nil && maker.invites.wasInterrupted(key[:])
+	endedWithMaker := (makerIsGone || wasInterrupted) && contact.chat.Facts().State().Invites[key] == nil
 	// The contact may have been behind when the user chose the device to replace.
 	replacesNobody := len(body.GetReplaces()) > 0 && !contact.chat.Facts().State().IsMember(wire.Device(body.GetReplaces()))
 	if replacesNobody {

@@ -64,6 +64,7 @@ var fewSeeds = []uint64{
 	1530163, // the only voter has lost the secrets of its pending commit
 	1540104, // a device with two gaps in its log enters a line that began before both
 	1570154, // mail: a voter does not trust the host yet, and needs its settled events
+	1580073, // a member crashes while it stores an invite
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
