@@ -171,3 +171,23 @@ func TestAVoterGetsTheMessagesOfAHostThatItDoesNotTrustYet(t *testing.T) {
 		t.Error(lacking)
 	}
 }
+
+// The member cannot sign its leave, because it meets nobody whom it knows. It will never follow the newcomer either.
+func TestNobodyWaitsForAMemberWhoHasLeftUnheard(t *testing.T) {
+	w, behind, newcomer := leftWithANewcomer(t)
+	behind.input(func() { _ = behind.chat.Leave(behind.clock()) })
+	together(t, w)
+	for range 2 {
+		w.comesInAt(w.addLate(1)[0], newcomer)
+		w.Run(60_000)
+	}
+	if step := w.Host().step(); step != "" {
+		t.Errorf("the host's page asks for the step %q", step)
+	}
+	if slices.Contains(newcomer.chat.Facts().State().Council, behind.ID) {
+		t.Error("the member who has left keeps a vote")
+	}
+	if err := w.fallSilent(); err != nil {
+		t.Error(err)
+	}
+}

@@ -65,14 +65,16 @@ var fewSeeds = []uint64{
 	1540104, // a device with two gaps in its log enters a line that began before both
 	1570154, // mail: a voter does not trust the host yet, and needs its settled events
 	1580073, // a member crashes while it stores an invite
+	1590142, // a member has left, and knows none of those who continue
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
 var openSeeds = map[string][]uint64{
 	// A user has to act twice. In 101054 and 930084, two members both continue, and then one has to trust or
 	// invite the other. In 100230, one user is asked about two devices. These pass today, by chance. 1500034
-	// fails: one user has to continue, and then to invite another.
-	"together, but slowly": {100230, 101054, 101897, 930084, 1500034},
+	// fails: one user has to continue, and then to invite another. So does 1590235: a user opens the link of a
+	// device that a removed person has let in, and has to confirm that.
+	"together, but slowly": {100230, 101054, 101897, 930084, 1500034, 1590235},
 	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
 	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
 	"Removed, but still listed": {1510054},

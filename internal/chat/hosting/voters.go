@@ -198,18 +198,18 @@ func (vs *Voters) voterToReplace(voters, ranking, topRanked []demes.DeviceID, ne
 	return -1
 }
 
-// keepsVote reports whether a device should remain a Raft voter: it is connected or only briefly absent, and is
-// not being removed.
+// keepsVote reports whether a device should remain a Raft voter: it is connected in this line or only briefly absent,
+// and is not being removed.
 func (vs *Voters) keepsVote(d demes.DeviceID) bool {
 	p := vs.peers.Peer(d)
 	if vs.hosting.beingRemoved[d] {
 		return false
 	}
-	if p.Connected() {
+	if vs.peers.SameLine(d) {
 		return true
 	}
-	// A device that lost its connection unexpectedly keeps its vote for Timing.Replace.
-	left := max(p.LostAt(), vs.hosting.hostSince) + vs.facts.Config().Timing.Replace - vs.facts.Now().Mono
+	// A device keeps its vote for Timing.Replace after it lost its connection unexpectedly, or connected from another line.
+	left := max(p.LostAt(), p.Since(), vs.hosting.hostSince) + vs.facts.Config().Timing.Replace - vs.facts.Now().Mono
 	if p.Goodbye() || left <= 0 {
 		return false
 	}

@@ -144,12 +144,18 @@ func (r *Recovery) countStrangers() (n int) {
 }
 
 // HandleCard stores the partition summary that another device sent, and returns this device's own summary. It
-// returns nil if the sender's summary is rejected.
+// returns nil if the sender's summary is rejected, or an answer is of no use.
 func (r *Recovery) HandleCard(from demes.DeviceID, m *wire.Card) *wire.Card {
-	if m == nil || !r.recordCard(from, m) {
+	if m == nil || !r.recordCard(from, m) || r.hasNothingFor(from) {
 		return nil
 	}
 	return r.cardFor(from, r.cards.received[from] != nil)
+}
+
+// hasNothingFor reports whether this device will neither follow d nor lead it to a side. A card would only keep d
+// visiting, and make its user send an invite.
+func (r *Recovery) hasNothingFor(d demes.DeviceID) bool {
+	return r.facts.Phase() == demes.PhaseLeft && !r.facts.Knows(d) && !r.hasWorkingHost()
 }
 
 // HandleVisitResponse records a device's answer to a visit (a probe for other partitions of the chat), and runs
