@@ -70,6 +70,17 @@ func (m *Mail) isNominated() bool {
 	})
 }
 
+// hasMissedNomination reports whether a voter has voted for this device in a term that this device has not entered. The
+// nominator may have no vote here. That voter waits for this device, which therefore has to begin a term of its own.
+func (m *Mail) hasMissedNomination() bool {
+	term := m.newestTerm()
+	isUnanswered := m.State().Term < term && !m.HasIncumbent()
+	return isUnanswered && slices.ContainsFunc(m.voters(), func(id uint64) bool {
+		s := m.stateOf(id)
+		return s.GetTerm() == term && s.GetVote() == m.replica.self
+	})
+}
+
 func (m *Mail) mayLead() bool {
 	return m.replica.mayLead() && m.eligible(m.peers.device(m.replica.self))
 }
@@ -217,7 +228,7 @@ func (m *Mail) ShouldCampaign() bool { return m.favorite() != 0 }
 // device if the waiting voters would elect it, and otherwise one of them that they would elect.
 func (m *Mail) favorite() uint64 {
 	own := m.WaitingState()
-	if m.mayLead() && m.isElectionSplit() {
+	if m.mayLead() && (m.isElectionSplit() || m.hasMissedNomination()) {
 		return m.replica.self
 	}
 	if own.Rounds < m.patience() || !m.mayLead() {

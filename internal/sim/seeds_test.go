@@ -66,6 +66,7 @@ var fewSeeds = []uint64{
 	1570154, // mail: a voter does not trust the host yet, and needs its settled events
 	1580073, // a member crashes while it stores an invite
 	1590142, // a member has left, and knows none of those who continue
+	1600166, // mail: the nominee does not know its nominators as voters
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
