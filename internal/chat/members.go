@@ -72,6 +72,7 @@ func (c *Chat) Remove(now demes.Now, device demes.DeviceID) error {
 	c.stageCommit()
 	if err == nil {
 		c.out.Notify(session.Notice{Kind: session.NoticeMembers}) // the removal may have to wait
+		c.mailbox.AnnounceRemoval()
 
 		for _, d := range c.peers.ConnectedMembers() { // push it now, so that their next messages exclude the removed device
 			c.replication.Push(d)

@@ -73,6 +73,7 @@ func TestTheShellSaysWhetherTheMailboxHasARevocation(t *testing.T) {
 		s.wantShown("device revoke "+phone.DeviceID.String(), "the news is there")
 		relay.SetDown(true)
 		s.wantShown("device revoke "+tablet.DeviceID.String(), "does not have the news")
+		s.wantShown("status", "does not have the news")
 		s.wantShown("device list", "does not have the news")
 	})
 }
@@ -137,5 +138,33 @@ func TestATextFromWhileTheMailboxWasOffIsShownAsPosted(t *testing.T) {
 		visitInTurn()
 		time.Sleep(time.Minute)
 		s.wantShown("chat mailbox", "You can close DeMes")
+	})
+}
+
+func TestTheShellSaysWhetherTheMailboxHasARemoval(t *testing.T) {
+	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
+		const sign = "Not sent to everybody yet. Keep DeMes open"
+		s.leftAlone(s.Add("Bo", canMail), s.Add("Cy", canMail), s.Add("Di", canMail))
+		s.run("member", "remove", "Cy", "-y")
+		if strings.Contains(s.run("status"), sign) {
+			s.t.Error("the command returns before the mailbox has the removal")
+		}
+		relay.SetDown(true)
+		s.wantShown("member remove Di -y", sign) // its commit waits for the first one
+		s.wantShown("status", sign)
+		s.wantShown("chat mailbox", sign)
+		relay.SetDown(false)
+		s.Until("the mailbox has the removal", func() bool {
+			time.Sleep(time.Second)
+			return !strings.Contains(s.run("status"), sign)
+		})
+	})
+}
+
+func TestTheShellSaysThatAMailboxIsStillUsed(t *testing.T) {
+	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
+		s.leftAlone(s.Add("Bo", canMail), s.Add("Cy", canMail))
+		s.run("chat", "mailbox", "off")
+		s.wantShown("send hello", "messages may still be left there")
 	})
 }

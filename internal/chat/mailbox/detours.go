@@ -56,6 +56,16 @@ func (m *Mailbox) pendingRelays() []string {
 // isOpen reports whether the mailbox is on, or somebody is turning it on again.
 func (m *Mailbox) isOpen() bool { return len(m.Relays()) > 0 || len(m.choice.relays) > 0 }
 
+// RelaysInUse returns the relays and spares at which the members read. While the mailbox is being turned on again, those
+// are the last box's.
+func (m *Mailbox) RelaysInUse() []string {
+	b := m.stored.lastOpen()
+	if b == nil || !m.isOpen() {
+		return nil
+	}
+	return slices.Concat(b.Relays, b.Spares)
+}
+
 // isListening reports whether this device reads the chat's boxes. While the mailbox is off and no member is
 // connected, it looks at each start and once a day whether it is on again. A browser has no other way, and keeps
 // listening.

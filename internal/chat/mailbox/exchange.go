@@ -19,6 +19,7 @@ type exchange struct {
 	state            demes.MailState
 	own              uint64
 	posted           span
+	removalFrom      uint64
 	isChangingVoters bool
 }
 
@@ -36,11 +37,14 @@ func (m *Mailbox) State() demes.MailState {
 	return demes.MailUpdating
 }
 
-// HasUnposted reports whether a message of this device is neither at a relay nor with an offline member who reads
-// the mailbox.
+// HasUnposted reports whether a message or a removal by this device is neither at a relay nor with an offline member
+// who reads the mailbox.
 func (m *Mailbox) HasUnposted() bool {
 	if !m.IsOn() {
 		return false
+	}
+	if m.hasUnpostedRemoval() {
+		return true
 	}
 	id := demes.EventID{Device: m.facts.Self(), Seq: m.lastSeqOf(m.facts.Self())}
 	for range min(id.Seq, maxUnpostedScan) {
@@ -80,6 +84,7 @@ func (m *Mailbox) notifyExchange() {
 	self, now := m.facts.Self(), exchange{unreachable: m.exchange.unreachable}
 	if m.IsOn() {
 		now.state, now.own, now.posted = m.State(), m.lastSeqOf(self), m.stored.Posted[self]
+		now.removalFrom = m.stored.RemovalFrom
 		now.isChangingVoters = !slices.Equal(m.hosts.ActingVoters(), m.facts.State().Council)
 	}
 	if now != m.exchange {

@@ -14,7 +14,7 @@
 //	slips.go       letters outside the numbering; farewell.go has a device's last one
 //	stragglers.go  telling a device of the newest box, or of its removal; leads.go has its side
 //	detours.go     changing a mailbox that is off, or whose relays are dead
-//	revocations.go passing on revocations
+//	revocations.go passing on revocations; removals.go announces a removal
 //	copies.go      detecting that this device is an old copy
 //	receipts.go    delivery and read receipts
 //	exchange.go    what the user sees of reading and posting
@@ -167,6 +167,7 @@ type storedState struct {
 	Revoked       []byte `json:",omitempty"` // the hash of the revocations for which a letter was last scheduled
 	RevokedPosted []byte `json:",omitempty"` // that hash in the last letter that a relay has accepted
 	OwesLetter    bool   `json:",omitempty"` // the others lack this device's word on its box, revocations or consent
+	RemovalFrom   uint64 `json:",omitempty"` // letters from this number on have the user's last removal; 0: one is posted
 
 	Began   uint64 // no letter of this membership has a lower number
 	Number  uint64 // of this device's last letter

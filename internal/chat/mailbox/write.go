@@ -292,6 +292,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	if l.parcel.isClosed { // the member who has asked may be turning the mailbox on
 		k.ListensUntil = m.wall() + letterTTL
 	}
+	k.recordRemovalPosted(l)
 	m.updateOwesLetter(l)
 	for _, one := range l.body.GetEnclosures() {
 		m.recordAnswer(facts.Self(), one)
@@ -345,7 +346,7 @@ func (m *Mailbox) updateOwesLetter(l *Letter) {
 	confirmsBox := !l.parcel.isOld && l.body.GetBox() == k.newest().Index
 	hasRevocations := bytes.Equal(l.body.GetRevoked(), m.revocations.hash)
 	hasAcceptances := len(l.body.GetAccepted()) >= len(m.joinBoxes.Accepted())
-	saysAll := confirmsBox && hasRevocations && hasAcceptances
+	saysAll := confirmsBox && hasRevocations && hasAcceptances && k.RemovalFrom == 0
 	k.OwesLetter = isOrderCut || k.OwesLetter && !saysAll
 }
 

@@ -14,8 +14,6 @@ import (
 	"github.com/demes-chat/demes/internal/cli/wording"
 )
 
-const closingSign = "The mailbox is being turned off. Until the members have been told through it, messages may still be left there"
-
 // Mailbox makes "demes chat mailbox".
 func Mailbox(p *task.Program) *cobra.Command {
 	var spares []string
@@ -99,7 +97,7 @@ func closeMailbox(ctx context.Context, t *task.Task) error {
 		return err
 	}
 	if mailbox.Closing {
-		t.Warn(closingSign, "To see whether it is off: demes chat mailbox")
+		t.Warn(wording.ClosingSign, "To see whether it is off: demes chat mailbox")
 		return nil
 	}
 	t.Warn("Messages now travel only while members are online together", "To undo that: "+reopenCommand(t.Chat, before))
@@ -150,7 +148,7 @@ func showMailbox(ctx context.Context, t *task.Task) error {
 	if len(mailbox.Relays) == 0 {
 		t.PrintResult(mailbox, "off\n")
 		if mailbox.Closing && !t.JSON {
-			t.Warn(closingSign, "")
+			t.Warn(wording.ClosingSign, "")
 		}
 		return nil
 	}
@@ -163,7 +161,11 @@ func showMailbox(ctx context.Context, t *task.Task) error {
 		return nil
 	}
 	page, err := client.Get[demes.PageView](ctx, t.Node, t.InChat("messages"))
-	if sign := wording.MailSign(t.Chat, page.Messages...); sign != "" {
+	sign := wording.MailSign(t.Chat, page.Messages...)
+	if t.Chat.Unposted && !slices.ContainsFunc(page.Messages, wording.AwaitsPosting) {
+		sign = wording.UnpostedSign
+	}
+	if sign != "" {
 		t.Printf("\n%s.\n", console.Plain(sign))
 	}
 	t.WarnOfPendingChanges()

@@ -18,17 +18,14 @@ import (
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
-const (
-	devicesPath  = "/account/devices"
-	unmailedSign = "A mailbox does not have the news of a revoked device yet. Keep DeMes open"
-)
+const devicesPath = "/account/devices"
 
 // List makes "demes device list".
 func List(p *task.Program) *cobra.Command {
 	return p.NodeCommand(&cobra.Command{Use: "devices", Short: "List your devices"}, func(ctx context.Context, t *task.Task) error {
 		view, err := client.Get[demes.DevicesView](ctx, t.Node, devicesPath)
 		if view.Unmailed > 0 && !t.JSON {
-			defer t.Warn(unmailedSign, "")
+			defer t.Warn(wording.RevocationSign, "")
 		}
 		return showDevices(t, view, err)
 	})
@@ -222,7 +219,7 @@ func reportRevocationMailed(ctx context.Context, t *task.Task) error {
 		return err
 	}
 	if devices.Unmailed > 0 {
-		t.Warn(unmailedSign, "To see whether it still waits: demes device list")
+		t.Warn(wording.RevocationSign, "To see whether it still waits: demes device list")
 		return nil
 	}
 	t.Printf("In chats with a mailbox, you need not wait: the news is there.\n")

@@ -277,8 +277,20 @@ you are asked first.`,
 			t.Warn("Let in before this, and still joining: "+console.Plain(demes.NamesTitle(t.Chat.Joining)), "You can remove them once they are listed as members.")
 		}
 		t.WarnOfWaiting()
-		return nil
+		return awaitRemovalMailed(ctx, t)
 	})
+}
+
+// awaitRemovalMailed waits until the mailbox has a removal that offline members lack, and warns after a timeout.
+func awaitRemovalMailed(ctx context.Context, t *task.Task) error {
+	if t.JSON || !t.UsesMailbox(ctx) {
+		return nil
+	}
+	chat, err := task.AwaitMailbox(ctx, t, t.InChat(), func(v demes.ChatView) bool { return !v.Unposted })
+	if chat.Unposted {
+		t.Warn(wording.UnpostedSign, "To see whether the mailbox has it: demes chat mailbox")
+	}
+	return err
 }
 
 // removeKeeper removes a keeper. It warns first if the chat would lose its mailbox.

@@ -23,6 +23,8 @@ func printSent(ctx context.Context, t *task.Task, sent demes.MessageView) {
 	case wording.IsBeingRemoved(t.Chat):
 		t.Warn(wording.RemovalSign, "")
 	case t.IsAnybodyOnline():
+	case !t.Chat.Mailbox && isMailboxClosing(ctx, t):
+		t.Warn("Nobody else is online, so this may have to wait", "The message is saved. "+wording.ClosingSign+".")
 	case unreachable != "" && !t.UsesMailbox(ctx):
 		t.Warn("Not sent yet. "+unreachable, "The message is saved. "+t.UnreachableAdvice(ctx, t.Chat))
 	case t.Chat.Mailbox && !t.UsesMailbox(ctx):
@@ -46,6 +48,12 @@ func printSent(ctx context.Context, t *task.Task, sent demes.MessageView) {
 func isMailboxDown(ctx context.Context, t *task.Task) bool {
 	mailbox, err := client.Get[demes.MailboxView](ctx, t.Node, t.InChat("mailbox"))
 	return err == nil && len(mailbox.Relays) > 0 && !slices.ContainsFunc(slices.Concat(mailbox.Relays, mailbox.Spares), wording.MayWork)
+}
+
+// isMailboxClosing reports whether the task's chat still posts messages to a mailbox that was turned off.
+func isMailboxClosing(ctx context.Context, t *task.Task) bool {
+	mailbox, err := client.Get[demes.MailboxView](ctx, t.Node, t.InChat("mailbox"))
+	return err == nil && mailbox.Closing
 }
 
 // awaitMailed returns a message once a relay or a member has it, or as it is after a timeout. In a chat that

@@ -42,6 +42,7 @@ func Status(p *task.Program) *cobra.Command {
 		problems = append(problems, checkMailedJoins(waiting.Failed)...)
 		settings := t.NetworkSettings(ctx)
 		problems = append(problems, checkMailboxConsent(settings, list)...)
+		problems = append(problems, checkUnmailedRevocations(ctx, t.Node, list)...)
 		for _, chat := range list.Chats {
 			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat), checkServerOffer(chat))
 			problems = append(problems, checkUnsent(ctx, t.Node, chat, settings)...)
@@ -100,7 +101,7 @@ func checkMailboxConsent(settings demes.NetworkSettings, list task.ChatList) []c
 }
 
 // checkUnsent returns a problem if one of the user's newest messages in a chat with a mailbox, or one of their files,
-// has not left this device.
+// has not left this device, or the mailbox lacks something for an offline member.
 func checkUnsent(ctx context.Context, node *client.Client, chat demes.ChatView, settings demes.NetworkSettings) []check {
 	isShared := len(chat.Members)+len(chat.Invited) > 1
 	if !chat.Mailbox || !isShared || chat.Phase != demes.PhaseLive {
@@ -108,14 +109,30 @@ func checkUnsent(ctx context.Context, node *client.Client, chat demes.ChatView, 
 	}
 	page, err := client.Get[demes.PageView](ctx, node, client.Path("chats", chat.ID, "messages"))
 	unsent := slices.DeleteFunc(page.Messages, func(m demes.MessageView) bool { return !m.Mine || !wording.AwaitsPosting(m) })
-	if len(unsent) == 0 {
+	if len(unsent) == 0 && !chat.Unposted {
 		return unchecked("unsent messages", err)
 	}
 	sign, advice := wording.MailSign(chat, unsent...), "To see whether the mailbox works: demes chat mailbox -c "+wording.Short(chat.ID)
+	if len(unsent) == 0 {
+		sign = wording.UnpostedSign
+	}
 	if !task.MayUseMailbox(settings, chat) {
 		sign, advice = "Not sent yet. It goes out when another member is online", "This chat has a mailbox, which this device does not use. To agree: demes node network --mailboxes on"
 	}
 	return []check{{Name: "unsent", Detail: console.InQuotes(chat.Title) + ": " + sign, Advice: advice}}
+}
+
+// checkUnmailedRevocations returns a problem if a mailbox still lacks the news of a revoked device.
+func checkUnmailedRevocations(ctx context.Context, node *client.Client, list task.ChatList) []check {
+	hasMailbox := slices.ContainsFunc(list.Chats, func(chat demes.ChatView) bool { return chat.Mailbox })
+	if !hasMailbox && len(list.Returning) == 0 {
+		return nil
+	}
+	devices, err := client.Get[demes.DevicesView](ctx, node, "/account/devices")
+	if devices.Unmailed == 0 {
+		return unchecked("revoked devices", err)
+	}
+	return []check{{Name: "unsent", Detail: wording.RevocationSign, Advice: "To see whether a chat's mailbox works: demes chat mailbox"}}
 }
 
 // checkScheduled returns the scheduled messages of a chat that were refused, or are overdue.

@@ -13,6 +13,13 @@ const maxNames = 3
 // RemovalSign takes the place of any promise of delivery while the user's own removal waits.
 const RemovalSign = "You are being removed from this chat. What you write may reach nobody"
 
+// What a mailbox lacks, or may still get.
+const (
+	UnpostedSign   = "Not sent to everybody yet. Keep DeMes open"
+	RevocationSign = "A mailbox does not have the news of a revoked device yet. Keep DeMes open"
+	ClosingSign    = "The mailbox is being turned off. Until the members have been told through it, messages may still be left there"
+)
+
 // IsWorking reports whether a relay is known to take messages.
 func IsWorking(relay demes.RelayView) bool {
 	return relay.State == demes.RelayReady || relay.State == demes.RelayIdle || relay.State == demes.RelayLimited

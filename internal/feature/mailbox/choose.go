@@ -34,7 +34,7 @@ func (o Operations) applyAndView(ctx context.Context, id demes.ChatID, do func(*
 	v := &demes.MailboxView{Relays: []demes.RelayView{}}
 	err := o.ms.cfg.Submit(ctx, id, do, func(c *chat.Chat) error {
 		// A test result overrides the live state, because a newly chosen relay may not be connected yet.
-		known, inUse := slices.Concat(testResults, o.ms.relayStates(id)), slices.Concat(c.Mailbox().Relays(), c.Mailbox().Spares())
+		known, inUse := slices.Concat(testResults, o.ms.relayStates(id)), c.Mailbox().RelaysInUse()
 		view := func(url string) demes.RelayView {
 			one := demes.RelayView{URL: url, State: demes.RelayConnecting}
 			switch at := slices.IndexFunc(known, func(r demes.RelayView) bool { return r.URL == url }); {

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes"
 )
 
 func TestMailLetsCloseAfterOffAndOn(t *testing.T) {
@@ -78,6 +80,22 @@ func TestMailRepeatsThatItIsOffForWhoWritesOn(t *testing.T) {
 		w.during(ana, func() {
 			if ana.view().Mailbox {
 				w.fatalf("T1: Ana believes that the mailbox is on, and is told %q", ana.sign(w.chat))
+			}
+		})
+	})
+}
+
+func TestMailShowsARelayAsReadyWhileItIsTurnedOnAgain(t *testing.T) {
+	mailScene(t, metOnce, func(w *mailWorld, ana, _, ben, cy *device) {
+		w.during(ben, func() { w.turnMailboxOff(ben) })
+		w.takeTurns(5, ana, cy, ben)
+		w.during(ben, func() {
+			w.setRelays(ben, 0)
+			w.pass(postTime)
+			mailbox, err := ben.Mailbox(ctx, w.chat)
+			w.must(err)
+			if relay := mailbox.Relays[0]; relay.State != demes.RelayReady {
+				w.fatalf("T1: Ben is shown %+v", relay)
 			}
 		})
 	})
