@@ -43,12 +43,13 @@ func (m *Mail) hasWon(candidate, term uint64) bool {
 	})
 }
 
-// addNominees treats each other voter that was nominated, and has not heard of that yet, as a candidate.
+// addNominees treats each other voter that was nominated, and has not heard of that term yet, as a candidate. One that
+// waits for the term ignores its nominator, so its rounds have to count.
 func (m *Mail) addNominees() {
 	for _, id := range m.voters() {
 		s := m.stateOf(id)
 		nominee := m.states[s.GetVote()]
-		isUnaware := nominee != nil && nominee.GetTerm() < s.GetTerm()
+		isUnaware := nominee != nil && max(nominee.GetTerm(), nominee.GetAwaitedTerm()) < s.GetTerm()
 		if s.GetRole() == wire.VoterState_NOMINATOR && isUnaware && m.eligible(m.peers.device(s.GetVote())) {
 			m.states[s.GetVote()] = &wire.VoterState{
 				Term: s.GetTerm(), Vote: s.GetVote(), LastIndex: nominee.GetLastIndex(), LastTerm: nominee.GetLastTerm(), Role: wire.VoterState_CANDIDATE,
