@@ -93,6 +93,7 @@ func TestMailSeedsThatHaveFoundAFault(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"a guest's request with a dead link hides that with a good one": 12175,
 		"a member has missed that the mailbox is off, and writes on":    17083,
+		"a second voter is removed while the first is being replaced":   19111,
 		"a pin settles before a restored device has its history":        13076,
 		"a restored device is added, and then opens a link":             14060,
 		"a voter that is being replaced is elected":                     12176,
