@@ -67,6 +67,8 @@ var fewSeeds = []uint64{
 	1580073, // a member crashes while it stores an invite
 	1590142, // a member has left, and knows none of those who continue
 	1600166, // mail: the nominee does not know its nominators as voters
+	1610216, // mail: the same, and the others have voted for a member who is being removed
+	1610488, // a move rolls back the addition of the only members that could supply the log
 }
 
 // openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.

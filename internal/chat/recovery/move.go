@@ -61,10 +61,12 @@ func (r *Recovery) Enter(next *lines.Continuation) (created bool) {
 // FinishMove completes this device's switch to another fork of the chat's log, and announces the switch to all
 // connected peers.
 func (r *Recovery) FinishMove() {
+	// The move may have rolled back the addition of its contacts. They cannot supply the log then, nor after another move.
+	strangers := slices.DeleteFunc(slices.Clone(r.route.contacts), r.facts.State().IsMember)
 	r.starting, r.route, r.intent, r.hostWatch = nil, route{}, continueIntent{}, hostWatch{}
 	r.endMove()
 	if r.facts.Lines().Known[r.goal] == nil || r.facts.Lines().Known[r.goal].First != r.facts.Self() {
-		r.noLog = nil
+		r.noLog = strangers
 	}
 	r.updateView(nil, nil)
 	r.SignStand()
