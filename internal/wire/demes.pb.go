@@ -10545,6 +10545,7 @@ type LetterBody struct {
 	BelievesAccounts [][]byte               `protobuf:"bytes,28,rep,name=believes_accounts,json=believesAccounts,proto3" json:"believes_accounts,omitempty"` // with a join that returns: it also accepts the answer of their devices
 	Wakes            bool                   `protobuf:"varint,29,opt,name=wakes,proto3" json:"wakes,omitempty"`                                              // the sender sends pushes; only said in a chat with a browser
 	Lapsed           [][]byte               `protobuf:"bytes,30,rep,name=lapsed,proto3" json:"lapsed,omitempty"`                                             // SHA-256 of each subscription that its push service has ended
+	Reopens          bool                   `protobuf:"varint,31,opt,name=reopens,proto3" json:"reopens,omitempty"`                                          // the mailbox is off, and the sender has a pending amend that turns it on
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -10787,6 +10788,13 @@ func (x *LetterBody) GetLapsed() [][]byte {
 		return x.Lapsed
 	}
 	return nil
+}
+
+func (x *LetterBody) GetReopens() bool {
+	if x != nil {
+		return x.Reopens
+	}
+	return false
 }
 
 // A join request that a member has seen before its invite expired.
@@ -15310,7 +15318,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xf2\a\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x8c\b\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -15347,7 +15355,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x04slip\x18\x1b \x01(\v2\x0e.demes.v1.SlipR\x04slip\x12+\n" +
 	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\x12\x14\n" +
 	"\x05wakes\x18\x1d \x01(\bR\x05wakes\x12\x16\n" +
-	"\x06lapsed\x18\x1e \x03(\fR\x06lapsed\"C\n" +
+	"\x06lapsed\x18\x1e \x03(\fR\x06lapsed\x12\x18\n" +
+	"\areopens\x18\x1f \x01(\bR\areopens\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +

@@ -54,7 +54,26 @@ func (m *Mailbox) pendingRelays() []string {
 }
 
 // isOpen reports whether the mailbox is on, or somebody is turning it on again.
-func (m *Mailbox) isOpen() bool { return len(m.Relays()) > 0 || len(m.choice.relays) > 0 }
+func (m *Mailbox) isOpen() bool {
+	return len(m.Relays()) > 0 || len(m.choice.relays) > 0 || m.isReopenedByMember()
+}
+
+// reopens reports whether this device has a signed change that turns the mailbox on again.
+func (m *Mailbox) reopens() bool {
+	return len(m.Relays()) == 0 && len(m.choice.relays) > 0 && m.facts.Checked()
+}
+
+// isReopenedByMember reports whether a member who may choose relays says that it has such a change. This device may
+// lack the keys or earlier events to read the change, and can ask for those only in an open mailbox.
+func (m *Mailbox) isReopenedByMember() bool {
+	for d, r := range m.stored.Recipients {
+		isCurrent := r.Reopens && r.reads(m.stored.newest())
+		if isCurrent && !m.roster.IsOut(d) && !m.isShutOut(d) && m.roster.MayChooseRelays(d, 0) {
+			return true
+		}
+	}
+	return false
+}
 
 // RelaysInUse returns the relays and spares at which the members read. While the mailbox is being turned on again, those
 // are the last box's.

@@ -38,6 +38,7 @@ type recipient struct {
 
 	Box       uint64 `json:",omitempty"` // it knows the boxes up to this log index
 	NamesBox  bool   `json:",omitempty"` // its release says so in letters, and follows pointers
+	Reopens   bool   `json:",omitempty"` // its last letter says that the mailbox is being turned on again
 	Revoked   []byte `json:",omitempty"` // the hash of the revocations in its last letter
 	OwedSince int64  `json:",omitempty"` // Unix ms of the first post that it has not answered; 0: none
 	OwedUntil int64  `json:",omitempty"` // and of the last one

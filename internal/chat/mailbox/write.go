@@ -248,6 +248,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	body.Read, body.Spares = m.outbox.ReadMarks().Receipt(), k.sparesMark()
 	body.Box, body.Farewells = k.newest().Index, k.farewells()
 	body.Revoked, body.Revocations = m.revocations.hash, m.unconfirmedRevocations()
+	body.Reopens = m.reopens()
 	body.Accepted = m.joinBoxes.Accepted()
 	body.Lacks = m.reads.OwnLacks().Wire()
 	body.Council = m.composeCouncil()

@@ -91,15 +91,16 @@ func TestMailWorldsKeepThePromises(t *testing.T) {
 func TestMailSeedsThatHaveFoundAFault(t *testing.T) {
 	longtest.Only(t)
 	for name, seed := range map[string]uint64{
-		"a guest's request with a dead link hides that with a good one": 12175,
-		"a member has missed that the mailbox is off, and writes on":    17083,
-		"a second voter is removed while the first is being replaced":   19111,
-		"a pin settles before a restored device has its history":        13076,
-		"a restored device is added, and then opens a link":             14060,
-		"a voter that is being replaced is elected":                     12176,
-		"letters from another line hide that a welcome is due":          16177,
-		"guests are welcomed without keys while the mailbox is off":     12007,
-		"two of three voters are lost, so a user has to continue":       11118,
+		"a guest's request with a dead link hides that with a good one":   12175,
+		"a member has missed that the mailbox is off, and writes on":      17083,
+		"a second voter is removed while the first is being replaced":     19111,
+		"the mailbox is turned on with keys that the others have deleted": 20178,
+		"a pin settles before a restored device has its history":          13076,
+		"a restored device is added, and then opens a link":               14060,
+		"a voter that is being replaced is elected":                       12176,
+		"letters from another line hide that a welcome is due":            16177,
+		"guests are welcomed without keys while the mailbox is off":       12007,
+		"two of three voters are lost, so a user has to continue":         11118,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
