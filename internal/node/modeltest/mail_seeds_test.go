@@ -95,6 +95,7 @@ func TestMailSeedsThatHaveFoundAFault(t *testing.T) {
 		"a member has missed that the mailbox is off, and writes on":      17083,
 		"a second voter is removed while the first is being replaced":     19111,
 		"the mailbox is turned on with keys that the others have deleted": 20178,
+		"the mailbox is turned on by a member who is behind the others":   20181,
 		"a pin settles before a restored device has its history":          13076,
 		"a restored device is added, and then opens a link":               14060,
 		"a voter that is being replaced is elected":                       12176,
