@@ -7,7 +7,7 @@ import (
 )
 
 // In a blocked chat, the blocked person must not choose which relays this device contacts. But the other devices
-// follow that choice, and nobody repeats that a mailbox is off. So the change is deferred until the block ends
+// follow that choice, and nobody repeats unasked that a mailbox is off. So the change is deferred until the block ends
 // (spec/members.md#the-policy).
 
 // deferredBox is the newest box that a blocked person has created.

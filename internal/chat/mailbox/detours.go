@@ -68,11 +68,15 @@ func (m *Mailbox) reopens() bool {
 func (m *Mailbox) isReopenedByMember() bool {
 	for d, r := range m.stored.Recipients {
 		isCurrent := r.Reopens && r.reads(m.stored.newest())
-		if isCurrent && !m.roster.IsOut(d) && !m.isShutOut(d) && m.roster.MayChooseRelays(d, 0) {
+		if isCurrent && m.mayReopen(d) {
 			return true
 		}
 	}
 	return false
+}
+
+func (m *Mailbox) mayReopen(d demes.DeviceID) bool {
+	return !m.roster.IsOut(d) && !m.isShutOut(d) && m.roster.MayChooseRelays(d, 0)
 }
 
 // RelaysInUse returns the relays and spares at which the members read. While the mailbox is being turned on again, those

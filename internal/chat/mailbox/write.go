@@ -347,7 +347,8 @@ func (m *Mailbox) updateOwesLetter(l *Letter) {
 	confirmsBox := !l.parcel.isOld && l.body.GetBox() == k.newest().Index
 	hasRevocations := bytes.Equal(l.body.GetRevoked(), m.revocations.hash)
 	hasAcceptances := len(l.body.GetAccepted()) >= len(m.joinBoxes.Accepted())
-	saysAll := confirmsBox && hasRevocations && hasAcceptances && k.RemovalFrom == 0
+	hasExclusions := hasRevocations && k.RemovalFrom == 0
+	saysAll := confirmsBox && hasExclusions && hasAcceptances
 	k.OwesLetter = isOrderCut || k.OwesLetter && !saysAll
 }
 
