@@ -144,7 +144,8 @@ func TestATextFromWhileTheMailboxWasOffIsShownAsPosted(t *testing.T) {
 func TestTheShellSaysWhetherTheMailboxHasARemoval(t *testing.T) {
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		const sign = "Not sent to everybody yet. Keep DeMes open"
-		s.leftAlone(s.Add("Bo", canMail), s.Add("Cy", canMail), s.Add("Di", canMail))
+		bo := s.Add("Bo", canMail)
+		chat := s.leftAlone(bo, s.Add("Cy", canMail), s.Add("Di", canMail))
 		s.run("member", "remove", "Cy", "-y")
 		if strings.Contains(s.run("status"), sign) {
 			s.t.Error("the command returns before the mailbox has the removal")
@@ -158,6 +159,9 @@ func TestTheShellSaysWhetherTheMailboxHasARemoval(t *testing.T) {
 			time.Sleep(time.Second)
 			return !strings.Contains(s.run("status"), sign)
 		})
+		s.ann.Kill()
+		bo.Start()
+		s.Until("Bo has heard of both removals", func() bool { return len(bo.View(chat).Removing) == 2 })
 	})
 }
 
