@@ -150,8 +150,29 @@ func AppendEnd(raw []byte) uint64 {
 func (m *Mail) HasStraggler() bool {
 	own := m.State()
 	for id, s := range m.states {
-		isInformed := s.GetAwaitedTerm() == own.Term && s.GetAwaitedStep() == own.LastIndex+own.Applied
-		if isInformed && m.acknowledged(id) < own.LastIndex {
+		if hasSeen(s, own) && m.acknowledged(id) < own.LastIndex {
+			return true
+		}
+	}
+	return false
+}
+
+// hasSeen reports whether a waiting voter has seen the given state of the leader.
+func hasSeen(voter, leader *wire.VoterState) bool {
+	return voter.GetAwaitedTerm() == leader.GetTerm() && voter.GetAwaitedStep() == leader.GetLastIndex()+leader.GetApplied()
+}
+
+// RerunIfDoubted makes the leader campaign again if a voter cannot follow it, and reports whether it did. Such a
+// voter has voted for another, the deciding votes have expired, and no settled entry shows who has won.
+func (m *Mail) RerunIfDoubted() bool {
+	own := m.State()
+	if m.replica.log.appliedTerm == own.Term {
+		return false
+	}
+	for id, s := range m.states {
+		votedForAnother := s.GetTerm() == own.Term && s.GetVote() != 0 && s.GetVote() != m.replica.self
+		if votedForAnother && hasSeen(s, own) && m.acknowledged(id) == 0 && m.eligible(m.peers.device(id)) {
+			m.runIn(own.Term + 1)
 			return true
 		}
 	}

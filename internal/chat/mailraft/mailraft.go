@@ -262,6 +262,7 @@ func (r *Raft) lead(isActive func(demes.DeviceID) bool) {
 	case own.GetLastTerm() != own.GetTerm():
 		r.proposeCouncil(r.hosts.Raft().Group().Voters())
 	case mail.Commit():
+	case mail.RerunIfDoubted():
 	case mail.IsSettled() && r.adjustCouncil(isActive): // first, because a lively chat always has events
 	case r.proposePending() || mail.IsSettled():
 	default:
