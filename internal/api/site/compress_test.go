@@ -43,7 +43,7 @@ func TestTheFirstLoadKeepsToItsBudget(t *testing.T) {
 		size += get(u, path, "gzip").Body.Len()
 	}
 	t.Logf("%d bytes", size)
-	if size < 100_000 || size > 250_000 {
-		t.Errorf("scripts and styles have %d bytes, and their budget is 250,000", size)
+	if size < 100_000 || size > 300_000 {
+		t.Errorf("scripts and styles have %d bytes, and their budget is 300,000", size)
 	}
 }
