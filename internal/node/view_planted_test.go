@@ -22,6 +22,22 @@ var plantedViewBugs = []struct{ check, file, code, with string }{
 	{"exported", "../feature/export/draft.go", "if part.To == 0 {", "if part.To == 0 && !bug {"},
 }
 
+// sourceWith returns the text of a file, which must contain code once.
+func sourceWith(t *testing.T, file, code string) string {
+	t.Helper()
+	source, err := os.ReadFile(file)
+	if err != nil || strings.Count(string(source), code) != 1 {
+		t.Fatalf("%s must have %q once (%v)", file, code, err)
+	}
+	return string(source)
+}
+
+func TestTheBugsOfASparseChatCanBePlanted(t *testing.T) {
+	for _, bug := range plantedViewBugs {
+		sourceWith(t, bug.file, bug.code)
+	}
+}
+
 // TestEachCheckOfASparseChatCatchesItsBug builds the tests once more, with the bugs laid over the source.
 func TestEachCheckOfASparseChatCatchesItsBug(t *testing.T) {
 	longtest.Only(t)
@@ -34,11 +50,7 @@ func TestEachCheckOfASparseChatCatchesItsBug(t *testing.T) {
 		return path
 	}
 	for _, bug := range plantedViewBugs {
-		source, err := os.ReadFile(bug.file)
-		if err != nil || strings.Count(string(source), bug.code) != 1 {
-			t.Fatalf("%s must have %q once (%v)", bug.file, bug.code, err)
-		}
-		planted := strings.Replace(string(source), bug.code, strings.ReplaceAll(bug.with, "bug", fmt.Sprintf(`(os.Getenv("DEMES_BUG") == %q)`, bug.check)), 1)
+		planted := strings.Replace(sourceWith(t, bug.file, bug.code), bug.code, strings.ReplaceAll(bug.with, "bug", fmt.Sprintf(`(os.Getenv("DEMES_BUG") == %q)`, bug.check)), 1)
 		overlay[bug.file] = write(bug.check+".go", []byte(strings.Replace(planted, "import (", "import (\n\"os\"", 1)))
 	}
 	list, _ := json.Marshal(map[string]any{"Replace": overlay})
