@@ -1,18 +1,23 @@
 # Runs steps, one after the other or beside each other, and notes how they end.
 
+for file in needs steps quick gate all; do . ".ci/$file.sh"; done
+
 heading() { printf '\n== %s (at %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60)); }
 
 # ended STEP STATUS SECONDS leaves a line for the verdict.
 ended() { echo "$*" >>"$work/steps"; }
+has_ended() { grep -q "^$1 " "$work/steps"; }
 
-# run STEP ends the step at its first failure, and leaves that for the verdict.
+# run STEP ends the step at its first failure, and leaves that for the verdict. It runs no step twice.
 run() {
   local step=$1 begin=$SECONDS status
+  if has_ended "$1"; then return; fi
   heading "$1"
   set +e # not "||", which would switch off -e inside the step
   (set -e; "step_$1") > >(tee "$work/$1.log") 2>&1 # not a pipe, which would wait for what a failed test leaves running
   status=$?
   set -e
+  save "$1" $status $((SECONDS - begin))
   ended "$1" $status $((SECONDS - begin))
   [ $status -eq 0 ] || heading "$1 FAILED"
 }
@@ -29,9 +34,9 @@ lane() {
 
 # beside STEP… runs steps with the processor time that the others leave unused.
 beside() {
-  work=$work script=$$ targets=$targets begun=$SECONDS setsid bash -euo pipefail -c '
-    export -n work script targets begun; SECONDS=$begun
-    . .ci/needs.sh; . .ci/steps.sh; . .ci/lanes.sh
+  work=$work script=$$ targets=$targets mode=$mode saved=$saved begun=$SECONDS setsid bash -euo pipefail -c '
+    export -n work script targets mode saved begun; SECONDS=$begun
+    . .ci/lanes.sh
     lane "$@"' lane "$@" >"$work/beside-$1.log" 2>&1 &
   lanes+=($!)
 }
@@ -40,7 +45,7 @@ beside() {
 await() {
   local step
   for step in "${@:2}"; do
-    while kill -0 "$1" 2>/dev/null && ! grep -q "^$step " "$work/steps"; do sleep 1; done
-    grep -q "^$step " "$work/steps" || ended "$step" 1 0
+    while kill -0 "$1" 2>/dev/null && ! has_ended "$step"; do sleep 1; done
+    has_ended "$step" || ended "$step" 1 0
   done
 }

@@ -9,11 +9,12 @@ retry() { # a module or a package may be refused once and served a moment later
   "$@"
 }
 
-# system_packages GROUP installs a group of .ci/tools. The quick run takes the system as it is.
-system_packages() { [ -n "${is_quick:-}" ] || retry bash .ci/tools "$1"; }
+# system_packages [GROUP] installs a group of .ci/tools, or all. The quick run takes the system as it is.
+system_packages() { [ "$mode" = quick ] || retry flock -o "$work/apt" bash .ci/tools "$@"; }
 
 get_basics() { system_packages basics; }
-get_tools() { retry bash .ci/tools; }
+get_chromium() { system_packages chromium; }
+get_tools() { system_packages; }
 get_wine() { need tools; retry bash .ci/wine; }
 get_android() { need tools; retry bash .ci/android; }
 get_modules() { retry go mod download; }
@@ -25,15 +26,15 @@ get_page() {
   system_packages page
   command -v npm >/dev/null || { echo "the checks of the page need Node.js 20.19 or newer, with npm"; return 1; }
   printf 'v20.19\n%s\n' "$(node --version)" | sort -CV || { echo "needs Node.js 20.19 or newer, as in Debian 13"; return 1; }
-  # Not npm ci: it refuses a lock file without the linter's builds for systems
-  # that a registry does not serve.
-  cp web/package-lock.json "$work"
-  (cd web && retry npm install --ignore-scripts --no-audit --no-fund)
-  cp "$work/package-lock.json" web
+  # npm ci begins by deleting node_modules, so it runs only for another lock file than the installed one.
+  cat web/package.json web/package-lock.json >"$work/page-lock"
+  if cmp -s "$work/page-lock" web/node_modules/.installed; then return; fi
+  retry npm ci --prefix web --ignore-scripts --no-audit --no-fund
+  cp "$work/page-lock" web/node_modules/.installed
 }
 
 get_relay() { # a Nostr relay that others wrote, for relaytest.Real
-  need tools # for Node.js
+  system_packages page # for Node.js
   retry npm ci --prefix test/relay --ignore-scripts --no-audit --no-fund
 }
 
@@ -44,8 +45,12 @@ get_reader() {
 
 get_releases() {
   [ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --unshallow || true # the next line says what is missing
-  retry roomy go run ./.ci/releases
+  retry roomy go run ./.ci/releases "$@"
 }
+
+get_last_release() { get_releases -last; }
+get_program() { roomy go build -o "$work/demes" ./cmd/demes; }
+get_site() { roomy go run ./cmd/demes-web -out "$work/site"; }
 
 # need THING… calls get_THING once in a run. Whoever needs it meanwhile waits.
 need() {

@@ -1,4 +1,4 @@
-# The steps of .ci/run. Each says what it needs, and can run alone.
+# The steps of ".ci/run all". Each says what it needs, and can run alone.
 
 # lint PACKAGE…
 lint() {
@@ -15,37 +15,6 @@ step_lint() {
   lint ./... ./.ci/tally ./.ci/releases
   roomy go vet -tags planted ./internal/planted ./internal/sim ./internal/feature/calls/call ./internal/node/modeltest
   staticcheck -tags planted ./internal/planted ./internal/sim ./internal/feature/calls/call ./internal/node/modeltest
-}
-
-# changed lists the files that differ from the commit DEMES_SINCE. By default that is the last
-# commit, or the one before it if nothing has changed since.
-changed() {
-  local since=HEAD
-  [ -n "$(git status --porcelain)" ] || since=HEAD~
-  git -c core.quotePath=false diff --name-only --no-renames "${DEMES_SINCE:-$since}" --
-  git -c core.quotePath=false ls-files --others --exclude-standard
-}
-
-# owners reads files, and lists the nearest package at or above each.
-owners() {
-  local file all
-  all=$(go list -e -f '{{.Dir}}' ./... ./.ci/tally ./.ci/releases)
-  while read -r file; do
-    case $file in go.mod | go.sum) echo ./... && continue ;; esac
-    until file=$(dirname "$file"); [ "$file" = . ] || grep -qxF "$PWD/$file" <<<"$all"; do :; done
-    echo "./$file"
-  done | sort -u
-}
-
-step_quick() {
-  local files packages
-  files=$(changed)
-  mapfile -t packages < <(printf '%s\n' internal/repotest/repotest_test.go "$files" | owners) # always with the repository's rules
-  echo "changed: ${packages[*]}"
-  lint ./... ./.ci/tally ./.ci/releases
-  if grep -qP '^web/(?!.*\.(go|md)$)' <<<"$files"; then (check_page); fi
-  go_test quick -vet=off "${packages[@]}"
-  go_test quick-generated -vet=off ./internal/api ./internal/cli ./internal/inspect/traffic ./release ./web -run 'IsCommitted$|Current$|^TestDistIs|IsTranslated$'
 }
 
 check_page() {
@@ -71,13 +40,15 @@ step_reader() { # the second implementation of the specification
 
 # The README's command.
 step_short() {
-  need tools releases collector relay
+  need relay
+  if [ "$mode" = all ]; then need tools releases collector; fi # or some tests skip
   go_test short ./... ./.ci/tally
 }
 
 # Never from the cache: it does not see a variable that a package reads before its tests begin.
 step_long() {
   need tools releases collector relay
+  if [ "$mode" = all ]; then export DEMES_RACED=1; fi # without the tests that race and racemail repeat
   DEMES_LONG=1 go_test long -count=1 -vet=off $(packages_but "$(pure)|test|internal/sim|docs/models|internal/node/modeltest" | with_long_tests)
 }
 
@@ -149,16 +120,13 @@ browser_test() { # browser_test RESULTS ARGUMENT…
 }
 
 step_browser() {
-  need tools page relay
-  roomy go build -o "$work/demes" ./cmd/demes
+  need tools page relay program
   cd web
   browser_test browser --grep-invert webapp/
 }
 
 step_webapp() { # the browser app: through its page, then its worker alone, then the store on its file system
-  need tools page relay
-  roomy go build -o "$work/demes" ./cmd/demes
-  roomy go run ./cmd/demes-web -out "$work/site"
+  need tools page relay program site
   cd web
   DEMES_SITE="$work/site" browser_test webapp --grep webapp/ --workers 2
   roomy offline timeout 15m node e2e/wasm/bridge.mjs

@@ -66,18 +66,27 @@ func addServer(t *testing.T, g *group.Group, admin *group.Node) string {
 
 // TestTheFifthReleaseUsesAServer has it join and write without any link. To it, the server is a relay like any other.
 func TestTheFifthReleaseUsesAServer(t *testing.T) {
-	fifth := released(t, compat.All()[4])
+	guestUsesServer(t, released(t, compat.All()[4]))
+}
+
+func TestAGuestUsesAServer(t *testing.T) {
+	long(t)
+	guestUsesServer(t, binary)
+}
+
+// guestUsesServer has a guest with the given program join and write through the chat's server alone.
+func guestUsesServer(t *testing.T, program string) {
 	t.Parallel()
 	g := newGroup(t)
-	ann, old := g.Add(localMailboxes), agrees(g.AddWith(fifth, localMailboxes))
+	ann, guest := g.Add(localMailboxes), agrees(g.AddWith(program, localMailboxes))
 	founds(g, ann)
 	origin := addServer(t, g, ann)
-	old.SetFaults(demes.LinkFault{Peer: "*", Cut: true})
-	old.Must("POST", "/joins", map[string]string{"link": ann.Invite()}, nil)
-	g.Until(group.WaitTimeout, "the guest to be in", func() error { return has(old, g.Chat) })
+	guest.SetFaults(demes.LinkFault{Peer: "*", Cut: true})
+	guest.Must("POST", "/joins", map[string]string{"link": ann.Invite()}, nil)
+	g.Until(group.WaitTimeout, "the guest to be in", func() error { return has(guest, g.Chat) })
 	ann.Send("Through our own server")
-	untilRead(g, old, "Through our own server")
-	old.Send("It works")
+	untilRead(g, guest, "Through our own server")
+	guest.Send("It works")
 	untilRead(g, ann, "It works")
 
 	response, err := http.Get(origin + "/api/v1/node")

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -11,7 +12,13 @@ import (
 )
 
 func main() {
-	for _, r := range compat.All() {
+	onlyLast := flag.Bool("last", false, "build only the last release")
+	flag.Parse()
+	releases := compat.All()
+	if *onlyLast {
+		releases = []compat.Release{compat.Last()}
+	}
+	for _, r := range releases {
 		if err := prepare(r); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)

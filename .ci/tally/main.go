@@ -6,7 +6,7 @@
 //
 // A file of results is the output of "go test -json" (*.go.json), the JSON report of Vitest
 // (*.vitest.json), or that of Playwright (*.playwright.json). Its name begins with that of its step.
-// STEPS lists how the steps have ended: see readSteps.
+// STEPS lists how the steps have ended: see readSteps. The verdict includes the lines of notes.txt beside it.
 package main
 
 import (
@@ -60,5 +60,5 @@ func judge(out io.Writer, stepsFile string, resultFiles []string, rule skipRule)
 		}
 	}
 	all.addSteps(steps, explained)
-	return verdict(out, all, rule, steps)
+	return verdict(out, all, rule, append(readNotes(stepsFile), durations(steps)))
 }

@@ -33,6 +33,12 @@ func readSteps(path string) (steps []step, err error) {
 	return steps, nil
 }
 
+// readNotes returns the lines of notes.txt beside the file of steps. They say what the run has left out.
+func readNotes(stepsFile string) []string {
+	text, _ := os.ReadFile(filepath.Join(filepath.Dir(stepsFile), "notes.txt")) // the file is optional
+	return strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' })
+}
+
 // stepOf returns the step that has written a file of results: "race" for race.go.json and race-mls.go.json.
 func stepOf(path string) string {
 	name, _, _ := strings.Cut(filepath.Base(path), ".")

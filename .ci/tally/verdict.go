@@ -51,8 +51,8 @@ func judgeSkips(skips []skip, allowed []allowedSkip) (lines []string, problems [
 	return lines, problems
 }
 
-// verdict prints the skips, the problems, the durations and the count. It returns errRed if there is a problem.
-func verdict(out io.Writer, all results, rule skipRule, steps []step) error {
+// verdict prints the skips, the problems, the summary and the count. It returns errRed if there is a problem.
+func verdict(out io.Writer, all results, rule skipRule, summary []string) error {
 	count := map[outcome]int{}
 	var failedSteps, failedTests []problem
 	var unrun []skip
@@ -70,7 +70,7 @@ func verdict(out io.Writer, all results, rule skipRule, steps []step) error {
 	}
 	failures := append(failedSteps, failedTests...) // what a linter or the compiler says often explains the rest
 	lines, skips := rule(unrun)
-	end := []string{durations(steps), fmt.Sprintf("%d passed, %d failed, %d skipped", count[passed], count[failed], count[skipped])}
+	end := append(summary, fmt.Sprintf("%d passed, %d failed, %d skipped", count[passed], count[failed], count[skipped]))
 	room := max(maxLines-len(lines)-len(end), 2)
 	// A step that fails early leaves many tests unrun, so the failures get their room first.
 	forFailures := describe(failures, room-min(len(skips), room/4))

@@ -5,12 +5,15 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: check-${{ github.ref }}
+  group: check-${{ github.event_name }}-${{ github.ref }} # a push does not cancel the nightly run
   cancel-in-progress: true
 
 defaults:
@@ -49,7 +52,7 @@ jobs:
         if: ${{ !cancelled() && runner.os == 'macOS' }}
         run: bash .ci/bundle
 
-  lint-and-race:
+  gate:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -57,22 +60,24 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # the earlier releases are built from the history
-      - name: Run the linters and the race detector # privileged, because the tests make a namespace
+      - name: Run the gate # privileged, because the tests make a namespace
         run: |
           docker run --rm --init --privileged --volume "$PWD:/source:ro" golang:1.26-trixie bash -c \
-            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run lint race racemail'
+            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run'
 
-  page:
+  all:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - name: Check, build and test the page # privileged, because the tests make a namespace
+          fetch-depth: 0 # the earlier releases are built from the history
+      - name: Run every test # privileged, because the tests make a namespace
         run: |
           docker run --rm --init --privileged --volume "$PWD:/source:ro" golang:1.26-trixie bash -c \
-            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run web'
+            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run all'
 
   vulnerabilities:
     runs-on: ubuntu-24.04

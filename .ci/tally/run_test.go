@@ -1,0 +1,116 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// fakeSteps replaces each step by one that reports a test. FAIL, SKIP and EDIT name a step that does so.
+const fakeSteps = `
+need() { :; }
+go() { case $1 in build) ln -s "$TALLY" "$3" ;; esac; }
+fake() {
+  local action=pass
+  echo "$step" >>.git/ran
+  [ "$step" != "${SKIP:-}" ] || action=skip
+  [ "$step" != "${EDIT:-}" ] || touch edited
+  echo '{"Action":"'$action'","Package":"p","Test":"Test_'$step'"}' >"$work/results/$step.go.json"
+  [ "$step" != scenes ] || forbid_skips
+  [ "$step" != "${FAIL:-}" ]
+}
+for name in $(compgen -A function step_); do eval "$name() { fake; }"; done
+`
+
+// checkout is a repository with the real scripts and fakeSteps.
+type checkout struct {
+	*testing.T
+	dir, tally string
+}
+
+func newCheckout(t *testing.T) checkout {
+	for _, tool := range []string{"bash", "git", "setsid"} {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skip("needs", tool)
+		}
+	}
+	t.Parallel()
+	c := checkout{t, t.TempDir(), filepath.Join(t.TempDir(), "tally")}
+	if out, err := exec.Command("go", "build", "-o", c.tally, ".").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	if err := os.CopyFS(filepath.Join(c.dir, ".ci"), os.DirFS("..")); err != nil {
+		t.Fatal(err)
+	}
+	write(t, c.dir, "fake.sh", fakeSteps)
+	c.sh(0, "cat fake.sh >>.ci/lanes.sh && : >.ci/skips && git init -q")
+	c.commit()
+	return c
+}
+
+func (c checkout) commit() {
+	c.sh(0, "git add . && git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false commit -q --allow-empty -m change")
+}
+
+// sh runs a command, checks its exit code and output, and returns the steps that it has run, sorted.
+func (c checkout) sh(code int, command string, prints ...string) string {
+	c.Helper()
+	log := filepath.Join(c.dir, ".git", "ran")
+	_ = os.Remove(log)
+	run := exec.Command("bash", "-c", command)
+	run.Dir, run.Env = c.dir, append(os.Environ(), "TALLY="+c.tally, "DEMES_SINCE=")
+	out, _ := run.CombinedOutput()
+	if got := run.ProcessState.ExitCode(); got != code {
+		c.Fatalf("%s: exit code %d, want %d\n%s", command, got, code, out)
+	}
+	for _, text := range prints {
+		if !strings.Contains(string(out), text) {
+			c.Errorf("%s does not print %q\n%s", command, text, out)
+		}
+	}
+	ran, _ := os.ReadFile(log)
+	return strings.Join(slices.Sorted(strings.FieldsSeq(string(ran))), " ")
+}
+
+func TestAllResumesOnOneCommit(t *testing.T) {
+	c := newCheckout(t)
+	c.sh(0, "bash .ci/run all lint racemail", "NOT COMPLETE. Still to run: bash .ci/run all web reader")
+	if ran := c.sh(1, "FAIL=race bash .ci/run all"); strings.Contains(ran, "lint") || strings.Contains(ran, "racemail") {
+		t.Errorf("it has repeated a step that had passed: %s", ran)
+	}
+	if ran := c.sh(0, "bash .ci/run all", "17 passed", "Failed at least once on this commit: race\n"); ran != "race" {
+		t.Errorf("it has run %q, want only the failed step", ran)
+	}
+	c.sh(1, "SKIP=pure bash .ci/run all pure", "SKIPPED, and not on the list: p Test_pure")
+	c.sh(1, "bash .ci/run all", "SKIPPED, and not on the list: p Test_pure")
+	c.commit()
+	c.sh(0, "bash .ci/run all web", "Still to run: bash .ci/run all lint reader")
+}
+
+func TestAllKeepsNoResultOfUncommittedFiles(t *testing.T) {
+	c := newCheckout(t)
+	c.sh(0, "EDIT=web bash .ci/run all lint web")
+	c.sh(2, "bash .ci/run all reader", "uncommitted changes")
+	c.sh(0, "rm edited && bash .ci/run all reader", "Still to run: bash .ci/run all web short")
+}
+
+func TestTheGateIsTheSameEveryTime(t *testing.T) {
+	c := newCheckout(t)
+	const want = "chromium compat core lint racenode reader scenes seeds short web"
+	for fault, code := range map[string]int{"SKIP=short": 0, "SKIP=scenes": 1, "FAIL=core": 1} {
+		if ran := c.sh(code, fault+" bash .ci/run", "Left out, wholly or in part: erasing long"); ran != want {
+			t.Errorf("with %s, it has run %q, want %q", fault, ran, want)
+		}
+	}
+}
+
+func TestQuickNamesFurtherSteps(t *testing.T) {
+	c := newCheckout(t)
+	c.sh(0, "mkdir web && touch web/README.md && bash .ci/run quick", "no step beside the gate")
+	c.sh(0, "touch web/a.ts && bash .ci/run quick", "bash .ci/run browser webapp\n")
+	c.sh(0, "touch go.sum && bash .ci/run quick", "installed", "systems")
+	c.sh(0, `bash .ci/run $(grep '^[^#]' .ci/further | cut -d' ' -f2-)`) // each of them exists
+}
