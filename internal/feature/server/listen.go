@@ -25,8 +25,11 @@ const (
 )
 
 // Listen opens the server's ports, and serves them until Close. links handles the WebSockets at pipe.Path.
-func (s *Server) Listen(links http.Handler) error {
-	listener, err := s.listen(cmp.Or(s.opts.Listen, s.addressAt(s.port())))
+func (s *Server) Listen(links http.Handler) error { return s.ListenWith(s.listen, links) }
+
+// ListenWith serves the ports that listen opens, until Close. Tests open them in memory.
+func (s *Server) ListenWith(listen func(address string) (net.Listener, error), links http.Handler) error {
+	listener, err := listen(cmp.Or(s.opts.Listen, s.addressAt(s.port())))
 	if err != nil {
 		return err
 	}
@@ -37,7 +40,7 @@ func (s *Server) Listen(links http.Handler) error {
 	s.certificates = newCertificates(s.origin.Hostname(), s.opts.ACMEDirectory, s.dir, s.log)
 	s.Serve(tls.NewListener(listener, s.certificates.tlsConfig()), links)
 	// Port 80 is optional: it redirects, and is a second way to prove the name.
-	plain, err := s.listen(s.addressAt("80"))
+	plain, err := listen(s.addressAt("80"))
 	if err == nil {
 		s.serveHTTP(plain, s.certificates.manager.HTTPHandler(http.RedirectHandler(s.opts.Origin+"/", http.StatusFound)))
 	}
