@@ -32,6 +32,7 @@ var stepHashes = []string{
 	"902f58a905717a6da9c3db32c22b3cbeabd7510b4d3e4aa2c739d91f9b11018f",
 	"aece32d5a5973911c57d977d37926408540586f3ebfc29b78671d90907c98c40",
 	"a6400da6f03aca89c28d13f8f36f96a611591a2d3269d612f40ee769895f8dd3",
+	"fd452529cb82833cd12b09803d2203340cac14a5a2eb7a9fc312fa78e74d6908",
 }
 
 func TestStepsOfTheSchemaAreNeverEdited(t *testing.T) {

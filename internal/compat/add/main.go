@@ -5,6 +5,7 @@
 //
 // Samples that are there are never replaced. For a commit that is listed, it adds the missing ones.
 // It needs Linux, unshare and ip: the nodes run in a network of their own, under another host name.
+// A server's certificate needs pebble and openssl.
 package main
 
 import (
@@ -24,6 +25,7 @@ import (
 const (
 	listFile  = "internal/compat/releases.txt"
 	mlsFile   = "internal/compat/add/mlsstate/main.go"
+	hostsFile = "internal/compat/add/hosts"
 	samplesIn = "testdata/releases"
 
 	// isolated is set in the environment of the process that plays the scenes.
@@ -85,7 +87,8 @@ func isolate(r compat.Release) error {
 	if err != nil {
 		return err
 	}
-	again := exec.Command("unshare", "--map-root-user", "--net", "--uts", "sh", "-c", `ip link set lo up && hostname sample && exec "$0" "$1"`, self, r.Commit)
+	const script = `ip link set lo up && hostname sample && mount --bind "$2" /etc/hosts && exec "$0" "$1"`
+	again := exec.Command("unshare", "--map-root-user", "--net", "--uts", "--mount", "sh", "-c", script, self, r.Commit, hostsFile)
 	again.Env, again.Stdout, again.Stderr = append(os.Environ(), isolated+"=1"), os.Stdout, os.Stderr
 	if err := again.Run(); err != nil {
 		return fmt.Errorf("play the scenes in a network namespace: %w", err)

@@ -27,6 +27,9 @@ func saved(s *stage) {
 	if s.release.Format > 3 {
 		plansAndImports(garden, ann, bo)
 	}
+	if s.release.Format > 5 {
+		settingsAndPast(garden, ann)
+	}
 	ann.sendText(garden, "That is all")
 	awaitAgreement(garden, ann, bo)
 	ann.backUp()
@@ -38,6 +41,8 @@ func saved(s *stage) {
 	s.addToSample(ann, bo, cy)
 }
 
+const firstExport = "13/02/2020, 09:15 - Ann: Shall we rent a plot?\n13/02/2020, 09:16 - Bo: Yes, by the river\n"
+
 // plansAndImports adds what the third release did not have.
 func plansAndImports(c chat, ann, bo *node) {
 	ann.write(c, body{"text": "Time to harvest", "send_at": time.Now().Add(7 * 24 * time.Hour).UTC()})
@@ -45,7 +50,7 @@ func plansAndImports(c chat, ann, bo *node) {
 	ann.write(c, body{"text": "geo:52.5163,13.3777"})
 	bo.write(c, body{"text": "Sow in March", "forwarded": true})
 	bo.write(c, body{"text": "See https://seeds.example/beans", "link_preview": body{"url": "https://seeds.example/beans", "title": "Beans"}})
-	ann.importChat(c, false, "13/02/2020, 09:15 - Ann: Shall we rent a plot?\n13/02/2020, 09:16 - Bo: Yes, by the river\n")
+	ann.importChat(c, false, firstExport)
 	bo.importChat(c, true, "14/03/2021, 10:00 - Bo: rows.txt (file attached)\n14/03/2021, 10:05 - Ann: Three rows will do\n")
 	until("Ann has Bo's import", func() bool {
 		all := field[[]fields](ann.call("GET", c.at("/imports"), nil), "imports")
@@ -53,8 +58,19 @@ func plansAndImports(c chat, ann, bo *node) {
 	})
 }
 
-// importChat imports a WhatsApp export, with the file rows.txt if the text names it.
-func (n *node) importChat(c chat, share bool, text string) {
+// settingsAndPast adds what the fifth release did not have: two settings, an import that repeats another, the tombstone
+// of an import, and the user's name in the past.
+func settingsAndPast(c chat, ann *node) {
+	ann.call("PATCH", string(c), body{"settings": body{"history": true}})
+	ann.call("PATCH", string(c), body{"web_app": "https://app.example/"})
+	ann.importChat(c, false, firstExport+"15/02/2020, 18:00 - Annie: I have signed\n")
+	mistake := ann.importChat(c, false, "01/01/2019, 00:01 - Di: Happy new year\n13/01/2019, 08:00 - Ann: To you too\n")
+	ann.call("DELETE", c.message("imports", mistake), nil)
+	ann.call("PATCH", c.at("/desk"), body{"past_name": "Annie"})
+}
+
+// importChat imports a WhatsApp export, with the file rows.txt if the text names it. It returns the import's id.
+func (n *node) importChat(c chat, share bool, text string) string {
 	files := map[string]string{"_chat.txt": text}
 	if strings.Contains(text, "rows.txt") {
 		files["rows.txt"] = "beans, peas, lettuce\n"
@@ -73,8 +89,9 @@ func (n *node) importChat(c chat, share bool, text string) {
 	if share {
 		query.Set("share", "true")
 	}
-	_, err := n.api.Import(context.Background(), strings.TrimPrefix(string(c), "/chats/"), query, int64(export.Len()), &export)
+	imported, err := n.api.Import(context.Background(), strings.TrimPrefix(string(c), "/chats/"), query, int64(export.Len()), &export)
 	check("import a chat", err)
+	return imported.ID
 }
 
 // backUp puts a backup of the node into the sample.
@@ -89,10 +106,13 @@ func (n *node) backUp() {
 // recordPlansAndImports adds to a profile of the sample what the node shows beside its chats' messages.
 func (n *node) recordPlansAndImports(p *sample.Profile) {
 	p.Joins = n.call("GET", "/joins", nil)["joins"]
-	p.Scheduled, p.Imports, p.Imported = fields{}, fields{}, fields{}
+	p.Scheduled, p.Imports, p.Imported, p.Past = fields{}, fields{}, fields{}, fields{}
 	for id := range p.Messages {
 		c := chat("/chats/" + id)
 		p.Scheduled[id] = n.call("GET", c.at("/scheduled"), nil)["messages"]
+		if n.stage.release.Format > 5 {
+			p.Past[id] = n.call("GET", c.at("/past?limit=100"), nil)["messages"]
+		}
 		imports := n.call("GET", c.at("/imports"), nil)
 		p.Imports[id] = imports["imports"]
 		for _, one := range field[[]fields](imports, "imports") {

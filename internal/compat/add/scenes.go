@@ -24,6 +24,7 @@ var scenes = []struct {
 	{name: "unknown", only: 2, play: unknown},
 	{name: "saved", since: 3, play: saved},
 	{name: "prologue", since: 5, play: prologue},
+	{name: "server", since: 6, play: ownServer},
 }
 
 // friends has a bit of everything. Ann has two devices. Cy is killed early and misses much, Di comes
@@ -87,13 +88,18 @@ func (n *node) addDevice(name string) *node {
 	return other
 }
 
+// upload uploads a file that repeats a line, and returns its id.
+func (n *node) upload(name, line string) string {
+	content := bytes.Repeat([]byte(line), 100)
+	n.stage.Sent[name] = content
+	file, err := n.api.Upload(context.Background(), demes.NewFile{Name: name, Type: "text/plain"}, int64(len(content)), bytes.NewReader(content))
+	check("upload a file", err)
+	return file.ID
+}
+
 // filesAndPolls adds what the first release did not have.
 func filesAndPolls(c chat, ann, bo *node) {
-	content := bytes.Repeat([]byte("oats, peas and lettuce\n"), 100)
-	ann.stage.Sent = map[string][]byte{"food.txt": content}
-	file, err := ann.api.Upload(context.Background(), demes.NewFile{Name: "food.txt", Type: "text/plain"}, int64(len(content)), bytes.NewReader(content))
-	check("upload a file", err)
-	ann.write(c, body{"text": "What they like", "files": []string{file.ID}})
+	ann.write(c, body{"text": "What they like", "files": []string{ann.upload("food.txt", "oats, peas and lettuce\n")}})
 	poll := field[string](bo.call("POST", c.at("/polls"), body{"question": "When?", "options": []string{"Saturday", "Sunday"}}), "id")
 	bo.sendText(c, "Please vote")
 	awaitAgreement(c, bo, ann)

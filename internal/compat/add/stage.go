@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,6 +29,9 @@ type stage struct {
 	flags   []string // that keep a node of this release from the router and the DHT
 	dir     string
 	nodes   []*node
+
+	authority *exec.Cmd // nil: the scene has no certificate authority
+	env       []string  // of the nodes
 }
 
 type failure struct{ error }
@@ -40,11 +44,13 @@ func check(doing string, err error) {
 
 // play plays a scene, and returns what it has left.
 func play(r compat.Release, binary string, scene func(*stage)) (_ *sample.Sample, err error) {
-	s := &stage{release: r, binary: binary, Sample: sample.Sample{Chats: map[string]string{}}}
+	s := &stage{release: r, binary: binary, Sample: sample.Sample{Chats: map[string]string{}, Sent: map[string][]byte{}}}
+	s.env = append(os.Environ(), "DEMES_KEYCHAIN=off")
 	if s.dir, err = os.MkdirTemp("", "demes-sample"); err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(s.dir)
+	defer s.stopAuthority()
 	defer func() {
 		for _, n := range s.nodes {
 			n.kill()
@@ -81,10 +87,12 @@ func until(what string, holds func() bool) {
 // node is a data folder, and the process that runs on it.
 type node struct {
 	sample.Profile
-	stage   *stage
-	dir     string
-	process *exec.Cmd // nil: it is not running
-	api     *client.Client
+	stage    *stage
+	dir      string
+	command  []string // with the flags of every start
+	isKeeper bool
+	process  *exec.Cmd // nil: it is not running
+	api      *client.Client
 }
 
 // add starts a node on a new folder.
@@ -94,8 +102,16 @@ func (s *stage) add(name string, flags ...string) *node {
 	return n
 }
 
+// addWith starts a node on a new folder, with a command other than the usual one.
+func (s *stage) addWith(name string, command ...string) *node {
+	n := s.newNode(sample.Profile{Name: name})
+	n.command = command
+	n.start("--name", name)
+	return n
+}
+
 func (s *stage) newNode(p sample.Profile) *node {
-	n := &node{Profile: p, stage: s, dir: filepath.Join(s.dir, fmt.Sprint(len(s.nodes)))}
+	n := &node{Profile: p, stage: s, dir: filepath.Join(s.dir, fmt.Sprint(len(s.nodes))), command: []string{"run", "--no-browser", "--faults"}}
 	s.nodes = append(s.nodes, n)
 	return n
 }
@@ -109,9 +125,9 @@ func (n *node) launch(flags ...string) {
 	if n.HasPassphrase {
 		flags = append(flags, "--passphrase", "-")
 	}
-	flags = append([]string{"run", "--data", n.dir, "--port", "0", "--no-browser", "--faults"}, append(flags, n.stage.flags...)...)
+	flags = slices.Concat(n.command, []string{"--data", n.dir, "--port", "0"}, flags, n.stage.flags)
 	n.process = exec.Command(n.stage.binary, flags...)
-	n.process.Env, n.process.Stdin = append(os.Environ(), "DEMES_KEYCHAIN=off"), strings.NewReader(sample.Passphrase+"\n")
+	n.process.Env, n.process.Stdin = n.stage.env, strings.NewReader(sample.Passphrase+"\n")
 	check("start "+n.Name, n.process.Start())
 }
 
@@ -204,8 +220,10 @@ func (s *stage) addToSample(nodes ...*node) {
 		chats := twin.call("GET", "/chats", nil)
 		n.Chats, n.Messages = chats["chats"], map[string]json.RawMessage{}
 		for _, chat := range field[[]fields](chats, "chats") {
-			id := field[string](chat, "id")
-			n.Messages[id] = twin.call("GET", "/chats/"+id+"/messages?limit=1000", nil)["messages"]
+			if !n.isKeeper {
+				id := field[string](chat, "id")
+				n.Messages[id] = twin.call("GET", "/chats/"+id+"/messages?limit=1000", nil)["messages"]
+			}
 		}
 		if s.release.Format > 3 {
 			twin.recordPlansAndImports(&n.Profile)

@@ -44,6 +44,14 @@ type Sample struct {
 	Backup      []byte            `json:",omitempty"` // of the first profile, with its history
 	Exports     map[string][]byte `json:",omitempty"` // of a chat, by format
 	Sent        map[string][]byte `json:",omitempty"` // what the files in chats hold, by their name
+	Server      *Server           `json:",omitempty"` // of the profile "Server"
+}
+
+// Server says how a group's own server was started and reached.
+type Server struct {
+	Origin, ACMEDirectory string
+	Root                  []byte // of its certificate, as PEM
+	Current, Outdated     string // the URLs of the group's mailbox, after and before a removal
 }
 
 // Profile is a data folder, and what the release showed when it ran on a copy of it, alone.
@@ -61,6 +69,7 @@ type Profile struct {
 	Scheduled map[string]json.RawMessage `json:",omitempty"` // the list of GET /chats/{chat}/scheduled, by chat
 	Imports   map[string]json.RawMessage `json:",omitempty"` // the list of GET /chats/{chat}/imports, by chat
 	Imported  map[string]json.RawMessage `json:",omitempty"` // the messages of each import, by its id
+	Past      map[string]json.RawMessage `json:",omitempty"` // the list of GET /chats/{chat}/past, by chat
 
 	Sums  map[string][]byte // SHA-256 of each file
 	Files map[string][]byte `json:"-"` // by path in the folder, with slashes

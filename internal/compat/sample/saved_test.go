@@ -85,6 +85,10 @@ func (p *person) showsPlansAndImports(old *sample.Profile) {
 	for chat, scheduled := range old.Scheduled {
 		p.compare("scheduled", scheduled, must(p.Scheduled(t.Context(), must(demes.ParseChatID(chat))(t)))(t))
 	}
+	for chat, past := range old.Past {
+		page := must(p.Past(t.Context(), must(demes.ParseChatID(chat))(t), demes.PastQuery{Limit: 100}))(t)
+		p.compare("past", past, page.Messages)
+	}
 	for chat, imports := range old.Imports {
 		id := must(demes.ParseChatID(chat))(t)
 		p.compare("imports", imports, must(p.ListImports(t.Context(), id))(t))

@@ -14,6 +14,8 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
 	"github.com/demes-chat/demes/internal/compat/sample"
+	"github.com/demes-chat/demes/internal/feature/mailbox"
+	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
@@ -81,22 +83,34 @@ type person struct {
 	w          *world
 	name, dir  string
 	key        keystore.KeySource
+	net        *transporttest.Network
+	mail       mailbox.Options
+	server     node.Server
 }
 
 // open starts today's program on a profile of the sample.
 func (w *world) open(name string) *person {
+	w.t.Helper()
+	return w.unpack(name).start("")
+}
+
+// unpack returns a person with a profile of the sample.
+func (w *world) unpack(name string) *person {
 	w.t.Helper()
 	p, old := w.blank(name), w.Profile(name)
 	must(0, old.Unpack(p.dir))(w.t)
 	if old.HasPassphrase {
 		p.key = keystore.Passphrase{Text: sample.Passphrase}
 	}
-	return p.start("")
+	if w.Server != nil { // in this scene, the release could use mailboxes
+		p.mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: dialNothing}}
+	}
+	return p
 }
 
 // blank returns a person with an empty folder.
 func (w *world) blank(name string) *person {
-	p := &person{w: w, name: name, dir: w.t.TempDir(), key: keystore.KeyFile{}}
+	p := &person{w: w, name: name, dir: w.t.TempDir(), key: keystore.KeyFile{}, net: w.net}
 	w.people = append(w.people, p)
 	return p
 }
@@ -117,9 +131,9 @@ func (p *person) start(name string) *person {
 		t.Errorf("%s's profile counts as restored from a backup", p.name)
 	}
 	p.Node = must(node.New(node.Config{
-		Store: kept, Files: must(blob.Open(filepath.Join(p.dir, "files")))(t), Name: name,
+		Store: kept, Files: must(blob.Open(filepath.Join(p.dir, "files")))(t), Name: name, Mail: p.mail, Server: p.server,
 		OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
-			return byDevice{p.w.net.Open(key, handler)}, nil
+			return byDevice{p.net.Open(key, handler)}, nil
 		},
 	}))(t)
 	return p
