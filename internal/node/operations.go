@@ -9,6 +9,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/node/multihop"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -166,7 +167,7 @@ func (cs *chats) ContinueChat(ctx context.Context, id demes.ChatID, without []de
 		switch name := stillAwaited(v, without); {
 		case name == "":
 			return c.At(now).Recovery().Continue(without)
-		case restDecidesByMail(v, without):
+		case restDecidesByMail(v, without, c.Peers().VersionOf):
 			return demes.Problem(demes.CodeBadInput, "The chat can go on as it is",
 				"Enough members use the mailbox to let people join and to remove them. To take a member out, remove it.")
 		default:
@@ -177,16 +178,19 @@ func (cs *chats) ContinueChat(ctx context.Context, id demes.ChatID, without []de
 }
 
 // restDecidesByMail reports whether the voters other than the given devices are a quorum that can decide by mail.
-func restDecidesByMail(v demes.ChatView, without []demes.DeviceID) bool {
+func restDecidesByMail(v demes.ChatView, without []demes.DeviceID, versionOf func(demes.DeviceID) (session.Version, bool)) bool {
 	voters, rest := 0, 0
 	for _, m := range v.Members {
 		if !m.Council {
 			continue
 		}
 		voters++
-		isLost := slices.ContainsFunc(without, func(d demes.DeviceID) bool { return d.String() == m.Device })
+		device, _ := demes.ParseDeviceID(m.Device) // the view has formatted it
+		version, known := versionOf(device)
+		cannotVote := m.Incompatible || known && version.Release < wire.MailVoteRelease
+		isLost := slices.Contains(without, device)
 		usesMailbox := m.ByMail || m.Online && !m.NoMailbox
-		if !isLost && usesMailbox && m.Release != demes.ReleaseOlder {
+		if !isLost && usesMailbox && !cannotVote {
 			rest++
 		}
 	}

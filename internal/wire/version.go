@@ -10,7 +10,7 @@ import (
 // What this program understands (spec/wire.md#versions).
 const (
 	// Release counts the releases of DeMes. Members tell it each other, to show who is ahead.
-	Release = 6
+	Release = 7
 	// Rules are the newest rules of the log that this program knows.
 	Rules = LargeRules
 )
@@ -24,6 +24,8 @@ const (
 	silentRelease = 2
 	// LargeChatRelease is the first that accepts a StatusDelta and a Forward.
 	LargeChatRelease = 4
+	// MailVoteRelease is the first that votes by mail.
+	MailVoteRelease = 5
 )
 
 // ErrNewer means that something is genuine, and of a kind that only a newer release knows.
