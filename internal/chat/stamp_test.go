@@ -48,3 +48,61 @@ func TestAMessageAfterAPauseHasItsWholeTime(t *testing.T) {
 		})
 	}
 }
+
+// The timer is still pending when the message is ordered.
+func TestATimerThatWasSetAloneGivesItsWholeTime(t *testing.T) {
+	for name, pause := range map[string]int64{"minutes": 120_000, "a night": 8 * hour} {
+		t.Run(name, func(t *testing.T) {
+			r := newRoom(t, 2)
+			host, other := r.host(), r.backup()
+			r.ahead += pause
+			reconnect(r, host, other)
+			if err := host.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: 60}); err != nil {
+				t.Fatal(err)
+			}
+			id, err := host.chat.outbox.SendText("4711", nil, "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			r.run(10_000)
+			for _, g := range r.guests {
+				if v := g.shows(id); v.Text != "4711" || v.ExpiresAt == nil || v.ExpiresAt.UnixMilli() < r.clock().Wall+45_000 {
+					t.Errorf("%s shows %q, deleted %v, until %v", g.Name, v.Text, v.Deleted, v.ExpiresAt)
+				}
+			}
+		})
+	}
+}
+
+func reconnect(r *room, a, b *guest) {
+	a.chat.links.Disconnected(r.clock(), b.ID)
+	b.chat.links.Disconnected(r.clock(), a.ID)
+	a.chat.links.Connected(r.clock(), b.ID)
+	b.chat.links.Connected(r.clock(), a.ID)
+}
+
+// The other member connects again and again, and never reports its clock.
+func TestAnEventGetsItsRealTimeWithoutAClockReport(t *testing.T) {
+	for name, c := range map[string]struct{ pause, maxWait int64 }{"minutes": {120_000, 0}, "a night": {8 * hour, 2_000}} {
+		t.Run(name, func(t *testing.T) {
+			r := newRoom(t, 2)
+			host, other := r.host(), r.backup()
+			r.ahead += c.pause
+			written, position := r.clock().Wall, host.chat.facts.State().Position
+			if _, err := host.chat.At(r.clock()).outbox.SendText("no timer", nil, ""); err != nil {
+				t.Fatal(err)
+			}
+			for ; host.chat.facts.State().Position == position; r.now += 500 {
+				if waited := r.clock().Wall - written; waited > c.maxWait {
+					t.Fatalf("the message has not settled after %d ms", waited)
+				}
+				reconnect(r, host, other)
+				for host.turn() {
+				}
+			}
+			if got := host.chat.facts.State().LogMs; got < written {
+				t.Errorf("the message is dated %d ms before it was written", written-got)
+			}
+		})
+	}
+}

@@ -28,6 +28,8 @@ type Sequencer struct {
 	limiters map[demes.DeviceID]*rate.Limiter // of bytes, by author
 	verdicts map[demes.Hash]*verdict          // the voters' responses about pending commits, by event
 	paddedAt int64                            // Mono ms when this host last padded the log to end a cooldown
+
+	clockDeadline int64 // Mono ms at which events stop waiting for a member's clock; 0: none has waited
 }
 
 // ProposePending proposes the pending events to Raft if this device is the leader. Otherwise it clears this
@@ -100,19 +102,18 @@ func (sq *Sequencer) proposeBatch() bool {
 // nextBatch selects the queued events that can be proposed now, marks them as proposed, and returns them with
 // their encoded Raft entries. rest holds the events that stay queued.
 func (sq *Sequencer) nextBatch() (events []*demes.Event, entries [][]byte, rest []*demes.Event) {
+	wait := sq.AwaitClock()
+	if wait > 0 {
+		sq.hosts.ScheduleDuties(wait)
+		return nil, nil, sq.queue
+	}
 	size, stamp := 0, sq.Stamp()
-	untimed := sq.facts.State().Settings.DisappearAfter > 0 && sq.clockWaitLeft() > 0 // a disappearing message would get a stale timestamp
 	for i, e := range sq.queue {
 		if e.ID.Seq <= sq.proposedUpTo(e.ID.Device) {
 			continue
 		}
 		if !sq.isNext(e) {
 			rest = append(rest, e)
-			continue
-		}
-		if untimed && e.Kind == demes.KindMessage {
-			rest = append(rest, e)
-			sq.hosts.ScheduleDuties(sq.clockWaitLeft())
 			continue
 		}
 		if len(events) == maxProposeEntries || size > maxProposeBytes {

@@ -18,7 +18,8 @@ const clockReportTimeout = 2_000
 // The correction guards against clock jumps, which would distort every timeout that is measured by log timestamps
 // (spec/log.md#log-time).
 func (sq *Sequencer) Stamp() int64 {
-	// While waiting for the first member to report its clock, reuse the previous entry's timestamp.
+	// While waiting for the first member to report its clock, reuse the previous entry's timestamp. Only control
+	// entries get this placeholder: see AwaitClock.
 	if sq.clockWaitLeft() > 0 {
 		return sq.facts.State().LogMs
 	}
@@ -56,9 +57,28 @@ func (sq *Sequencer) holdForGuests(stamp int64) int64 {
 	return hold
 }
 
+// AwaitClock returns for how many more ms events must be held back, because Stamp would give them a stale
+// timestamp. The caller has events to order; its first call starts the timeout.
+func (sq *Sequencer) AwaitClock() int64 {
+	left, now := sq.clockWaitLeft(), sq.facts.Now().Mono
+	if left > 0 && !sq.hasClockDeadline() {
+		sq.clockDeadline = now + clockReportTimeout
+	}
+	return left
+}
+
+// hasClockDeadline reports whether events are being held back, or were a moment ago. A deadline outlasts its wait,
+// so that those events are ordered before the next wait begins.
+func (sq *Sequencer) hasClockDeadline() bool {
+	return sq.clockDeadline != 0 && sq.facts.Now().Mono < sq.clockDeadline+clockReportTimeout
+}
+
 // clockWaitLeft returns how many more ms the Raft leader waits for a connected member to report its wall clock. It
-// returns 0 if the leader has a report, is alone, or has timed out.
+// returns 0 if the leader's clock is close to the log time, or the leader has a report, is alone, or has timed out.
 func (sq *Sequencer) clockWaitLeft() (left int64) {
+	if gap := sq.facts.Now().Wall - sq.facts.State().LogMs; max(gap, -gap) <= MaxAheadMs {
+		return 0
+	}
 	for d, p := range sq.peers.All() {
 		if !p.Connected() || !sq.facts.State().IsMember(d) {
 			continue
@@ -67,6 +87,9 @@ func (sq *Sequencer) clockWaitLeft() (left int64) {
 			return 0
 		}
 		left = max(left, max(p.Since(), sq.hosting.hostSince)+clockReportTimeout-sq.facts.Now().Mono)
+	}
+	if sq.hasClockDeadline() { // new connections do not prolong the wait
+		return min(left, max(sq.clockDeadline-sq.facts.Now().Mono, 0))
 	}
 	return left
 }

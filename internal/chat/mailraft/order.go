@@ -147,6 +147,11 @@ func (r *Raft) proposePending() bool {
 		r.reviewAt = r.textsAt
 		return false
 	}
+	wait := r.hosting.Sequencer().AwaitClock()
+	if wait > 0 {
+		r.reviewAt = r.facts.Now().Mono + wait
+		return false
+	}
 	var appended []*demes.Event
 	for _, in := range r.hosts.Raft().Logged() {
 		if in.Event != nil {
