@@ -24,12 +24,12 @@ type ServerCheck struct {
 // ServerMailPath begins the path of every mailbox at a server.
 const ServerMailPath = "/demes/mail/"
 
-// IsServerRelay reports whether a relay's URL is that of a mailbox at a chat's own server, and not of a public relay.
+// IsServerRelay reports whether a relay's URL is spelled like a mailbox at a server. That is no reason to trust it.
 func IsServerRelay(url string) bool {
 	_, rest, _ := strings.Cut(url, "://")
 	at := strings.IndexAny(rest, `/?#\`)
 	return at > 0 && strings.HasPrefix(rest[at:], ServerMailPath) && !strings.ContainsAny(rest[at:], `.%?#\`)
 }
 
-// HasServerRelay reports whether any of the relays is a chat's own server.
+// HasServerRelay reports whether any of the relays is spelled like that.
 func HasServerRelay(urls []string) bool { return slices.ContainsFunc(urls, IsServerRelay) }

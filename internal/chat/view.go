@@ -46,7 +46,7 @@ func (c *Chat) View() demes.ChatView {
 	}
 	shown.Show(&v)
 	relays := c.mailbox.ProvisionalRelays(shown.Unsettled)
-	v.Mailbox, v.OwnMailbox = len(relays) > 0, demes.HasServerRelay(relays)
+	v.Mailbox, v.OwnMailbox = len(relays) > 0, c.mailbox.Servers().HasAny(relays)
 	v.Linked = c.links.isLinkedBrowser()
 	v.ServerOffer = c.servers.Question()
 	v.Mail, v.Unposted = c.mailbox.State(), c.mailbox.HasUnposted()

@@ -272,7 +272,7 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 		if invitee, isPrivate := cs.offers.PrivateInvitee(r.id, offeredChat(c)); isPrivate {
 			added.Invitee = invitee[:]
 		}
-		if relays := c.Mailbox().Relays(); len(relays) > 0 {
+		if relays := cs.mail.ForOwnDevice(c.Mailbox().Relays()); len(relays) > 0 {
 			added.Relays, added.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 		}
 		return added, nil

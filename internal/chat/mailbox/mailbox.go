@@ -111,6 +111,9 @@ type Mailbox struct {
 	exchange    exchange
 	slips       [Lanes]SlipQueue
 
+	servers       Servers
+	legacyServers Servers
+
 	readers    *readers
 	stragglers *stragglers
 	requester  *requester
@@ -132,6 +135,8 @@ type (
 // storedState is the part of the mailbox that survives a restart. It is stored as JSON under its field names.
 type storedState struct {
 	changed bool // since it was last persisted
+
+	ChecksServers bool // false: an earlier version has stored this; see LegacyServers
 
 	Boxes    []*box       // oldest first
 	Deferred *deferredBox `json:",omitempty"`
@@ -276,6 +281,7 @@ func (m *Mailbox) Restore(values journal.Values) error {
 	for _, r := range m.stored.Recipients {
 		r.holds = r.Pending
 	}
+	m.restoreLegacyServers()
 	if m.stored.Vouches { // it used the mailbox in its last run
 		m.inbox.firstReadBy = m.now() + firstReadTimeout
 	}
@@ -450,6 +456,7 @@ func (m *Mailbox) Save() {
 	var value []byte
 	m.stored.changed = false
 	if m.stored.hasAnyBox() {
+		m.stored.ChecksServers = true
 		value, _ = json.Marshal(m.stored) // never fails
 	}
 	m.out.Put(Value, value)

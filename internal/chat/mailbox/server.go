@@ -1,10 +1,80 @@
 package mailbox
 
 import (
+	"cmp"
+	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
 )
+
+// Servers lists the endpoints (scheme, host and port) that a device knows to be servers (spec/server.md#consent).
+type Servers []string
+
+// Has reports whether a relay is a mailbox at one of the servers.
+func (s Servers) Has(relay string) bool {
+	at := ServersAt(relay)
+	return len(at) > 0 && slices.Contains(s, at[0])
+}
+
+// HasAny reports whether any of the relays is.
+func (s Servers) HasAny(relays []string) bool { return slices.ContainsFunc(relays, s.Has) }
+
+// ServersAt returns the endpoints of those relays whose path has a chat's tag. Anybody can spell such a path, so the
+// caller needs another reason to trust them.
+func ServersAt(relays ...string) (all Servers) {
+	for _, relay := range relays {
+		tag, _ := wire.SplitServerPath(relay)
+		if !demes.IsServerRelay(relay) || !wire.ValidServerPass(tag) { // a tag has the form of a pass
+			continue
+		}
+		if u, err := url.Parse(relay); err == nil {
+			all = append(all, endpoint(u.Scheme, u.Hostname(), cmp.Or(u.Port(), defaultPorts[u.Scheme])))
+		}
+	}
+	return all
+}
+
+var defaultPorts = map[string]string{"ws": "80", "wss": "443"}
+
+// ServerOfKeeper returns the endpoint of the pipe among a keeper's addresses, if there is one.
+func ServerOfKeeper(addresses []string) Servers {
+	parts := strings.Split(wire.PipeAddress(addresses), "/") // /dns/NAME/tcp/PORT/wss
+	if len(parts) != 6 {
+		return nil
+	}
+	return Servers{endpoint(parts[5], parts[2], parts[4])}
+}
+
+func endpoint(scheme, host, port string) string {
+	return scheme + "://" + strings.ToLower(host) + ":" + port
+}
+
+// Servers returns what was last passed to SetServers.
+func (m *Mailbox) Servers() Servers { return m.servers }
+
+// SetServers sets the servers that this device knows from all its chats.
+func (m *Mailbox) SetServers(known Servers) {
+	if slices.Equal(m.servers, known) {
+		return
+	}
+	m.servers = known
+	m.planChanged()
+	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
+}
+
+// LegacyServers returns the servers in use if version 0.0.6 has stored this mailbox. That version did not record from
+// which chat a mailbox was inherited.
+func (m *Mailbox) LegacyServers() Servers { return m.legacyServers }
+
+func (m *Mailbox) restoreLegacyServers() {
+	if last := m.stored.lastOpen(); last != nil && !m.stored.ChecksServers {
+		m.legacyServers = ServersAt(slices.Concat(last.Relays, last.Spares, m.stored.LinkRelays)...)
+	}
+}
 
 // UsesServer reports whether the chat's mailbox is at its own server, was there before it was turned off, or is moving
 // there by a link that the user has opened. That needs no consent to public relays (spec/server.md#consent).
@@ -13,13 +83,13 @@ func (m *Mailbox) UsesServer() bool {
 	last := k.lastOpen()
 	if last == nil { // a device that is out still posts its farewell
 		farewell := m.slips[Short].Next()
-		return farewell != nil && demes.HasServerRelay(farewell.Relays)
+		return farewell != nil && m.servers.HasAny(farewell.Relays)
 	}
-	return demes.HasServerRelay(last.Relays) || demes.HasServerRelay(k.LinkRelays)
+	return m.servers.HasAny(last.Relays) || m.servers.HasAny(k.LinkRelays)
 }
 
 // UsesOnlyServers reports whether no letter can go to a public relay, so that the budgets for those do not apply.
 func (m *Mailbox) UsesOnlyServers() bool {
 	all := slices.Concat(m.Relays(), m.Spares())
-	return len(all) > 0 && !slices.ContainsFunc(all, func(url string) bool { return !demes.IsServerRelay(url) })
+	return len(all) > 0 && !slices.ContainsFunc(all, func(relay string) bool { return !m.servers.Has(relay) })
 }

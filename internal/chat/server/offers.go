@@ -167,6 +167,15 @@ func (o *Offers) Relay(keeper demes.DeviceID) string {
 	return o.all[keeper].Relay
 }
 
+// Endpoints returns where the chat's keepers are servers, by their offers and by their addresses in the log.
+func (o *Offers) Endpoints() (all mailbox.Servers) {
+	for d, keeper := range o.facts.State().Keepers {
+		all = slices.Concat(all, mailbox.ServersAt(o.Relay(d)), mailbox.ServerOfKeeper(keeper.Addresses))
+	}
+	slices.Sort(all)
+	return all
+}
+
 // IsKnown reports whether a server's mailbox was offered to the chat, or is in use.
 func (o *Offers) IsKnown(url string) bool {
 	relays, spares := o.chosenRelays()

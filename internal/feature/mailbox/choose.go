@@ -181,6 +181,7 @@ func (o Operations) pickSuggested(ctx context.Context) (relays, spares []demes.R
 	if len(rest) == 0 {
 		rest = slices.Clone(nostr.Suggested())
 	}
+	rest = slices.DeleteFunc(rest, demes.IsServerRelay) // see checkOffered
 	rand.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
 	var ready, down []demes.RelayView
 	for len(ready) < demes.MaxRelays && len(rest) > 0 && ctx.Err() == nil {

@@ -42,6 +42,7 @@ type Courier struct {
 	// Only the chat's goroutine uses these.
 	written       uint64 // this device's last sequence number
 	reconnectedAt time.Time
+	vouched       mailbox.Servers // the last result of serversOf
 
 	// Only the courier's goroutine uses these.
 	boxes     []*openBox // of the chat, oldest first
@@ -105,10 +106,15 @@ func (ms *Mailboxes) Courier(id demes.ChatID, call Call, drive *replicate.Drive)
 	return co
 }
 
-// Prepare notifies the chat whether the user currently allows the use of Nostr relays. The chat's goroutine calls
+// Prepare notifies the chat of the known servers, and whether it may use its relays. The chat's goroutine calls
 // it before each iteration of its event loop.
 func (co *Courier) Prepare(c *chat.Chat, now demes.Now) {
-	c.At(now).Mailbox().SetEnabled(co.isEnabled(c), co.ms.cfg.CopyID)
+	if vouched := serversOf(c); !slices.Equal(vouched, co.vouched) {
+		co.vouched = vouched
+		co.ms.addServers(vouched)
+	}
+	c.At(now).Mailbox().SetServers(co.ms.knownServers())
+	c.Mailbox().SetEnabled(co.isEnabled(c), co.ms.cfg.CopyID)
 }
 
 // isEnabled reports whether this device may use the chat's mailbox.
@@ -116,8 +122,10 @@ func (co *Courier) isEnabled(c *chat.Chat) bool {
 	return co.ms.Allowed() || co.ms.cfg.Possible && c.Mailbox().UsesServer()
 }
 
-// NeedsPrepare reports whether the chat has moved to or from its own server since the last call of Prepare.
-func (co *Courier) NeedsPrepare(c *chat.Chat) bool { return c.Mailbox().IsEnabled() != co.isEnabled(c) }
+// NeedsPrepare reports whether the chat has gained a server, or moved to or from one, since the last call of Prepare.
+func (co *Courier) NeedsPrepare(c *chat.Chat) bool {
+	return c.Mailbox().IsEnabled() != co.isEnabled(c) || !slices.Equal(serversOf(c), co.vouched)
+}
 
 // Update refreshes the Courier's cached copy of the chat's state, such as which relays to use and whether a post
 // is due. If there is new work, it starts or wakes the Courier's goroutine. The chat calls Update after each

@@ -28,6 +28,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
@@ -77,12 +78,14 @@ type Mailboxes struct {
 	client  *nostr.Client
 	budget  *budget
 	allowed atomic.Bool
+	servers atomic.Pointer[mailbox.Servers] // replaced, never modified
 
-	consenting sync.Mutex // serializes changes of the consent
+	consenting    sync.Mutex // serializes changes of the consent
+	addingServers sync.Mutex // serializes changes of servers
 
 	mu       sync.Mutex
 	asked    bool
-	changed  chan struct{} // closed and replaced when allowed changes
+	changed  chan struct{} // closed and replaced when allowed or servers changes
 	couriers map[demes.ChatID]*Courier
 }
 
@@ -92,6 +95,7 @@ func Open(cfg Config) *Mailboxes {
 	cfg.Client.Log = cfg.Log
 	ms := &Mailboxes{cfg: cfg, client: nostr.New(cfg.Client), changed: make(chan struct{}), couriers: map[demes.ChatID]*Courier{}}
 	ms.budget = loadBudget(cfg.Store, cfg.Files.daily())
+	ms.loadServers()
 	answer, err := cfg.Store.Value(valueConsent)
 	ms.asked = err == nil && len(answer) == 1
 	ms.allowed.Store(ms.asked && answer[0] == 1 && cfg.Possible)
@@ -160,7 +164,7 @@ func unavailableError() error {
 }
 
 // watchConsent returns whether this device may contact any of the relays, and a channel that is closed when the
-// user's consent changes.
+// user's consent or the known servers change.
 func (ms *Mailboxes) watchConsent(relays []string) (allowed bool, changed <-chan struct{}) {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()

@@ -3,19 +3,80 @@ package mailbox
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // The user's consent concerns public relays. A chat's own server is one of its keepers, to which the members connect
 // anyway (spec/server.md#consent).
 
+// valueServers is the key of the known servers, one on each line, oldest first. They outlast their keepers, because a
+// replacement is voted in through its own mailbox.
+var valueServers = storekey.NewProfile("known servers", storekey.NotInBackup, storekey.KeptOnRestore)
+
+// maxServers bounds the known servers, far above what one person uses. The oldest is evicted.
+const maxServers = 256
+
+func (ms *Mailboxes) loadServers() {
+	value, _ := ms.cfg.Store.Value(valueServers) // the chats repeat those of their keepers
+	ms.servers.Store(new(mailbox.Servers(strings.Fields(string(value)))))
+}
+
+func (ms *Mailboxes) knownServers() mailbox.Servers { return *ms.servers.Load() }
+
+// HasServer reports whether any of the relays is at a known server.
+func (ms *Mailboxes) HasServer(relays []string) bool { return ms.knownServers().HasAny(relays) }
+
+// TrustServers records the servers among relays that come with a keeper, or from a device of the user.
+func (ms *Mailboxes) TrustServers(relays []string) { ms.addServers(mailbox.ServersAt(relays...)) }
+
+// addServers persists servers, and wakes the chats and joins that may wait for one of them.
+func (ms *Mailboxes) addServers(servers mailbox.Servers) {
+	ms.addingServers.Lock()
+	defer ms.addingServers.Unlock()
+	all := slices.Clone(ms.knownServers())
+	for _, one := range servers {
+		if !slices.Contains(all, one) {
+			all = append(all, one)
+		}
+	}
+	if len(all) == len(ms.knownServers()) {
+		return
+	}
+	all = all[max(len(all)-maxServers, 0):]
+	if err := ms.cfg.Store.SetValue(valueServers, []byte(strings.Join(all, "\n"))); err != nil {
+		ms.cfg.Log.Warn("the known servers were not stored", "err", err)
+	}
+	defer ms.cfg.Wake()
+	ms.mu.Lock()
+	defer ms.mu.Unlock()
+	ms.servers.Store(&all)
+	close(ms.changed)
+	ms.changed = make(chan struct{})
+}
+
+// serversOf returns the servers that a chat vouches for.
+func serversOf(c *chat.Chat) mailbox.Servers {
+	return slices.Concat(c.Servers().Endpoints(), c.Mailbox().LegacyServers())
+}
+
+// ForOwnDevice returns the relays to name to another device of the user, which trusts the servers among them. It omits
+// those that look like a server and that this device does not contact.
+func (ms *Mailboxes) ForOwnDevice(relays []string) []string {
+	return slices.DeleteFunc(slices.Clone(relays), func(url string) bool {
+		return demes.IsServerRelay(url) && !ms.Allowed() && !ms.knownServers().Has(url)
+	})
+}
+
 // mayContact reports whether this device may contact a relay now.
 func (ms *Mailboxes) mayContact(url string) bool {
-	return ms.Allowed() || ms.cfg.Possible && demes.IsServerRelay(url)
+	return ms.Allowed() || ms.cfg.Possible && ms.knownServers().Has(url)
 }
 
 // MayUse reports whether this device may contact any of the relays.
@@ -44,8 +105,8 @@ func withoutPasses(relays []string) (out []string) {
 	return out
 }
 
-// checkOffered returns an error if a typed address looks like a server's, but is none of this chat. The members would
-// contact it unasked.
+// checkOffered returns an error if a typed address looks like a server's, but is none of this chat. Members with
+// version 0.0.6 would contact it unasked.
 func (o Operations) checkOffered(c *chat.Chat, typed []string) error {
 	for _, one := range typed {
 		url, _ := o.ms.client.NormalizeURL(one) // checkNamed reports that

@@ -78,7 +78,7 @@ func (co *Courier) cursorOf(secret demes.Hash) map[string]int64 {
 // sayFarewell tells the chat's members that this device stops using mailboxes. It waits until that is posted or has
 // failed, or ctx ends.
 func (co *Courier) sayFarewell(ctx context.Context) {
-	if demes.HasServerRelay(co.snapshot().relays) { // it goes on using that
+	if co.ms.HasServer(co.snapshot().relays) { // it goes on using that
 		return
 	}
 	isWaiting := co.do(ctx, func(c *chat.Chat) { c.Mailbox().SayFarewell() }) == nil

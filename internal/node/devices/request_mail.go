@@ -26,9 +26,15 @@ func (r *Request) namesRelays() bool {
 	return len(relays) > 0 && wire.ValidRelays(relays)
 }
 
-// UsesMail reports whether the request can be posted to relays now. mail may be nil.
+// UsesMail reports whether the request can be posted to relays now. It first trusts the link's servers, which the
+// user's other device contacts. mail may be nil.
 func (r *Request) UsesMail(mail join.Mail) bool {
-	return r.namesRelays() && mail != nil && mail.MayUse(r.link.GetContacts()[0].GetRelays())
+	if !r.namesRelays() || mail == nil {
+		return false
+	}
+	relays := r.link.GetContacts()[0].GetRelays()
+	mail.TrustServers(relays)
+	return mail.MayUse(relays)
 }
 
 // poll sends the request once, and returns the account data or a user-facing error. Both are nil while the user has

@@ -22,6 +22,8 @@ const (
 // Mail sends join requests through mailboxes (store-and-forward queues at relays); see mailbox.Mailboxes.
 type Mail interface {
 	MayUse(relays []string) bool
+	HasServer(relays []string) bool
+	TrustServers(relays []string)
 	Join(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk, seed []byte, onProgress func(posted bool, voters []*wire.Contact)) (*wire.JoinAnswer, demes.DeviceID, error)
 }
 
@@ -31,10 +33,14 @@ func (j *join) hasMailbox() bool {
 	return j.link != nil && j.joins.canMailTo(j.link.GetContacts()[0].GetRelays())
 }
 
-// setRelays records where the request can be posted. Call it before the join starts.
-func (j *join) setRelays(relays []string) {
+// setRelays records where the request can be posted. Call it before the join starts. With isVouched, the servers
+// among the relays need no consent (spec/server.md#consent).
+func (j *join) setRelays(relays []string, isVouched bool) {
+	if isVouched {
+		j.joins.cfg.Mail.TrustServers(relays)
+	}
 	j.relays = relays
-	j.view.Mailbox, j.view.OwnMailbox = true, demes.HasServerRelay(relays)
+	j.view.Mailbox, j.view.OwnMailbox = true, j.joins.cfg.Mail.HasServer(relays)
 }
 
 // canMailTo reports whether requests can be posted to these relays, once the user agrees. A keeper never posts.

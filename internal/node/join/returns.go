@@ -75,7 +75,7 @@ func (s *Joins) newReturn(one profile.Return) (*join, error) {
 	j.contacts = contactsOf(one)
 	j.view.Chat, j.view.Title, j.view.Waits = one.Chat, one.Title, j.contacts.names()
 	if s.canReturnByMail(one) {
-		j.setRelays(one.Relays)
+		j.setRelays(one.Relays, !one.Offered)
 	}
 	j.setVoters(j.contacts)
 	return j, nil

@@ -216,3 +216,12 @@ func TestServerIsNoConsentToPublicRelays(t *testing.T) {
 		w.visit(ana, "say")
 	})
 }
+
+// The private chat has no keeper, and nobody agrees to public relays.
+func TestServerCarriesAChatThatInheritsItsMailbox(t *testing.T) {
+	mailScene(t, mailSetup{hasServer: true, browser: "Cy1"}, func(w *mailWorld, _, _, ben, cy *device) {
+		w.visit(cy, "private")
+		w.sync()
+		w.during(ben, func() { w.must(w.checkSideMessages()) })
+	})
+}
