@@ -1,6 +1,7 @@
 package pasted
 
 import (
+	"bytes"
 	"encoding/base64"
 	"errors"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -31,6 +33,7 @@ const (
 type link struct {
 	Found
 	secret string // tells links apart
+	raw    []byte // its fields
 	fault  fault
 }
 
@@ -48,6 +51,8 @@ func findLink(text string) (Found, error) {
 				good = l
 			case good.secret != l.secret:
 				return Found{Kind: good.Kind}, malformed("This text has several different links", "Paste only the one that you want to use.")
+			case bytes.HasPrefix(l.raw, good.raw): // the earlier copy may have lost its optional fields
+				good = l
 			}
 		}
 	}
@@ -93,9 +98,12 @@ func readLink(kind Kind, text string) link {
 	}
 	raw, _ := base64.RawURLEncoding.DecodeString(letters[:usable]) // it has only that alphabet
 	l := link{Found: Found{Kind: kind}}
-	raw, l.fault = upToField(raw, lastField[kind])
+	var required []byte
+	required, l.fault = upToField(raw, formats[kind].lastRequired)
 	if l.fault == whole {
+		raw = raw[:len(required)+optionalSize(kind, raw[len(required):])]
 		l = decode(kind, raw)
+		l.raw = raw
 	}
 	if l.fault != whole && hasOneCase(letters) {
 		l.fault = caseChanged
@@ -103,9 +111,30 @@ func readLink(kind Kind, text string) link {
 	return l
 }
 
-// lastField is the number of the field with which a link ends. Fields that a later release
-// adds come after it, and this one would ignore them anyway.
-var lastField = map[Kind]protowire.Number{Invite: 6, Device: 4}
+// formats has the message of each kind of link, and the last field that the links of all releases have. That number
+// never changes: the later fields are optional, and come from the message's descriptor.
+var formats = map[Kind]struct {
+	message      proto.Message
+	lastRequired protowire.Number
+}{Invite: {&wire.Link{}, 6}, Device: {&wire.DeviceLink{}, 4}}
+
+// optionalSize returns how many bytes at the start of rest are optional fields of a link. A field counts if decoding
+// and encoding reproduce it, which rules out unknown fields and the words that follow a link.
+func optionalSize(kind Kind, rest []byte) (end int) {
+	format := formats[kind]
+	for {
+		number, _, size := protowire.ConsumeField(rest[end:])
+		if size < 0 || number <= format.lastRequired || end+size > wire.MaxJoinAsk {
+			return end
+		}
+		fields, decoded := rest[:end+size], format.message.ProtoReflect().New().Interface()
+		err := proto.UnmarshalOptions{DiscardUnknown: true}.Unmarshal(fields, decoded)
+		if err != nil || !bytes.Equal(wire.Marshal(decoded), fields) {
+			return end
+		}
+		end += size
+	}
+}
 
 // upToField returns the fields of raw up to the last one. They have to be in their order.
 func upToField(raw []byte, last protowire.Number) ([]byte, fault) {

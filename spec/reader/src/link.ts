@@ -1,6 +1,6 @@
 import { hkdfSync } from "node:crypto"
 import { publicKey } from "./crypto.js"
-import { bytes, decode, fieldsOf, hex, need, size } from "./encoding.js"
+import { Broken, bytes, decode, encode, fieldsOf, hex, need, size } from "./encoding.js"
 import type { Hex, Link } from "./messages.js"
 
 const SUITE_FIELD = 6
@@ -32,13 +32,24 @@ export function addressesOf(places: Hex): string[] {
   return addresses
 }
 
+/** Tells a field of the schema from the words after a link: only a field survives decoding and encoding. */
+function isLinkField(encoded: Hex): boolean {
+  try {
+    return encode("Link", decode("Link", encoded)) === encoded
+  } catch (error) {
+    if (error instanceof Broken) return false
+    throw error
+  }
+}
+
 /** Reads the invite link in a text. The addresses of each contact begin with those of its places. */
 export function readLink(text: string): Link & { invite_key: Hex } {
   const data = /demes:\/\/join#([\w-]+)/.exec(text.replace(/\p{White_Space}/gu, ""))?.[1]
   need(data, "not an invite link")
   const fields = fieldsOf(hex(Buffer.from(data, "base64url")))
-  const end = fields.findIndex((f) => f.number === SUITE_FIELD) + 1
+  let end = fields.findIndex((f) => f.number === SUITE_FIELD) + 1
   need(end > 0, "the link is cut short")
+  while (end < fields.length && fields[end]!.number > SUITE_FIELD && isLinkField(fields[end]!.encoded)) end++
   const link = decode("Link", fields.slice(0, end).map((f) => f.encoded).join(""))
   need(size(link.chat) === 32 && size(link.account) === 32, "the link lacks a chat or an account")
   need(size(link.secret) === 16 && link.contacts.length > 0, "the link lacks a secret or a contact")

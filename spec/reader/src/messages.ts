@@ -47,7 +47,7 @@ export interface State {
 }
 
 export interface Contact { device: Hex; addresses: string[]; name: string; places: Hex; keeper: boolean; relays: string[] }
-export interface Link { chat: Hex; account: Hex; secret: Hex; contacts: Contact[]; not_after_ms: bigint; suite: number }
+export interface Link { chat: Hex; account: Hex; secret: Hex; contacts: Contact[]; not_after_ms: bigint; suite: number; server_tag: string }
 
 export interface Messages {
   Commit: Commit

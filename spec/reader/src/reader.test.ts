@@ -70,6 +70,11 @@ describe("a settled log", () => {
   })
 })
 
+test("a link keeps every field", () => {
+  const { link } = (JSON.parse(read("links.json")) as { links: { "every field": { link: string } } }).links["every field"]
+  assert.equal(`demes://join#${bytes(encode("Link", readLink(`${link} see you soon`))).toString("base64url")}`, link)
+})
+
 describe("the link of the recorded chat", () => {
   const text = recorded.link!
   const link = readLink(text)
