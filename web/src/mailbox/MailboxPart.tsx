@@ -103,7 +103,7 @@ export function MailboxPart({ chat }: { chat: Chat }) {
       {on && <Relays relays={relays} label={t('Servers')} />}
       {spares.length > 0 && <p className="hint">{t('If none of them works, members use these:')}</p>}
       {spares.length > 0 && <Relays relays={spares} label={t('Spare servers')} />}
-      {settings.mailboxes !== true && !fixed && (on ? relays.some(({ url }) => !isServerRelay(url)) : mayChange) && <Question />}
+      {settings.mailboxes !== true && !fixed && (on ? relays.some(({ url, state }) => state === 'off' || !isServerRelay(url)) : mayChange) && <Question />}
       {mayChange ? <Choices chat={chat} relays={relays} onChange={setMailbox} /> : <p className="hint">{t('Only admins can change that.')}</p>}
     </section>
   )

@@ -4,13 +4,15 @@ import { findInvitation, namesOnlyServer } from './invite'
 
 const field = (number: number, content: Buffer) => Buffer.concat([Buffer.of(number * 8 + 2, content.length), content])
 
-/** Returns the content of a link whose only contact has these relays. */
-function content(...relays: string[]): string {
+/** Returns the content of a link whose maker has these relays. */
+function contentWith(others: Buffer[], relays: string[]): string {
   const contact = Buffer.concat([field(1, Buffer.alloc(32, 0xfb)), ...relays.map((relay) => field(6, Buffer.from(relay)))])
   const notAfter = Buffer.of(5 * 8, 0x80, 0xd0, 0xb8, 0xe1, 0x98, 0x33)
   const suite = Buffer.of(6 * 8, 1)
-  return Buffer.concat([field(1, Buffer.alloc(32, 1)), field(2, Buffer.alloc(32, 2)), field(3, Buffer.alloc(16, 0xff)), field(4, contact), notAfter, suite]).toString('base64url')
+  return Buffer.concat([field(1, Buffer.alloc(32, 1)), field(2, Buffer.alloc(32, 2)), field(3, Buffer.alloc(16, 0xff)), field(4, contact), ...others, notAfter, suite]).toString('base64url')
 }
+
+const content = (...relays: string[]) => contentWith([], relays)
 
 const MAILED = content('wss://relay.example')
 const LINK = `demes://join#${MAILED}`
@@ -35,12 +37,16 @@ it('lets the messenger take both forms of a link', () => {
   expect([MAILED, LINK, 'localhost:3000'].map(linkOf)).toEqual([LINK, LINK, 'localhost:3000'])
 })
 
-const OWN = 'wss://chat.example/demes/mail/tag/pass'
+const OWN = 'wss://chat.example/demes/mail/AAAAAAAAAAAAAAAAAAAAAA/pass'
+const KEEPER = field(4, Buffer.concat([field(1, Buffer.alloc(32, 3)), Buffer.of(5 * 8, 1)]))
 
 it.each([
   [[OWN], true],
   [[OWN, 'wss://relay.example'], false],
   [['wss://relay.example/demes/mail/../..'], false],
   [['wss://relay.example?/demes/mail/a'], false],
+  [['wss://relay.example/demes/mail/x'], false],
   [[], false],
-])('knows whether %j is only the chat’s own server', (relays, expected) => expect(namesOnlyServer(`demes://join#${content(...relays)}`)).toBe(expected))
+])('knows whether %j is only the chat’s own server', (relays, expected) => expect(namesOnlyServer(`demes://join#${contentWith([KEEPER], relays)}`)).toBe(expected))
+
+it('sees no server in a link without a keeper', () => expect(namesOnlyServer(`demes://join#${content(OWN)}`)).toBe(false))

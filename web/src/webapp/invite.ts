@@ -2,7 +2,7 @@
  * Reads an invitation before there is a node, so that a link that cannot work costs no download. The node checks it again.
  * Both keep to spec/vectors/links.json.
  */
-import { isServerRelay } from '../server/relays'
+import { hasServerTag } from '../server/relays'
 import { LINK_PREFIX } from '../text/link'
 import { type LinkContent, readLinkContent } from './linkContent'
 import { readings } from './readings'
@@ -34,11 +34,13 @@ export function findInvitation(text: string): Invitation | null {
   const [first, ...others] = contents.filter((content) => content !== null)
   if (first === undefined) return contents.length > 0 || text.includes('#join=') ? unreadable('damaged') : null
   if (others.some(({ secret }) => secret !== first.secret)) return unreadable('several')
-  return { link: LINK_PREFIX + first.base64url, chat: first.chat, inviter: first.inviter, problem: first.relays.length > 0 ? null : 'no mailbox' }
+  // The first copy may have lost its optional fields. Its last letter differs if more bytes follow.
+  const whole = others.find(({ base64url }) => base64url.length > first.base64url.length && base64url.startsWith(first.base64url.slice(0, -1))) ?? first
+  return { link: LINK_PREFIX + whole.base64url, chat: first.chat, inviter: first.inviter, problem: first.relays.length > 0 ? null : 'no mailbox' }
 }
 
-/** Reports whether all relays of a link are at its chat's own server, so that joining needs no consent to public relays. */
+/** Reports whether all relays of a link are at its chat's own server, so that joining needs no consent to public relays (spec/server.md#consent). */
 export function namesOnlyServer(link: string): boolean {
-  const relays = readings(link).flatMap(contentsIn).flatMap((content) => content?.relays ?? [])
-  return relays.length > 0 && relays.every(isServerRelay)
+  const relays = readings(link).flatMap(contentsIn).flatMap((content) => (content?.namesKeeper === true ? content.relays : []))
+  return relays.length > 0 && relays.every(hasServerTag)
 }

@@ -10,10 +10,13 @@ export interface LinkContent {
   /** The name of the link's maker, which nobody has signed. It may be empty. */
   inviter: string
   relays: string[]
+  namesKeeper: boolean
 }
 
 const LINK = { chat: 1, account: 2, secret: 3, contacts: 4, suite: 6 }
-const CONTACT = { name: 3, relays: 6 }
+/** The fields that may follow the suite, in their order. The vector "every field" fails if one is missing. */
+const OPTIONAL_STRINGS = { serverTag: 7 }
+const CONTACT = { name: 3, keeper: 5, relays: 6 }
 
 const VARINT = 0
 const LENGTH_DELIMITED = 2
@@ -48,7 +51,7 @@ function* fieldsOf(message: Uint8Array): Generator<Field> {
   }
 }
 
-/** Returns a link's fields up to the suite, with which it ends. It throws if they are not all there, in their order. */
+/** Returns a link's fields up to the suite. It throws if they are not all there, in their order. */
 function linkFields(bytes: Uint8Array): Field[] {
   const fields: Field[] = []
   for (const field of fieldsOf(bytes)) {
@@ -58,6 +61,22 @@ function linkFields(bytes: Uint8Array): Field[] {
     if (field.number === LINK.suite) return fields
   }
   throw new Error('the link lacks a field')
+}
+
+/** Returns how many bytes at the start of rest are optional fields, and not the words after the link. */
+function optionalSize(rest: Uint8Array): number {
+  let last = { number: 0, end: 0 }
+  try {
+    for (const { number, value, end } of fieldsOf(rest)) {
+      const isNext = number > last.number && Object.values(OPTIONAL_STRINGS).includes(number)
+      const isString = typeof value !== 'number' && (rest[last.end] ?? 0) % 8 === LENGTH_DELIMITED
+      if (!isNext || !isString || new TextDecoder('utf-8', { fatal: true }).decode(value) === '') break
+      last = { number, end }
+    }
+  } catch {
+    // Words rarely parse as a field.
+  }
+  return last.end
 }
 
 const valuesOf = (fields: Field[], wanted: number) => fields.flatMap(({ number, value }) => (number === wanted && typeof value !== 'number' ? [value] : []))
@@ -70,19 +89,22 @@ function base32(bytes: Uint8Array): string {
 function decode(letters: string): LinkContent | null {
   const whole = letters.length % 4 === 1 ? letters.slice(0, -1) : letters // one letter is less than a byte
   const binary = atob(whole.replaceAll('-', '+').replaceAll('_', '/'))
-  const fields = linkFields(Uint8Array.from(binary, (letter) => letter.charCodeAt(0)))
+  const bytes = Uint8Array.from(binary, (letter) => letter.charCodeAt(0))
+  const fields = linkFields(bytes)
   const [chat, account, secret] = [LINK.chat, LINK.account, LINK.secret].map((number) => valuesOf(fields, number).at(-1))
   const contacts = valuesOf(fields, LINK.contacts).map((contact) => Array.from(fieldsOf(contact)))
   const [maker] = contacts
   const suite = fields.at(-1)
   if (chat?.length !== 32 || account?.length !== 32 || secret?.length !== 16 || maker === undefined) return null
   if (typeof suite?.value !== 'number' || suite.value === 0) return null
+  const end = suite.end + optionalSize(bytes.subarray(suite.end))
   return {
-    base64url: btoa(binary.slice(0, suite.end)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''),
+    base64url: btoa(binary.slice(0, end)).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', ''),
     chat: base32(chat),
     secret: secret.join(),
     inviter: new TextDecoder('utf-8', { fatal: true }).decode(valuesOf(maker, CONTACT.name).at(-1)),
     relays: contacts.flatMap((contact) => valuesOf(contact, CONTACT.relays)).map((url) => new TextDecoder().decode(url)),
+    namesKeeper: contacts.flat().some(({ number, value }) => number === CONTACT.keeper && value === 1),
   }
 }
 
