@@ -3,13 +3,16 @@ package node_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -211,11 +214,37 @@ func TestABackupRestoredTwiceGoesOnBesideTheOriginal(t *testing.T) {
 	})
 }
 
+// storedSecrets returns the values that hold secrets, by description. It names them itself, so that a wrong
+// declaration cannot hide one. Those of the profile that the scene has not made get a marker.
+func storedSecrets(t *testing.T, p *nodetest.Person, chat demes.ChatID) map[string][]byte {
+	t.Helper()
+	saved, err := p.Store.Load(chat)
+	must(t, err)
+	var mailbox struct{ Boxes []struct{ Secret []byte } }
+	must(t, json.Unmarshal(saved.Values[storekey.StoredChat("mailbox")], &mailbox))
+	secrets := map[string][]byte{"the mailbox's secret": mailbox.Boxes[0].Secret}
+	for _, name := range []string{
+		"device", "device link", "enrolment key", "replace", "offers", "join/1", "return-keys/" + chat.String(),
+		"backups", "push", "wake", "redo",
+	} {
+		key := storekey.StoredProfile(name)
+		value, err := p.Store.Value(key)
+		must(t, err)
+		if len(value) < 32 {
+			value = []byte("the secret that is stored as " + name)
+			must(t, p.Store.SetValue(key, value))
+		}
+		secrets[fmt.Sprintf("the profile's value %q", name)] = value
+	}
+	return secrets
+}
+
 func TestABackupHasNoKeysAndNothingThatDisappears(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := t.Context(), nodetest.ForTest(t)
-		ann, bo := w.Add("Ann"), w.Add("Bo")
+		ann, bo := w.Add("Ann", withRelay(relayURL, new(atomic.Int64))), w.Add("Bo")
 		chat := w.Group("Ducks", ann, bo)
+		must(t, turnMailboxOn(t, ann, chat))
 		ann.Say(chat, "lasting")
 		must(t, ann.SetSettings(ctx, chat, demes.SettingsChange{DisappearAfterS: new(int64(86400))}))
 		letNodesFinish()
@@ -226,8 +255,7 @@ func TestABackupHasNoKeysAndNothingThatDisappears(t *testing.T) {
 		letNodesFinish()
 		ann.Cut()
 		ann.Say(chat, "fleeting and unsent")
-		returnKeys := []byte("what a restored device stores while it waits to be let in by mail")
-		must(t, ann.Store.SetValue(storekey.StoredProfile("return-keys/"+chat.String()), returnKeys))
+		secrets := storedSecrets(t, ann, chat)
 		file := saveBackup(t, ann)
 
 		plain, err := decodeBackup(file, backupPassphrase)
@@ -247,7 +275,7 @@ func TestABackupHasNoKeysAndNothingThatDisappears(t *testing.T) {
 		if len(forbidden) < 4 || !bytes.Contains(plain, []byte("lasting")) {
 			t.Fatal("the test sees no secrets, or not into the backup")
 		}
-		forbidden["the secrets of a key package"] = returnKeys
+		maps.Copy(forbidden, secrets)
 		for what, data := range forbidden {
 			if bytes.Contains(plain, data) {
 				t.Errorf("the backup has %s", what)

@@ -14,6 +14,7 @@ package storekey
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -69,4 +70,33 @@ func (r *registry) find(name string) declaration {
 		}
 	}
 	return declaration{}
+}
+
+// Declarations describes all declarations of the program, one on each line, sorted.
+func Declarations() string {
+	var lines []string
+	for table, keys := range map[string]registry{"chat": chatKeys, "profile": profileKeys} {
+		for _, d := range keys {
+			lines = append(lines, table+" "+d.describe()+"\n")
+		}
+	}
+	slices.Sort(lines)
+	return strings.Join(lines, "")
+}
+
+func (d declaration) describe() string {
+	var words []string
+	for word, applies := range map[string]bool{
+		"Prefix": d.isPrefix && !d.isPerChat, "PerChat": d.isPerChat,
+		"NotInBackup": d.backup&NotInBackup != 0, "InBackup": d.backup&InBackup != 0,
+		"InExport": d.backup&InExport != 0, "SavedByOwner": d.backup&SavedByOwner != 0,
+		"KeptOnRejoin": d.rejoin == KeptOnRejoin, "DeletedOnRejoin": d.rejoin == DeletedOnRejoin,
+		"KeptOnRestore": d.restore == KeptOnRestore, "DeletedOnRestore": d.restore == DeletedOnRestore,
+	} {
+		if applies {
+			words = append(words, word)
+		}
+	}
+	slices.Sort(words)
+	return fmt.Sprintf("%q %s", d.name, strings.Join(words, " "))
 }
