@@ -8,6 +8,7 @@ import { shortTime } from '../text/time'
 
 /** The part of a text around what was found. */
 export function Snippet({ parts }: Pick<Hit, 'parts'>) {
+  // oxlint-disable-next-line react/no-array-index-key -- the parts of a snippet never move
   return <span className="search-text" dir={directionOf(parts.map((part) => part.text).join(''))}>{parts.map((part, at) => createElement(part.found === true ? 'mark' : 'span', { key: at }, part.text))}</span>
 }
 

@@ -103,5 +103,6 @@ export function t<T extends AnyText>(text: T, ...[given]: Values<T, string | num
 export function tRich<T extends AnyText>(text: T, ...[given]: Values<T, ReactNode>): ReactNode {
   const values: Record<string, ReactNode> = given ?? {}
   const parts = template(text, values['n']).split(/\{(\w+)\}/u)
+  // oxlint-disable-next-line react/no-array-index-key -- the parts of a sentence never move
   return parts.map((part, at) => createElement(Fragment, { key: at }, at % 2 === 0 ? part : format(values[part])))
 }
