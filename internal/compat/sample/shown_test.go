@@ -97,7 +97,7 @@ func (p *person) shows(old *sample.Profile) {
 	p.compare("account", old.Account, must(p.Account(t.Context()))(t))
 	chats := decode[[]map[string]any](t, old.Chats)
 	for _, chat := range chats {
-		delete(chat, "mail") // the state of the connection to the relays
+		delete(chat, "mail")                                                      // the state of the connection to the relays
 		if keys, _ := chat["keys"].(map[string]any); keys["state"] == "waiting" { // for a commit to be final; today it counts at once
 			chat["keys"] = map[string]any{"state": demes.KeysGood}
 			delete(chat, "epoch_code")
