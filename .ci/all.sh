@@ -50,7 +50,11 @@ resume() {
 
 # save STEP STATUS SECONDS persists how a step has ended, unless the files have changed since the run began.
 save() {
-  [ -n "$saved" ] && [ "$(results_folder)" = "$saved" ] || return 0
+  [ -n "$saved" ] || return 0
+  if [ "$(results_folder)" != "$saved" ]; then
+    echo "$1" >>"$work/unsaved"
+    return
+  fi
   if [ "$2" -ne 0 ]; then
     echo "$1" >>"$saved/failed"
     return
@@ -67,7 +71,8 @@ remaining() {
 }
 
 describe_all() {
-  [ -z "$(remaining)" ] || echo "NOT COMPLETE. Still to run: bash .ci/run all $(remaining)"
+  [ -z "$(remaining)" ] || echo "NOT COMPLETE. Not run yet: $(remaining). \"bash .ci/run all\" runs those, and any that failed."
+  [ ! -s "$work/unsaved" ] || echo "The files have changed during the run, so these results are not kept: $(xargs <"$work/unsaved")"
   if [ -n "$saved" ] && [ -s "$saved/failed" ]; then # a second attempt must not hide a flaky test
     echo "Failed at least once on this commit: $(sort -u "$saved/failed" | xargs)"
   fi

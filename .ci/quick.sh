@@ -38,6 +38,7 @@ describe_further() {
   further=$(grep '^[^#]' .ci/further | while read -r pattern steps; do
     if grep -qP "^($pattern)(?<!\.md)\$" <<<"$files"; then printf '%s\n' $steps; fi
   done | sort -u | xargs)
+  if [[ " $further " == *" all "* ]]; then further=all; fi
   if [ -n "$further" ]; then
     echo "Beside the gate, this change calls for: bash .ci/run $further"
   else

@@ -77,7 +77,7 @@ func (c checkout) sh(code int, command string, prints ...string) string {
 
 func TestAllResumesOnOneCommit(t *testing.T) {
 	c := newCheckout(t)
-	c.sh(0, "bash .ci/run all lint racemail", "NOT COMPLETE. Still to run: bash .ci/run all web reader")
+	c.sh(0, "bash .ci/run all lint racemail", "NOT COMPLETE. Not run yet: web reader")
 	if ran := c.sh(1, "FAIL=race bash .ci/run all"); strings.Contains(ran, "lint") || strings.Contains(ran, "racemail") {
 		t.Errorf("it has repeated a step that had passed: %s", ran)
 	}
@@ -87,14 +87,14 @@ func TestAllResumesOnOneCommit(t *testing.T) {
 	c.sh(1, "SKIP=pure bash .ci/run all pure", "SKIPPED, and not on the list: p Test_pure")
 	c.sh(1, "bash .ci/run all", "SKIPPED, and not on the list: p Test_pure")
 	c.commit()
-	c.sh(0, "bash .ci/run all web", "Still to run: bash .ci/run all lint reader")
+	c.sh(0, "bash .ci/run all web", "Not run yet: lint reader")
 }
 
 func TestAllKeepsNoResultOfUncommittedFiles(t *testing.T) {
 	c := newCheckout(t)
-	c.sh(0, "EDIT=web bash .ci/run all lint web")
+	c.sh(0, "EDIT=web bash .ci/run all lint web", "these results are not kept: web\n")
 	c.sh(2, "bash .ci/run all reader", "uncommitted changes")
-	c.sh(0, "rm edited && bash .ci/run all reader", "Still to run: bash .ci/run all web short")
+	c.sh(0, "rm edited && bash .ci/run all reader", "Not run yet: web short")
 }
 
 func TestTheGateIsTheSameEveryTime(t *testing.T) {
@@ -112,5 +112,16 @@ func TestQuickNamesFurtherSteps(t *testing.T) {
 	c.sh(0, "mkdir web && touch web/README.md && bash .ci/run quick", "no step beside the gate")
 	c.sh(0, "touch web/a.ts && bash .ci/run quick", "bash .ci/run browser webapp\n")
 	c.sh(0, "touch go.sum && bash .ci/run quick", "installed", "systems")
-	c.sh(0, `bash .ci/run $(grep '^[^#]' .ci/further | cut -d' ' -f2-)`) // each of them exists
+	c.sh(0, `bash .ci/run $(grep '^[^#]' .ci/further | cut -d' ' -f2- | grep -vw all)`) // each of them exists
+}
+
+func TestWrongArgumentsRunNothing(t *testing.T) {
+	c := newCheckout(t)
+	ran := c.sh(0, "bash .ci/run --help", "before a release") + c.sh(128, "DEMES_SINCE=nope bash .ci/run quick", "nope")
+	for _, arguments := range []string{`gate`, `"all lint"`, `all "lint web"`, `all core`, `""`} {
+		ran += c.sh(2, "bash .ci/run "+arguments, "there is no step", "before a release")
+	}
+	if ran != "" {
+		t.Errorf("it has run %s", ran)
+	}
 }
