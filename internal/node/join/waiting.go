@@ -75,6 +75,20 @@ func (s *Joins) withdraw(j *join) {
 	}
 }
 
+// withdrawSuperseded withdraws a keeper's pending duplicate of j if its link lacks j's server tag. A keeper has no
+// keys that would be lost with it.
+func (s *Joins) withdrawSuperseded(j *join) {
+	tag := j.link.GetServerTag()
+	if !s.cfg.Keeper || tag == "" {
+		return
+	}
+	for _, other := range s.waiting() {
+		if j.isSameAs(other) && other.link.GetServerTag() != tag {
+			s.withdraw(other)
+		}
+	}
+}
+
 // renew retries a pending join attempt at once, because the user has asked to join the same chat again. It resets
 // the backoff and the response timeout. contacts lists more devices to send the request to.
 func (j *join) renew(contacts contacts) {
