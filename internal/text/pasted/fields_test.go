@@ -71,9 +71,20 @@ func TestWordsAfterALinkAreNoField(t *testing.T) {
 	dice := rand.New(rand.NewPCG(7, 7))
 	for range 12 {
 		link := sample(dice, Invite)
-		for _, word := range []string{"Oh", "Ok", "Open", "OK", "OgA", "OhZ", "6"} {
+		for _, word := range []string{"Oh", "Ok", "Open", "OK", "OgA", "OhZ", "6", "Oh Zoe", "Oh Zoe, Will", "6 Fine"} {
 			if got, err := Find(link + " " + word + strings.Repeat(" and bring cake", 200)); got.Text != link {
 				t.Errorf("before %q: got %v, %v; want %s", word, got, err, link)
+			}
+		}
+	}
+}
+
+func TestALinkCutInsideItsServerTagIsRefused(t *testing.T) {
+	link := fullLinks(t)[Invite]
+	for missing := 1; missing <= 21; missing++ {
+		for _, words := range []string{"", " thanks", " and bring cake for all of us on Saturday"} {
+			if _, err := Find(link[:len(link)-missing] + words); err == nil || !strings.Contains(err.Error(), "cut short") {
+				t.Errorf("without %d letters, before %q: got %v, want a link that is cut short", missing, words, err)
 			}
 		}
 	}

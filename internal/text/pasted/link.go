@@ -100,6 +100,9 @@ func readLink(kind Kind, text string) link {
 	l := link{Found: Found{Kind: kind}}
 	var required []byte
 	required, l.fault = upToField(raw, formats[kind].lastRequired)
+	if l.fault == whole && kind == Invite && hasCutTag(raw[len(required):]) {
+		l.fault = cutShort
+	}
 	if l.fault == whole {
 		raw = raw[:len(required)+optionalSize(kind, raw[len(required):])]
 		l = decode(kind, raw)
@@ -134,6 +137,16 @@ func optionalSize(kind Kind, rest []byte) (end int) {
 		}
 		end += size
 	}
+}
+
+// tagStart matches the number and length of Link.server_tag, and at least six of its characters. Words after a link
+// can decode to fewer: "Oh Zoe, Will" gives three.
+var tagStart = regexp.MustCompile(`^\x3a\x16([\w-]{6,22})`)
+
+// hasCutTag reports whether the bytes after an invite link's required fields begin a server tag and do not finish it.
+func hasCutTag(rest []byte) bool {
+	match := tagStart.FindSubmatch(rest)
+	return match != nil && !wire.ValidServerPass(string(match[1])) // a tag has the form of a pass
 }
 
 // upToField returns the fields of raw up to the last one. They have to be in their order.
