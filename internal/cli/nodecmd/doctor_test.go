@@ -32,6 +32,7 @@ func TestTheDoctorsAdvice(t *testing.T) {
 		"a relay works":     {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayReady}})[0], true, "wss://a takes and returns", ""},
 		"a relay refuses":   {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayRefused, Detail: "pay"}})[0], false, "wss://a does not work. pay", "demes chat mailbox on"},
 		"no consent":        {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayOff}})[0], true, "Not checked", "--mailboxes on"},
+		"only a server":     {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayOff}, {State: demes.RelayReady}}, "wss://a")[0], true, "Not checked: wss://a", "--mailboxes on"},
 		"no search needed":  {checkSearch(demes.NetworkView{Search: demes.SearchIdle}), true, "Not checked", ""},
 		"search works":      {checkSearch(demes.NetworkView{Search: demes.SearchWorks}), true, "works", ""},
 		"search fails":      {checkSearch(demes.NetworkView{Search: demes.SearchSilent}), false, "does not work", "may block it"},

@@ -70,6 +70,9 @@ func checkRelays(relays []demes.RelayView, dispensable ...string) (checks []chec
 		c := check{Name: "mailbox", OK: true, Detail: name + " takes and returns messages"}
 		switch relay.State {
 		case demes.RelayReady, demes.RelayIdle:
+		case demes.RelayOff:
+			c.Detail = "Not checked: " + name + ", because this device does not use public mailboxes"
+			c.Advice = "To agree to them: demes node network --mailboxes on"
 		case demes.RelayLimited:
 			c.Detail, c.Advice = name+" works. "+relay.Detail, "DeMes sends less often there for a while."
 		default:
