@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"net"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -49,8 +50,12 @@ func TestASuggestedRelayCannotPassForAServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann := w.Add("Ann", withRelay(serverLikeURL, new(atomic.Int64)))
-		if turnMailboxOn(t, ann, w.Group("Ducks", ann, w.Add("Bo"))) == nil {
-			t.Error("Ann chooses a relay that version 0.0.6 would contact unasked")
+		err := turnMailboxOn(t, ann, w.Group("Ducks", ann, w.Add("Bo")))
+		if err == nil {
+			t.Fatal("Ann chooses a relay that version 0.0.6 would contact unasked")
+		}
+		if !strings.Contains(err.Error(), "own server") {
+			t.Errorf("the refusal does not name its cause: %v", err)
 		}
 	})
 }
