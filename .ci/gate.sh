@@ -14,7 +14,7 @@ run_gate() {
 describe_gate() {
   echo "Left out, wholly or in part: $(remaining). \"bash .ci/run all\" has them, and the skipped tests."
   echo "So not tried: packages, other systems, Firefox, WebKit, programs before the last release, Spin, planted bugs," \
-    "other seeds, and most scenes with processes or a browser."
+    "other seeds, the search of four and five devices, and most scenes with processes or a browser."
 }
 
 step_compat() { # the samples and interfaces of all releases, and the program of the last
@@ -30,7 +30,7 @@ step_compat() { # the samples and interfaces of all releases, and the program of
 step_core() { # the long tests of a chat: alone, in the simulator's scripts, and in whole nodes
   DEMES_LONG=1 GOGC=400 go_test core -timeout 60m -count=1 -vet=off \
     ./internal/sim ./internal/feature/featuretest ./internal/chat/... ./internal/council/... ./internal/ledger \
-    -skip '^Test(Seeds$|OpenSeedsAreSafe$|Planted)'
+    -skip '^Test(Seeds$|OpenSeedsAreSafe$|Planted|SearchOfLargerCouncils$|SearchFindsTheOpenStall$)'
 }
 
 step_seeds() { # the seeds that are kept because they have found a fault

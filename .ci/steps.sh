@@ -13,8 +13,8 @@ lint() {
 
 step_lint() {
   lint ./... ./.ci/tally ./.ci/releases
-  roomy go vet -tags planted ./internal/planted ./internal/sim ./internal/feature/calls/call ./internal/node/modeltest
-  staticcheck -tags planted ./internal/planted ./internal/sim ./internal/feature/calls/call ./internal/node/modeltest
+  roomy go vet -tags planted ./internal/planted ./internal/council ./internal/sim ./internal/feature/calls/call ./internal/node/modeltest
+  staticcheck -tags planted ./internal/planted ./internal/council ./internal/sim ./internal/feature/calls/call ./internal/node/modeltest
 }
 
 check_page() {

@@ -49,6 +49,7 @@ import (
 	"go.etcd.io/raft/v3"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -119,6 +120,8 @@ type Config struct {
 	// Sleeps reports whether one end of the link to a device is suspended. The device's silence then indicates no
 	// failure, except during Await. If nil, no link sleeps.
 	Sleeps func(demes.DeviceID) bool
+
+	Planted planted.Bugs
 }
 
 // Group is this device's Raft state machine for one line (log branch) of a chat.

@@ -18,19 +18,21 @@ type disk struct {
 	from   Entry
 }
 
-// persist writes a Ready to the disk, and shows it to the checker.
-func (x *node) persist(r Ready) {
-	d := &x.disk
-	if d.saved == nil {
-		d.saved = &Saved{Compacted: Entry{Index: 1, Term: 1}}
+// withReady returns a copy of saved, which may be nil, with the changes of a Ready.
+func withReady(saved *Saved, r Ready) *Saved {
+	if saved == nil {
+		saved = &Saved{Compacted: Entry{Index: 1, Term: 1}}
 	}
-	s := *d.saved
+	s := *saved
 	s.Entries = slices.Clone(s.Entries)
 	if r.Hard != nil {
 		s.Hard = r.Hard
 	}
 	if r.Config != nil {
 		s.Config = r.Config
+	}
+	if r.Mail != nil {
+		s.Mail = r.Mail
 	}
 	if r.Snapshot != nil {
 		s.Entries, s.Compacted = nil, Entry{Index: r.Snapshot.Index, Term: r.Snapshot.Term}
@@ -44,7 +46,12 @@ func (x *node) persist(r Ready) {
 		s.Compacted = Entry{Index: r.CompactTo, Term: r.CompactTerm}
 	}
 	s.Applied = r.Applied
-	d.saved = &s
+	return &s
+}
+
+// persist writes a Ready to the disk, and shows it to the checker.
+func (x *node) persist(r Ready) {
+	x.disk.saved = withReady(x.disk.saved, r)
 	x.settle(r.Committed)
 	x.w.check.persisted(x, r)
 	if x.lazy {

@@ -8,6 +8,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -18,9 +19,9 @@ import (
 // and log by stepping messages into it, and a leader by mail is therefore no host to the rest of the group. Its
 // role is persisted, and outlasts a restart.
 //
-// The caller passes the other voters' states to Observe. It then makes at most one change per Ready, and only while
-// IsIdle.
+// The caller passes the other voters' states to Observe. It then calls Decide, at most once per Ready.
 //
+//	mail_decide.go  which move comes next
 //	mail_elect.go   votes, and when to campaign
 //	mail_lead.go    the leader's appends and commits
 //	mail_follow.go  the follower's side of those
@@ -29,6 +30,7 @@ type Mail struct {
 	replica  *replica
 	election *election
 	guard    *guard
+	planted  planted.Bugs
 
 	office   office                      // as of the last input
 	saved    office                      // as of the last Ready
@@ -43,7 +45,7 @@ type office struct {
 }
 
 func newMail(ps *peers, r *replica, e *election, g *guard, saved *Saved) *Mail {
-	m := &Mail{peers: ps, replica: r, election: e, guard: g}
+	m := &Mail{peers: ps, replica: r, election: e, guard: g, planted: g.cfg.Planted}
 	if saved != nil && len(saved.Mail) == 9 {
 		m.office = office{binary.BigEndian.Uint64(saved.Mail), wire.VoterState_Role(saved.Mail[8])}
 		m.saved = m.office
@@ -87,23 +89,34 @@ func (m *Mail) State() *wire.VoterState {
 	return s
 }
 
-// Observe replaces the known states of the other devices, and may modify them. It ignores non-voters and impossible
-// terms. A device that is not eligible still votes and acknowledges, but its own terms count for nothing.
-func (m *Mail) Observe(states map[demes.DeviceID]*wire.VoterState, eligible func(demes.DeviceID) bool) {
-	m.states, m.eligible = map[uint64]*wire.VoterState{}, eligible
-	m.replica.endorsed = nil
-	for device, s := range states {
-		if slices.Contains(m.replica.council, raftID(device)) && eligible(device) {
-			m.replica.endorsed = append(m.replica.endorsed, s.GetVote())
+// Observe replaces the known states of the other voters. posted returns a copy of a device's newest state, or nil.
+// Impossible terms are ignored. A device that is not eligible still votes and acknowledges, but its own terms count
+// for nothing.
+func (m *Mail) Observe(posted func(demes.DeviceID) *wire.VoterState, eligible func(demes.DeviceID) bool) {
+	r := m.replica
+	m.states, m.eligible, r.endorsed = map[uint64]*wire.VoterState{}, eligible, nil
+	for _, device := range m.peers.devices(r.council) {
+		if s := posted(device); s != nil && eligible(device) {
+			r.endorsed = append(r.endorsed, s.GetVote())
 		}
 	}
-	for device, s := range states {
-		p, limit := m.peers.member(device), min(m.replica.view.term+maxTermJump, maxTerm-1)
-		if !eligible(device) {
-			s.Role, limit = wire.VoterState_FOLLOWER, m.replica.view.term
+	ids := slices.Clone(r.council)
+	if r.log.applied >= r.from { // until then, its configuration is a placeholder
+		ids = append(ids, r.voterIDs()...)
+	}
+	if slices.Contains(r.council, r.self) { // mayVote accepts these only for a new voter
+		ids = append(ids, r.endorsed...)
+	}
+	for _, device := range m.peers.devices(ids) {
+		id, s, limit := raftID(device), posted(device), min(r.view.term+maxTermJump, maxTerm-1)
+		if s == nil || id == r.self || !r.mayVote(id) {
+			continue
 		}
-		if p != nil && s.GetTerm() <= limit && m.replica.mayVote(p.id) {
-			m.states[p.id] = s
+		if !eligible(device) {
+			s.Role, limit = wire.VoterState_FOLLOWER, r.view.term
+		}
+		if s.GetTerm() <= limit {
+			m.states[id] = s
 		}
 	}
 	m.addNominees()

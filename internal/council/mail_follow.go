@@ -6,21 +6,19 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Leader returns the other voter that leads the newest term by mail, and that term. ok is false unless this device
-// has voted for it, has seen a quorum do so, or the settled log names it as the host of that term.
-func (m *Mail) Leader(settledHost demes.DeviceID, settledTerm uint64) (leader demes.DeviceID, term uint64, ok bool) {
-	id, own := m.incumbent(), m.State()
+// leader returns the other voter that says that it leads the newest term by mail, and that term. As over links, a
+// follower does not count the votes: they may have expired, or be those of a configuration that it lacks.
+func (m *Mail) leader() (leader demes.DeviceID, term uint64, ok bool) {
+	id := m.incumbent()
 	s := m.states[id]
-	if s.GetRole() != wire.VoterState_LEADER {
+	if m.planted.Has(planted.Doubting) && m.State().Vote != id {
 		return demes.DeviceID{}, 0, false
 	}
-	leader, term = m.peers.device(id), s.GetTerm()
-	hasOwnVote := own.Term == term && own.Vote == id
-	isSettled := leader == settledHost && term == settledTerm
-	return leader, term, hasOwnVote || isSettled || m.hasWon(id, term)
+	return m.peers.device(id), s.GetTerm(), s.GetRole() == wire.VoterState_LEADER
 }
 
 // StepSnapshot applies a result of the leader's Snapshot, and reports whether anything has changed. If the log

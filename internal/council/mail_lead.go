@@ -1,12 +1,12 @@
 package council
 
 import (
-	"fmt"
 	"slices"
 
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -16,8 +16,8 @@ func (m *Mail) Leads() bool {
 	return own.Role == wire.VoterState_LEADER && own.Term == m.newestTerm()
 }
 
-// Room returns how many more bytes the leader may append before some of its entries are committed.
-func (m *Mail) Room() int {
+// room returns how many more bytes the leader may append before some of its entries are committed.
+func (m *Mail) room() int {
 	log, room := m.replica.log, MaxUncommitted
 	for _, e := range log.entries[log.applied-log.before.Index:] {
 		room -= len(e.GetData())
@@ -25,8 +25,8 @@ func (m *Mail) Room() int {
 	return room
 }
 
-// Propose appends one entry for each element of data. Only the leader may call it.
-func (m *Mail) Propose(data ...[]byte) {
+// propose appends one entry for each element of data. Only the leader may call it.
+func (m *Mail) propose(data ...[]byte) {
 	var entries []*pb.Entry
 	for _, one := range data {
 		entries = append(entries, &pb.Entry{Type: pb.EntryNormal.Enum(), Data: one})
@@ -49,15 +49,18 @@ func (m *Mail) appendOwn(entries []*pb.Entry, commit uint64) {
 // entry of the leader's term is known to match.
 func (m *Mail) acknowledged(id uint64) uint64 {
 	s, term := m.stateOf(id), m.replica.view.term
+	if m.planted.Has(planted.Hasty) && s.GetTerm() == term {
+		return m.replica.log.last()
+	}
 	if s.GetTerm() != term || s.GetLastTerm() != term {
 		return 0
 	}
 	return s.GetLastIndex()
 }
 
-// HasLostEntries reports whether a voter has entries of this leader that the leader lacks. Its disk is then an old
+// hasLostEntries reports whether a voter has entries of this leader that the leader lacks. Its disk is then an old
 // copy.
-func (m *Mail) HasLostEntries() bool {
+func (m *Mail) hasLostEntries() bool {
 	for id := range m.states {
 		if m.acknowledged(id) > m.replica.log.last() {
 			return true
@@ -66,9 +69,9 @@ func (m *Mail) HasLostEntries() bool {
 	return false
 }
 
-// Commit commits the entries that a quorum has acknowledged, and reports whether there were any. Only the leader
+// commit commits the entries that a quorum has acknowledged, and reports whether there were any. Only the leader
 // may call it.
-func (m *Mail) Commit() bool {
+func (m *Mail) commit() bool {
 	commit := m.replica.view.commit
 	for _, voter := range m.replica.voterIDs() {
 		index := min(m.acknowledged(voter), m.replica.log.last())
@@ -83,16 +86,16 @@ func (m *Mail) Commit() bool {
 	return true
 }
 
-// IsSettled reports whether the leader has applied its whole log, including an entry of its own term. Only then may
+// isSettled reports whether the leader has applied its whole log, including an entry of its own term. Only then may
 // it change the voters.
-func (m *Mail) IsSettled() bool {
+func (m *Mail) isSettled() bool {
 	log := m.replica.log
 	return log.applied == log.last() && log.appliedTerm == m.replica.view.term
 }
 
-// LeaveJoint appends the entry that ends a joint configuration, and reports whether there was one to end. The
-// leader may call it while IsSettled.
-func (m *Mail) LeaveJoint() bool {
+// leaveJoint appends the entry that ends a joint configuration, and reports whether there was one to end. The
+// leader may call it while isSettled.
+func (m *Mail) leaveJoint() bool {
 	if len(m.replica.log.conf.GetVotersOutgoing()) == 0 {
 		return false
 	}
@@ -100,18 +103,15 @@ func (m *Mail) LeaveJoint() bool {
 	return true
 }
 
-// Reconfigure appends a joint change to the given voters, unless they are the voters already. It reports whether it
-// did. The leader may call it while IsSettled, once LeaveJoint has returned false.
-func (m *Mail) Reconfigure(voters []demes.DeviceID) (bool, error) {
+// reconfigure appends a joint change to the given voters, unless they are the voters already. It reports whether it
+// did. The leader may call it while isSettled, once leaveJoint has returned false.
+func (m *Mail) reconfigure(voters []demes.DeviceID) bool {
 	ids, err := m.peers.checkVoters(voters)
-	if err != nil {
-		return false, fmt.Errorf("change council: %w", err)
-	}
-	if slices.Equal(ids, m.replica.voterIDs()) {
-		return false, nil
+	if err != nil || slices.Equal(ids, m.replica.voterIDs()) { // it fails only if two Raft ids collide
+		return false
 	}
 	m.appendOwn([]*pb.Entry{{Type: pb.EntryConfChangeV2.Enum(), Data: encode(jointChange(ids, nil))}}, m.replica.view.commit)
-	return true, nil
+	return true
 }
 
 // Snapshot returns the leader's snapshot at its applied index, with the given data. For a follower that has that
@@ -146,33 +146,12 @@ func AppendEnd(raw []byte) uint64 {
 	return message.GetIndex() + uint64(len(message.GetEntries()))
 }
 
-// HasStraggler reports whether a voter has seen the leader's newest state, and still lacks some of its entries.
-func (m *Mail) HasStraggler() bool {
+// hasStraggler reports whether a voter has seen the leader's newest state, and still lacks some of its entries.
+func (m *Mail) hasStraggler() bool {
 	own := m.State()
 	for id, s := range m.states {
-		if hasSeen(s, own) && m.acknowledged(id) < own.LastIndex {
-			return true
-		}
-	}
-	return false
-}
-
-// hasSeen reports whether a waiting voter has seen the given state of the leader.
-func hasSeen(voter, leader *wire.VoterState) bool {
-	return voter.GetAwaitedTerm() == leader.GetTerm() && voter.GetAwaitedStep() == leader.GetLastIndex()+leader.GetApplied()
-}
-
-// RerunIfDoubted makes the leader campaign again if a voter cannot follow it, and reports whether it did. Such a
-// voter has voted for another, the deciding votes have expired, and no settled entry shows who has won.
-func (m *Mail) RerunIfDoubted() bool {
-	own := m.State()
-	if m.replica.log.appliedTerm == own.Term {
-		return false
-	}
-	for id, s := range m.states {
-		votedForAnother := s.GetTerm() == own.Term && s.GetVote() != 0 && s.GetVote() != m.replica.self
-		if votedForAnother && hasSeen(s, own) && m.acknowledged(id) == 0 && m.eligible(m.peers.device(id)) {
-			m.runIn(own.Term + 1)
+		isInformed := s.GetAwaitedTerm() == own.Term && s.GetAwaitedStep() == own.LastIndex+own.Applied
+		if isInformed && m.acknowledged(id) < own.LastIndex {
 			return true
 		}
 	}

@@ -71,3 +71,9 @@ const (
 	Premature                          // M2: a device deletes the keys of ended epochs before it has read its letters
 	Discreet                           // M3: letters carry no revocations
 )
+
+// The bugs of elections by mail. The search in package council tries them.
+const (
+	LateNominee = Discreet + 1 + iota // S7: a device accepts a nomination for a term whose entries it has
+	Doubting                          // L8: a voter follows only a leader for which it has voted
+)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // A browser that is a chat's only voter passes the vote to an installed device (spec/log.md#by-mail). It begins an
@@ -39,19 +38,4 @@ func (r *Raft) isLikelyToStay(d demes.DeviceID) bool {
 	member := r.facts.State().Members[d]
 	hasReturned := r.facts.Now().Wall-member.SinceMs >= minStay
 	return !member.IsBrowser() && (member.Role != demes.RoleMember || hasReturned)
-}
-
-// finishPassingVote makes the leader's next move while the only vote is passed on. It appends nothing but the end
-// of that change, so the new voter finds the log complete.
-func (r *Raft) finishPassingVote(own *wire.VoterState) {
-	mail := r.mail()
-	switch {
-	case own.GetLastTerm() != own.GetTerm():
-		r.proposeCouncil(slices.Clone(r.facts.State().Council))
-	case mail.Commit():
-	case mail.IsSettled():
-		mail.LeaveJoint()
-	default:
-		r.repostForStraggler()
-	}
 }

@@ -88,12 +88,8 @@ func (r *Raft) checkOwnState(posted *wire.VoterState) {
 }
 
 // follow applies the next usable part of the leader's letters, and reports whether there was one.
-func (r *Raft) follow() bool {
+func (r *Raft) follow(leader demes.DeviceID, term uint64) bool {
 	mail, state := r.mail(), r.facts.State()
-	leader, term, ok := mail.Leader(state.Host, state.Term)
-	if !ok {
-		return false
-	}
 	commit := r.hosts.Raft().Group().Commit()
 	r.inbox.remove(func(l leaderLetter) bool {
 		return l.GetState().GetTerm() < term || l.GetState().GetLastIndex() <= commit

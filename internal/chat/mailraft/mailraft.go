@@ -4,6 +4,7 @@
 // It acts only while the chat has no host. It hurries for an event that needs the order. Texts settle along with
 // letters that go anyway.
 //
+//	agenda.go   what council.Mail asks of the chat
 //	letters.go  what this device reads and posts
 //	order.go    which pending events the leader appends
 //	voters.go   which voters the leader replaces
@@ -27,7 +28,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -159,52 +159,26 @@ func (r *Raft) Review(isActive, isOnline func(demes.DeviceID) bool) {
 		return
 	}
 	mail := r.mail()
-	mail.Observe(r.voterStates(), r.isEligible)
+	mail.Observe(r.stateOf, r.isEligible)
 	r.recordLinkTerm()
 	r.waiting = r.currentBacklog().hasEvents || r.facts.State().IsPassingVote()
-	isIdle := mail.IsIdle() && !r.hosts.Raft().Ready()
-	switch {
-	case !isIdle || mail.Vote():
-	case mail.Leads() && r.isEligible(r.facts.Self()):
-		r.lead(isActive)
-	case r.follow():
-	case r.waiting && mail.ShouldCampaign():
-		r.campaign()
+	if !mail.IsIdle() || r.hosts.Raft().Ready() {
+		return
+	}
+	if mail.Leads() && r.isEligible(r.facts.Self()) {
+		r.membership.PlanRemovals()
+	}
+	outcome := mail.Decide(agenda{r, isActive})
+	switch outcome {
+	case council.NeedsRepost:
+		r.repostOnce()
+	case council.OldCopy:
+		r.voting.GiveUpVote()
 	}
 }
 
 // isEligible reports whether a device may lead. One that is being removed could otherwise delay its removal.
 func (r *Raft) isEligible(d demes.DeviceID) bool { return !r.roster.IsOut(d) }
-
-// possibleVoters lists the voters of this device's Raft configuration and of the settled log, with duplicates.
-// A new voter does not know the outgoing ones, so for it any member may be one.
-func (r *Raft) possibleVoters() []demes.DeviceID {
-	state := r.facts.State()
-	if state.Votes(r.facts.Self()) && !r.hosts.Raft().Group().IsVoter() {
-		return append(demes.SortedDevices(state.Members), state.Council...)
-	}
-	voters := append(r.hosts.Raft().Group().Voters(), state.Council...)
-	if state.IsPassingVote() {
-		voters = append(voters, state.Host)
-	}
-	return voters
-}
-
-// voterStates returns the states that the other voters have posted in this line.
-func (r *Raft) voterStates() map[demes.DeviceID]*wire.VoterState {
-	g, states := r.hosts.Raft().Group(), map[demes.DeviceID]*wire.VoterState{}
-	for _, d := range r.possibleVoters() {
-		s := r.stateOf(d)
-		if s == nil {
-			continue
-		}
-		if r.facts.Config().Planted.Has(planted.Hasty) && g.Mail().Leads() {
-			s.LastTerm, s.LastIndex = s.GetTerm(), g.LastIndex()
-		}
-		states[d] = s
-	}
-	return states
-}
 
 // stateOf returns the newest state that another device has posted in this line, or nil if it has posted none or
 // cannot vote.
@@ -232,11 +206,11 @@ func (r *Raft) recordLinkTerm() {
 	r.term = own.GetTerm()
 }
 
-// campaign begins a term, or schedules that if other voters seem to be online.
-func (r *Raft) campaign() {
+// delayCampaign schedules a campaign for later if other voters seem to be online, and reports whether it did.
+func (r *Raft) delayCampaign() bool {
 	if at := r.linkTermAt + incumbentDelay; r.linkTermAt != 0 && r.facts.Now().Mono < at {
 		r.reviewAt = at // a new term would depose the winner of that election
-		return
+		return true
 	}
 	at := r.newsAt + r.jitter
 	if r.mail().HasIncumbent() {
@@ -244,41 +218,15 @@ func (r *Raft) campaign() {
 	}
 	if r.newsAt != 0 && r.facts.Now().Mono < at {
 		r.reviewAt = at
-		return
+		return true
 	}
-	r.mail().Campaign()
+	return false
 }
 
-// lead makes the leader's next move: it opens its term, commits, changes the voters, or appends events.
-func (r *Raft) lead(isActive func(demes.DeviceID) bool) {
-	mail := r.mail()
-	own := mail.State()
-	r.membership.PlanRemovals()
-	switch {
-	case mail.HasLostEntries():
-		r.voting.GiveUpVote()
-	case r.facts.State().IsPassingVote():
-		r.finishPassingVote(own)
-	case own.GetLastTerm() != own.GetTerm():
-		r.proposeCouncil(r.hosts.Raft().Group().Voters())
-	case mail.Commit():
-	case mail.RerunIfDoubted():
-	case mail.IsSettled() && r.adjustCouncil(isActive): // first, because a lively chat always has events
-	case r.proposePending() || mail.IsSettled():
-	default:
-		r.repostForStraggler()
-	}
-}
-
-// repostForStraggler posts the leader's uncommitted entries again, once in a run, if a voter has missed them.
-func (r *Raft) repostForStraggler() {
-	if !r.repeated && r.mail().HasStraggler() {
+// repostOnce posts the leader's uncommitted entries again, once in a run.
+func (r *Raft) repostOnce() {
+	if !r.repeated {
 		r.repeated = true
 		r.Repost()
 	}
-}
-
-// proposeCouncil appends the record that names this device as the host, and voters as the council.
-func (r *Raft) proposeCouncil(voters []demes.DeviceID) {
-	r.mail().Propose(r.hosting.Sequencer().RecordEntry(hosting.HostRecord(voters, wire.HostRecord_UNSTATED, r.facts.Now())))
 }

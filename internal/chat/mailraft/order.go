@@ -136,21 +136,21 @@ func (r *Raft) mayAppend(e *demes.Event, minWeight int) bool {
 	return good || !canJudge
 }
 
-// proposePending appends the pending events, and reports whether it appended any. If none needs the order, it does so
+// nextEntries returns the entries of the pending events, for the leader to append. If none needs the order, it does so
 // once in TextInterval.
-func (r *Raft) proposePending() bool {
+func (r *Raft) nextEntries(room int) [][]byte {
 	g := r.hosts.Raft().Group()
 	if !r.currentBacklog().hasEvents || r.backlog.proposedAt == g.LastIndex() {
-		return false
+		return nil
 	}
 	if !r.needsOrder() && r.facts.Now().Mono < r.textsAt {
 		r.reviewAt = r.textsAt
-		return false
+		return nil
 	}
 	wait := r.hosting.Sequencer().AwaitClock()
 	if wait > 0 {
 		r.reviewAt = r.facts.Now().Mono + wait
-		return false
+		return nil
 	}
 	var appended []*demes.Event
 	for _, in := range r.hosts.Raft().Logged() {
@@ -158,20 +158,19 @@ func (r *Raft) proposePending() bool {
 			appended = append(appended, in.Event)
 		}
 	}
-	entries := r.encodeEntries(r.orderable(appended))
+	entries := r.encodeEntries(r.orderable(appended), room)
 	if len(entries) == 0 {
 		r.backlog.proposedAt = g.LastIndex()
-		return false
+		return nil
 	}
-	g.Mail().Propose(entries...)
 	r.textsAt = r.facts.Now().Mono + TextInterval
-	return true
+	return entries
 }
 
-// encodeEntries returns the Raft entries of the first events, as many as the leader has room for.
-func (r *Raft) encodeEntries(events []*demes.Event) (entries [][]byte) {
+// encodeEntries returns the Raft entries of the first events, as many as fit into room bytes.
+func (r *Raft) encodeEntries(events []*demes.Event, room int) (entries [][]byte) {
 	g := r.hosts.Raft().Group()
-	room, stamp := g.Mail().Room(), r.hosting.Sequencer().Stamp()
+	stamp := r.hosting.Sequencer().Stamp()
 	for _, e := range events {
 		entry := wire.Marshal(&wire.Entry{Line: r.facts.State().Head.Line, Term: g.Term(), LogMs: stamp, What: &wire.Entry_Event{Event: wire.PutEvent(e)}})
 		room -= len(entry)

@@ -7,25 +7,6 @@ import (
 	"github.com/demes-chat/demes/internal/council"
 )
 
-// adjustCouncil takes the next step of a change of the voters: the host record, the joint change, or its end. It reports
-// whether there was one.
-func (r *Raft) adjustCouncil(isActive func(demes.DeviceID) bool) bool {
-	mail := r.mail()
-	if mail.LeaveJoint() {
-		return true
-	}
-	want := r.wantedVoters(isActive)
-	switch {
-	case want == nil:
-		return false
-	case !slices.Equal(want, r.facts.State().Council):
-		r.proposeCouncil(want)
-		return true
-	}
-	changed, _ := mail.Reconfigure(want) // it fails only if two Raft ids collide, and the voters then stay
-	return changed
-}
-
 // wantedVoters returns the devices that should vote, sorted, or nil if no valid council is at hand. It replaces a
 // voter that is out of the chat or does not take part by mail, and a browser by an installed device. It adds one
 // device at a time, because voters accept no more that they are not connected to.

@@ -83,6 +83,7 @@ func (v *Voting) joinCouncil(saved *council.Saved) {
 		},
 		From: v.grantedAt.index, FromTerm: v.grantedAt.term, VotedTerm: v.left[v.facts.State().Head.Line].Term,
 		AcceptsChange: v.acceptsChange, AcceptsEntry: v.accepts, Sleeps: v.peers.EitherSleeps, Rand: v.facts.Config().Rand,
+		Planted: v.facts.Config().Planted,
 	}
 	group, err := council.New(cfg, saved)
 	if err != nil {
