@@ -428,3 +428,38 @@ func TestWhoIsBehindWelcomesNobody(t *testing.T) {
 		t.Errorf("who is behind answers %s", got)
 	}
 }
+
+// The invite is revoked after the event that adds the device, and both are still pending under a host.
+func TestNobodyIsRefusedWhomAPendingEventAdds(t *testing.T) {
+	for name, isKeeper := range map[string]bool{"guest": false, "keeper": true} {
+		t.Run(name, func(t *testing.T) {
+			r := newRoom(t, 3)
+			door, joiner := r.guests[0], ledgertest.NewAuthor(50)
+			key := r.invited(door, 5)
+			ask := r.wish(joiner, key, ledgertest.Start+3_600_000)
+			if isKeeper {
+				ask, _ = r.wishWith(joiner, key, func(b *wire.JoinBody) { b.Keeper, b.KeyPackageHash = true, nil })
+			}
+			r.ask(door, joiner, ask)
+			for door.turn() {
+			}
+			revoke := wire.Marshal(&wire.Revoke{InviteKey: key.Public().(ed25519.PublicKey)})
+			if _, err := door.chat.outbox.Submit(demes.KindRevoke, revoke, ""); err != nil {
+				t.Fatal(err)
+			}
+			for door.turn() {
+			}
+			if got := r.ask(door, joiner, ask); got != wire.JoinAnswer_WAITING {
+				t.Errorf("while its addition is pending, it gets %v", got)
+			}
+			other := ledgertest.NewAuthor(51)
+			if got := r.ask(door, other, r.wish(other, key, ledgertest.Start+3_600_000)); got != wire.JoinAnswer_REFUSED {
+				t.Errorf("another guest of the revoked invite gets %v", got)
+			}
+			r.run(2_000)
+			if got := r.ask(door, joiner, ask); got != wire.JoinAnswer_WELCOME {
+				t.Errorf("in the end, it gets %v", got)
+			}
+		})
+	}
+}

@@ -62,7 +62,11 @@ func (js *JoinServer) HandleJoin(from demes.DeviceID, address string, ask *wire.
 		answer.Out = true // it was added while its owner left, and only it can remove itself
 		return answer
 	}
-	if _, hosted := js.hosts.CurrentHost(); !hosted && answer.GetState() == wire.JoinAnswer_REFUSED && js.isBeingAdded(device) {
+	isPending := js.isBeingAdded
+	if body.GetKeeper() {
+		isPending = js.isKeeperBeingAdded
+	}
+	if answer.GetState() == wire.JoinAnswer_REFUSED && isPending(device) {
 		return js.addWaitReason(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING}) // after a refusal it would give up, and become a member anyway
 	}
 	answer.Out = ask.GetReturns() && answer.GetState() == wire.JoinAnswer_REFUSED && js.isOut(accountOf(body))

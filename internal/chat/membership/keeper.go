@@ -52,6 +52,22 @@ func (js *JoinServer) admitKeeper(device demes.DeviceID, request *wire.JoinReque
 	return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 }
 
+// isKeeperBeingAdded reports whether a pending event of any member adds the device as a keeper.
+func (js *JoinServer) isKeeperBeingAdded(device demes.DeviceID) bool {
+	for _, log := range js.facts.Pending().Logs {
+		for _, e := range log {
+			change := &wire.KeeperChange{}
+			if e.Kind != demes.KindKeeper || wire.Unmarshal(e.Payload, change) != nil {
+				continue
+			}
+			if _, d, err := js.facts.Checker().OpenJoin(change.GetAdd()); err == nil && d == device {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // submitKeeper queues an event that adds, removes or updates a keeper (storage-only peer), and returns the event's
 // ID.
 func (js *JoinServer) submitKeeper(change *wire.KeeperChange) (demes.EventID, error) {
