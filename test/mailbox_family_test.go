@@ -264,6 +264,29 @@ func TestTheFourthReleaseFollowsADecisionByMail(t *testing.T) {
 	g.UntilEqual()
 }
 
+// TestVotersByMailUpdateOneByOne begins with the last release. After each update, that voter decides with the next one.
+func TestVotersByMailUpdateOneByOne(t *testing.T) {
+	last := released(t, compat.Last())
+	t.Parallel()
+	g := newGroup(t)
+	for range 3 {
+		agrees(g.AddWith(last, localMailboxes))
+	}
+	f := meetOnce(t, g)
+	for i, n := range g.Nodes {
+		n.Binary = binary
+		text := fmt.Sprint(i+1, " have updated")
+		f.visit(n, func() {
+			n.Send(text)
+			n.Invite()
+			untilMailed(g, n)
+		})
+		isSettled := func(n *group.Node) bool { m, _ := find(n, g.Chat, text); return m.Position != nil }
+		f.inTurns("the order", isSettled, g.Nodes[(i+1)%3], n)
+	}
+	f.oneHead(g.Nodes...)
+}
+
 // TestTheFifthReleaseVotesAndJoinsByMail has it read letters with slips, and follow a new box.
 func TestTheFifthReleaseVotesAndJoinsByMail(t *testing.T) {
 	fifth := released(t, compat.All()[4])
