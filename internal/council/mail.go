@@ -100,10 +100,7 @@ func (m *Mail) Observe(posted func(demes.DeviceID) *wire.VoterState, eligible fu
 			r.endorsed = append(r.endorsed, s.GetVote())
 		}
 	}
-	ids := slices.Clone(r.council)
-	if r.log.applied >= r.from { // until then, its configuration is a placeholder
-		ids = append(ids, r.voterIDs()...)
-	}
+	ids := slices.Concat(r.voterIDs(), r.council)
 	if slices.Contains(r.council, r.self) { // mayVote accepts these only for a new voter
 		ids = append(ids, r.endorsed...)
 	}

@@ -15,7 +15,7 @@ var (
 	threeMeet  = scope{devices: "ABC", voters: "ABC", ahead: "A", meetings: meetingsOfThree, terms: 2, faults: 1}
 	threeToOne = scope{devices: "ABC", voters: "ABC", removes: 'C', becomes: []string{"A", "B"}, meetings: meetingsOfThree, terms: 1, faults: 1}
 
-	fourReplace = scope{devices: "ABCD", voters: "ABC", first: 'C', becomes: []string{"ABD"}, meetings: meetingsOfFour, terms: 2, faults: 1, depth: 7}
+	fourReplace = scope{devices: "ABCD", voters: "ABC", becomes: []string{"ABD"}, meetings: meetingsOfFour, terms: 2, faults: 1, depth: 7}
 	fourByMail  = scope{devices: "ABCD", voters: "ABC", first: 'C', becomes: []string{"ABD"}, terms: 2, depth: 14}
 	fourRemove  = scope{devices: "ABCD", voters: "ABC", removes: 'C', becomes: []string{"ABD"}, meetings: meetingsOfFour, terms: 2, faults: 1, depth: 8}
 	fiveToThree = scope{devices: "ABCDE", voters: "ABCDE", ahead: "ACDE", becomes: []string{"ABC"}, meetings: []string{"ADEbc"}, terms: 2, faults: 1, depth: 5}
@@ -56,14 +56,16 @@ func TestSearchOfLargerCouncils(t *testing.T) {
 	})
 }
 
-// This is a known fault, one step beyond two of the scopes. A voter has missed the end of its replacement, and
-// campaigns. Some voters ignore it and others vote for it, so each new term deposes the last winner. Voters would have
-// to hear every member, which is unsafe while an order settles on its leader's word.
-func TestSearchFindsTheOpenStall(t *testing.T) {
+// These are known faults. A voter has missed the end of its replacement, and campaigns. Some voters ignore it, and
+// others wait or vote for it. Voters would have to hear every member, which is unsafe while an order settles on its
+// leader's word.
+func TestSearchFindsTheOpenStalls(t *testing.T) {
 	longtest.Only(t)
-	four := fourReplace
+	four, founderGoes := fourReplace, fourReplace
 	four.meetings = []string{"ACD"}
+	founderGoes.first = 'C'
 	for path, s := range map[string]scope{
+		"start, A, C, A wants the change, ABD meet until point 18":             founderGoes,
 		"start, A, B, A wants the change, ACD meet until point 20, C, B, D, C": four,
 		"start, A, C, B, A wants the change, ADEbc meet until point 42, D":     fiveToThree,
 	} {

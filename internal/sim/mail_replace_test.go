@@ -64,7 +64,8 @@ func TestDrawnAbsencesLeaveAQuorumByMail(t *testing.T) {
 		250,     // no other voter is left to vouch for that leader
 		83, 156, // a voter with an old configuration needs a former voter to end a round
 		279, 616, // a former voter has the longest log
-		487, // a voter that is named, but in no configuration yet, has it
+		487,  // a voter that is named, but in no configuration yet, has it
+		5123, // only the outgoing founder is in the newest term, so the new voter has to hear it
 	}
 	if chosen := os.Getenv("DEMES_SEEDS"); chosen != "" {
 		run = seedsIn(t, chosen)
