@@ -76,7 +76,7 @@ type Box struct {
 // lists none unless this device is listening.
 func (m *Mailbox) Plan() Plan {
 	p := Plan{Version: m.version}
-	if !m.isListening() {
+	if m.phase().reads() == readsNothing {
 		return p
 	}
 	week := weekOf(m.wall())
@@ -97,7 +97,7 @@ func (m *Mailbox) Plan() Plan {
 		}
 	}
 	p.Boxes[len(p.Boxes)-1].Personal = m.personalSecrets(m.facts.Self())
-	if m.isActive() {
+	if m.phase().reads() == readsAll {
 		p.Invites.Relays, p.Invites.Secrets = union(p.Invites.Relays, m.choice.relays), m.joinBoxes.Secrets()
 	}
 	return p

@@ -10,12 +10,8 @@ import (
 // A change of the mailbox has to travel by mail too, although the relays in use may be dead or the mailbox off
 // (spec/members.md#the-way-back). So the relays that are to come serve as spares, and the last box stays readable.
 
-const (
-	// linkRelaysTTL is how long the relays of an invite link serve as spares, in ms.
-	linkRelaysTTL = 2 * letterTTL
-	// lookInterval is the time between two looks into a mailbox that is off, in ms: daily, with some slack.
-	lookInterval = 20 * hour
-)
+// linkRelaysTTL is how long the relays of an invite link serve as spares, in ms.
+const linkRelaysTTL = 2 * letterTTL
 
 // choice caches the relays that the chat will have once its pending changes have settled.
 type choice struct {
@@ -53,58 +49,16 @@ func (m *Mailbox) pendingRelays() []string {
 	return relays
 }
 
-// isOpen reports whether the mailbox is on, or somebody is turning it on again.
-func (m *Mailbox) isOpen() bool {
-	return len(m.Relays()) > 0 || len(m.choice.relays) > 0 || m.isReopenedByMember()
-}
-
-// reopens reports whether this device has a signed change that turns the mailbox on again.
-func (m *Mailbox) reopens() bool {
-	return len(m.Relays()) == 0 && len(m.choice.relays) > 0 && m.facts.Checked()
-}
-
-// isReopenedByMember reports whether a member who may choose relays says that it has such a change. This device may
-// lack the keys or earlier events to read the change, and can ask for those only in an open mailbox.
-func (m *Mailbox) isReopenedByMember() bool {
-	for d, r := range m.stored.Recipients {
-		isCurrent := r.Reopens && r.reads(m.stored.newest())
-		if isCurrent && m.mayReopen(d) {
-			return true
-		}
-	}
-	return false
-}
-
-func (m *Mailbox) mayReopen(d demes.DeviceID) bool {
-	return !m.roster.IsOut(d) && !m.isShutOut(d) && m.roster.MayChooseRelays(d, 0)
-}
-
 // RelaysInUse returns the relays and spares at which the members read. While the mailbox is being turned on again, those
 // are the last box's.
 func (m *Mailbox) RelaysInUse() []string {
-	b := m.stored.lastOpen()
-	if b == nil || !m.isOpen() {
+	s := m.situation()
+	s.hasConsent = true // the others read there without this user's consent too
+	if s.phase().shows() < showsOpen {
 		return nil
 	}
+	b := m.stored.lastOpen()
 	return slices.Concat(b.Relays, b.Spares)
-}
-
-// isListening reports whether this device reads the chat's boxes. While the mailbox is off and no member is
-// connected, it looks at each start and once a day whether it is on again. A browser has no other way, and keeps
-// listening.
-func (m *Mailbox) isListening() bool {
-	k, members := &m.stored, m.facts.State().Members
-	if !m.enabled || k.lastOpen() == nil {
-		return false
-	}
-	if m.isActive() {
-		return true
-	}
-	since := m.wall() - k.LookedAt
-	expectsNews := m.wall() < k.ListensUntil || len(k.Leads) > 0 || members[m.facts.Self()].IsBrowser()
-	hasLookedLately := m.hasLooked && 0 <= since && since < lookInterval
-	isDue := expectsNews || !hasLookedLately
-	return isDue && len(members) > 1 && !m.peers.AnyMemberConnected()
 }
 
 // endLook records that a mailbox that is off was read to its end.
@@ -118,7 +72,7 @@ func (m *Mailbox) endLook() {
 // hasMissedOff reports whether a member does not know that the mailbox is off. Nothing is repeated while it is, so
 // each letter of such a member counts as a request for that news.
 func (m *Mailbox) hasMissedOff(d demes.DeviceID, r *recipient) bool {
-	return !m.isOpen() && !m.roster.IsOut(d) && !r.reads(m.stored.newest())
+	return m.phase().shows() < showsOpen && !m.roster.IsOut(d) && !r.reads(m.stored.newest())
 }
 
 // lastOpen returns the newest box that has relays, or nil.

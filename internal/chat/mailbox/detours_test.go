@@ -25,8 +25,9 @@ func TestOnlyWhoMayChooseRelaysReopensAMailbox(t *testing.T) {
 		m := &Mailbox{localLog: localLog{s.Facts}, roster: s.Roster}
 		m.stored.Boxes = []*box{{Index: onAt, Relays: []string{"wss://one.example"}}, {Index: offAt}}
 		m.stored.Recipients = map[demes.DeviceID]*recipient{c.from: &c.says}
-		if got := m.isOpen(); got != c.want {
-			t.Errorf("%s: the mailbox is open: %v, want %v", name, got, c.want)
+		c.says.WroteAt = 1
+		if got := m.reopenClaimedAt() != 0; got != c.want {
+			t.Errorf("%s: the claim counts: %v, want %v", name, got, c.want)
 		}
 	}
 }

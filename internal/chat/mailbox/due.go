@@ -98,7 +98,7 @@ func (s *schedule) scheduleScan(now, waitMs int64, upTo uint64) {
 }
 
 // IsDue reports whether the caller should compose a letter (store-and-forward message) and post it to the relays.
-func (m *Mailbox) IsDue() bool { return m.read && m.schedule.due && !m.isParting() }
+func (m *Mailbox) IsDue() bool { return m.read && m.schedule.due && m.phase().posts() != postsNothing }
 
 // Flush makes everything that waits to be posted to the relays due at once. Call it before this device goes
 // offline.

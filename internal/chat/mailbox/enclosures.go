@@ -30,7 +30,7 @@ func (m *Mailbox) queueEnclosureRequest(l *letter, r *recipient) {
 //
 // Pass the ask in its join request, and the log index at which the member's log starts.
 func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, index uint64) {
-	if !m.isActive() || !m.facts.State().IsMember(guest) {
+	if m.phase().reads() != readsAll || !m.facts.State().IsMember(guest) {
 		return
 	}
 	r := m.readers.recipient(guest)

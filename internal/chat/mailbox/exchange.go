@@ -29,7 +29,7 @@ func (m *Mailbox) SetUnreachable(unreachable bool) { m.exchange.unreachable = un
 // State returns why this device may lack what the members have posted, or "" if it has read it all or uses no mailbox.
 func (m *Mailbox) State() demes.MailState {
 	switch {
-	case !m.IsOn() || !m.active || m.read:
+	case !m.IsOn() || m.planned != readsAll || m.read:
 		return ""
 	case m.exchange.unreachable:
 		return demes.MailUnreachable

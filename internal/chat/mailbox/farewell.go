@@ -26,8 +26,6 @@ func (m *Mailbox) SayFarewell() {
 	m.queueFarewell(wire.Slip_OFF)
 }
 
-func (m *Mailbox) isParting() bool { return m.now() < m.partingUntil }
-
 // queueFarewell replaces all queued slips by a farewell.
 func (m *Mailbox) queueFarewell(why wire.Slip_Farewell) {
 	m.slips = [Lanes]SlipQueue{}

@@ -37,7 +37,7 @@ type expulsion struct {
 
 // StepPersonal handles letters that were read from this device's personal box.
 func (m *Mailbox) StepPersonal(letters [][]byte) {
-	if !m.isListening() || m.facts.Gone() {
+	if m.phase().reads() == readsNothing || m.facts.Gone() {
 		return
 	}
 	for _, raw := range letters {

@@ -4,6 +4,7 @@
 // A letter contains what a keeper may send, and is verified in the same way. So a box is trusted with nothing. This
 // package only tracks what some member lacks and the box does not hold.
 //
+//	phase.go       whether the mailbox is on, and what it reads, posts and shows
 //	boxes.go       where letters go: the relays, and the rotating secrets
 //	spares.go      spare relays, and who reads the relays in use
 //	server.go      a mailbox at the chat's own server
@@ -90,14 +91,13 @@ type Mailbox struct {
 
 	stored storedState
 
-	enabled   bool   // the user allows contacting relays
-	active    bool   // the result of isActive for the current Plan
-	listening bool   // and that of isListening
-	read      bool   // the boxes were read to their end
-	version   uint64 // counts the changes of the Plan
-	week      uint32 // for which the Plan was made
-	renewAt   int64  // Mono ms when this device rotates the secret; 0: no rotation is needed
-	boxSent   session.PerPeer[int64]
+	enabled bool      // the user allows contacting relays
+	planned readScope // of the current Plan
+	read    bool      // the boxes were read to their end
+	version uint64    // counts the changes of the Plan
+	week    uint32    // for which the Plan was made
+	renewAt int64     // Mono ms when this device rotates the secret; 0: no rotation is needed
+	boxSent session.PerPeer[int64]
 
 	partingUntil  int64 // Mono ms; see SayFarewell
 	skipsOldBoxes bool  // entries from before the newest box go there too
@@ -267,7 +267,7 @@ func (m *Mailbox) JoinBoxes() *joinbox.Boxes { return m.joinBoxes }
 func (m *Mailbox) IsEnabled() bool { return m.enabled }
 
 // IsOn reports whether the chat has relays and the user allows this device to contact them.
-func (m *Mailbox) IsOn() bool { return m.enabled && len(m.Relays()) > 0 }
+func (m *Mailbox) IsOn() bool { return m.phase().shows() == showsOn }
 
 // Restore loads the persisted state of the mailbox after a restart.
 func (m *Mailbox) Restore(values journal.Values) error {
@@ -339,10 +339,10 @@ func (m *Mailbox) planChanged() {
 func (m *Mailbox) SetRead(version uint64, caughtUp bool) {
 	// Having read an outdated list of queues does not count.
 	caughtUp = caughtUp && version == m.version
-	if caughtUp && m.listening && !m.isActive() {
+	if caughtUp && m.planned != readsNothing && m.phase().reads() != readsAll {
 		m.endLook()
 	}
-	caughtUp = caughtUp && m.isActive()
+	caughtUp = caughtUp && m.phase().reads() == readsAll
 	if caughtUp == m.read {
 		return
 	}
@@ -360,27 +360,17 @@ func (m *Mailbox) SetRead(version uint64, caughtUp bool) {
 // IsRead reports whether the boxes are read to their end.
 func (m *Mailbox) IsRead() bool { return m.read }
 
-// isActive reports whether this device currently reads from and posts to the chat's store-and-forward relays.
-func (m *Mailbox) isActive() bool {
-	if !m.enabled || m.stored.lastOpen() == nil {
-		return false
-	}
-	// A mailbox that was turned off stays active until that change has been posted for the offline members, and while
-	// one of them waits for an answer.
-	return m.isOpen() || m.nextRange().box != nil
-}
-
 // PostsMessages reports whether a new message can still get into a box. After the mailbox was turned off, it can until
 // that change has been posted.
-func (m *Mailbox) PostsMessages() bool { return m.isActive() && !m.nextRange().isClosed }
+func (m *Mailbox) PostsMessages() bool { return m.phase().shows() >= showsClosing }
 
 // publishStatus tells the chat's other components whether the store-and-forward relays are usable, and which of
 // this device's events are stored there.
 func (m *Mailbox) publishStatus() {
-	// Becoming active or inactive changes the queues to read, so it increments Version.
-	active, listening := m.isActive(), m.isListening()
-	if active != m.active || listening != m.listening {
-		m.active, m.listening, m.read, m.schedule.due = active, listening, false, false
+	phase := m.phase()
+	if phase.reads() != m.planned {
+		m.planned = phase.reads()
+		m.read, m.schedule.due = false, false
 		m.planChanged()
 	}
 	own := m.stored.Posted[m.facts.Self()]
@@ -390,7 +380,10 @@ func (m *Mailbox) publishStatus() {
 	if m.IsUnannounced() || m.stored.isAloneOnSpares() || m.isLeftBehind() {
 		own = span{}
 	}
-	m.status.SetMail(session.Mail{Open: m.read && m.isOpen(), First: own.First, Last: own.Last, Unpushed: m.waking.Untried(), Rejoining: len(m.rejoins.keyless) > 0, HoldMs: m.joinBoxes.Hold()})
+	m.status.SetMail(session.Mail{
+		Open: m.read && phase.shows() >= showsOpen, First: own.First, Last: own.Last,
+		Unpushed: m.waking.Untried(), Rejoining: len(m.rejoins.keyless) > 0, HoldMs: m.joinBoxes.Hold(),
+	})
 }
 
 // Review does the periodic work for messaging through store-and-forward relays: it rotates secrets, refreshes the
@@ -416,7 +409,7 @@ func (m *Mailbox) Review() {
 	m.reviewLeads()
 	m.reviewChoice()
 	m.publishStatus()
-	if vouches := m.active && (m.stored.Vouches || m.facts.Checked()); vouches != m.stored.Vouches {
+	if vouches := m.planned == readsAll && (m.stored.Vouches || m.facts.Checked()); vouches != m.stored.Vouches {
 		m.stored.Vouches, m.stored.changed = vouches, true
 	}
 	m.reviewRevocations()
@@ -446,7 +439,7 @@ func (m *Mailbox) Save() {
 	for lane := range m.slips {
 		m.slips[lane].tick(m.now())
 	}
-	if m.read && !m.isParting() {
+	if m.read && m.phase().posts() != postsNothing {
 		m.scheduleLetter()
 	}
 	m.notifyExchange()
@@ -477,7 +470,7 @@ func (m *Mailbox) hasEnded() bool {
 // mailbox.
 func (m *Mailbox) Deadline() int64 {
 	at := session.Earlier(m.slips[Short].retryAt, m.slips[Bulk].retryAt)
-	if m.isParting() {
+	if m.now() < m.partingUntil {
 		return session.Earlier(at, m.partingUntil)
 	}
 	if len(m.stored.Boxes) == 0 {

@@ -63,7 +63,8 @@ func (m *Mailbox) FirstReadDeadline() int64 {
 // depends on missing data is buffered and retried later. Letters may arrive twice, and in any order.
 func (m *Mailbox) Step(letters [][]byte) {
 	in := &m.inbox
-	if !m.isListening() { // checked only once: after a letter that turns the mailbox off, the next may turn it on again
+	// Checked only once: after a letter that turns the mailbox off, the next may turn it on again.
+	if m.phase().reads() == readsNothing {
 		return
 	}
 	for _, raw := range letters {

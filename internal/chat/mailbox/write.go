@@ -77,6 +77,18 @@ type parcel struct {
 // nextRange chooses which range of the log this device posts next to the store-and-forward relays, and to which
 // queue. The returned parcel holds only that choice; gather adds the contents.
 func (m *Mailbox) nextRange() parcel {
+	p := m.unpostedRange()
+	posts := m.phase().posts()
+	if p.box == nil && posts != postsNothing {
+		p.box = m.stored.lastOpen()
+		p.isClosed = posts == postsAnswers
+	}
+	return p
+}
+
+// unpostedRange returns the first range of the log that is not posted, and the box that it belongs to. That is nil
+// if the mailbox was off there.
+func (m *Mailbox) unpostedRange() parcel {
 	k, log := &m.stored, m.facts.Log()
 	p := parcel{from: max(k.Settled+1, log.First()), to: log.Durable(), firstOwn: math.MaxUint64}
 	if k.Signed.Line == m.facts.State().Head.Line && k.Signed.Index > k.Order && k.Order+1 >= log.First() {
@@ -101,13 +113,8 @@ func (m *Mailbox) nextRange() parcel {
 			p.to = p.signed.Index
 		}
 	}
-	switch {
-	case len(k.Boxes[at].Relays) > 0:
+	if len(k.Boxes[at].Relays) > 0 {
 		p.box = k.postingBox(at)
-	case m.isOpen():
-		p.box = k.lastOpen()
-	case k.hasOpenRequests():
-		p.box, p.isClosed = k.lastOpen(), true
 	}
 	return p
 }
@@ -248,7 +255,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	body.Read, body.Spares = m.outbox.ReadMarks().Receipt(), k.sparesMark()
 	body.Box, body.Farewells = k.newest().Index, k.farewells()
 	body.Revoked, body.Revocations = m.revocations.hash, m.unconfirmedRevocations()
-	body.Reopens = m.reopens()
+	body.Reopens = m.phase() == phaseReopening && len(m.choice.relays) > 0 && facts.Checked()
 	body.Accepted = m.joinBoxes.Accepted()
 	body.Lacks = m.reads.OwnLacks().Wire()
 	body.Council = m.composeCouncil()
