@@ -287,6 +287,43 @@ func TestVotersByMailUpdateOneByOne(t *testing.T) {
 	f.oneHead(g.Nodes...)
 }
 
+// TestTheSixthReleaseReadsAnInterimBox turns the mailbox on again after a removal, which needs that release's vote.
+func TestTheSixthReleaseReadsAnInterimBox(t *testing.T) {
+	sixth := released(t, compat.All()[5])
+	t.Parallel()
+	g := newGroup(t)
+	for _, program := range []string{binary, sixth, binary, binary} {
+		agrees(g.AddWith(program, localMailboxes))
+	}
+	ann, bo, cy, di := g.Nodes[0], g.Nodes[1], g.Nodes[2], g.Nodes[3]
+	f, relay := family{g, t}, oneRelay(t)
+	founds(g, ann)
+	opensMailbox(g, ann, relay)
+	link := ann.Invite()
+	for _, n := range g.Others(ann) {
+		n.Join(link)
+	}
+	g.UntilEqual()
+	ann.Must("DELETE", "/chats/"+g.Chat+"/mailbox", nil, nil)
+	sees(g, bo, "that the mailbox is off", func(v demes.ChatView) bool { return !v.Mailbox })
+	ann.Must("DELETE", "/chats/"+g.Chat+"/members/"+di.Device, nil, nil)
+	for _, n := range g.Others(di) {
+		sees(g, n, "that the other three vote", func(v demes.ChatView) bool {
+			return len(v.Members) == 3 && !slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return !m.Council })
+		})
+	}
+	for _, n := range g.Nodes {
+		n.Kill()
+	}
+	f.visit(ann, func() {
+		ann.Must("PUT", "/chats/"+g.Chat+"/mailbox", map[string][]string{"relays": {relay}}, nil)
+		ann.Send("On again")
+	})
+	isSettled := func(n *group.Node) bool { m, _ := find(n, g.Chat, "On again"); return m.Position != nil }
+	f.inTurns("the order", isSettled, bo, ann)
+	f.inTurns("the way back", isSettled, cy, ann)
+}
+
 // TestTheFifthReleaseVotesAndJoinsByMail has it read letters with slips, and follow a new box.
 func TestTheFifthReleaseVotesAndJoinsByMail(t *testing.T) {
 	fifth := released(t, compat.All()[4])

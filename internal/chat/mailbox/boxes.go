@@ -96,6 +96,9 @@ func (m *Mailbox) Plan() Plan {
 			p.Invites.Relays = union(b.Relays, p.Invites.Relays)
 		}
 	}
+	if m.stored.Interim != nil {
+		add(m.stored.Interim)
+	}
 	p.Boxes[len(p.Boxes)-1].Personal = m.personalSecrets(m.facts.Self())
 	if m.phase().reads() == readsAll {
 		p.Invites.Relays, p.Invites.Secrets = union(p.Invites.Relays, m.choice.relays), m.joinBoxes.Secrets()
@@ -229,11 +232,11 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	case last.secretIn(week) == b.secretIn(last.Week): // the log was rolled back, and its amend has settled again
 		last.Index, last.Unsettled, k.changed = b.Index, false, true
 		return
-	case len(last.Relays) == 0 && len(k.Boxes) > 1: // the members still read the previous box
+	case len(last.Relays) == 0 && k.lastOpen() != nil: // the members still read the previous box
 		m.readers.updateRecipients()
-		k.Boxes = k.Boxes[:len(k.Boxes)-1]
+		k.RelaysAt = min(k.RelaysAt, k.lastOpen().Index) // turning it off has moved nobody
+		m.endOffPeriod(b)
 		m.stragglers.markNewcomers()
-		k.RelaysAt = min(k.RelaysAt, k.newest().Index) // turning it off has moved nobody
 		if m.IsUnannounced() || !m.isWatchedWhileOff() {
 			k.Unheard = b.Index
 		}
@@ -242,7 +245,7 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	case len(last.Relays) == 0: // what was written while it was off stays out of it
 		k.Boxes, k.Order, k.Settled, k.Posted, k.Vouches, k.Unheard = nil, b.Index, b.Index, nil, false, b.Index
 	}
-	k.recordRelayChange(k.newest(), b)
+	k.recordRelayChange(k.lastOpen(), b)
 	k.Boxes = append(k.Boxes[max(0, len(k.Boxes)+1-maxBoxes):], b)
 	m.week, m.skipsOldBoxes, k.changed = 0, false, true
 	k.LookedAt, k.ListensUntil = m.wall(), 0
@@ -277,7 +280,8 @@ func (m *Mailbox) expireWeekly() {
 	m.week = now
 	for len(m.stored.Boxes) > 1 {
 		next := m.stored.Boxes[1]
-		if m.wall()-next.Since < 2*wire.WeekMs || len(next.Relays) == 0 || m.stored.hasReadersBefore(next) {
+		isLastOpen := m.stored.Boxes[0] == m.stored.lastOpen()
+		if m.wall()-next.Since < 2*wire.WeekMs || isLastOpen || m.stored.hasReadersBefore(next) {
 			break
 		}
 		m.stored.Boxes, m.stored.changed = m.stored.Boxes[1:], true
@@ -287,6 +291,9 @@ func (m *Mailbox) expireWeekly() {
 	}
 	for _, l := range m.stored.Leads {
 		m.stored.changed = l.deleteOldSecrets(now) || m.stored.changed
+	}
+	if b := m.stored.Interim; b != nil {
+		m.stored.changed = b.deleteOldSecrets(now) || m.stored.changed
 	}
 	if b := m.stored.Deferred; b != nil {
 		m.stored.changed = b.deleteOldSecrets(now) || m.stored.changed
@@ -367,6 +374,9 @@ func (m *Mailbox) Unsettle(to uint64) {
 	m.persist() // first, because the deferred box may be the only one
 	if k.Deferred != nil && k.Deferred.Index > to {
 		k.Deferred = nil
+	}
+	if k.Interim != nil {
+		k.Interim.Seen = min(k.Interim.Seen, to)
 	}
 	k.Cut = cutOrder{}
 	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)

@@ -44,7 +44,8 @@ func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 	if r.Number == 0 || m.facts.State().Members[guest].SinceIndex == index { // otherwise it has the history
 		r.Ask, r.OwnBefore = wire.Marshal(ask), m.facts.State().Members[m.facts.Self()].LastSeq
 	}
-	if m.readers.hasArrived(guest) || index > m.facts.State().Members[guest].SinceIndex { // a member that has lost track of the box
+	hasLostTrack := m.readers.hasArrived(guest) || index > m.facts.State().Members[guest].SinceIndex
+	if hasLostTrack || m.needsInterim() {
 		m.stragglers.mark(guest)
 	}
 	m.repostAfter(index)

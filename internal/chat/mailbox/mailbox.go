@@ -15,6 +15,7 @@
 //	slips.go       letters outside the numbering; farewell.go has a device's last one
 //	stragglers.go  telling a device of the newest box, or of its removal; leads.go has its side
 //	detours.go     changing a mailbox that is off, or whose relays are dead
+//	interim.go     turning it on again after a removal
 //	revocations.go passing on revocations; removals.go announces a removal
 //	copies.go      detecting that this device is an old copy
 //	receipts.go    delivery and read receipts
@@ -140,6 +141,7 @@ type storedState struct {
 
 	Boxes    []*box       // oldest first
 	Deferred *deferredBox `json:",omitempty"`
+	Interim  *box         `json:",omitempty"` // only while the newest box has no relays
 	storedJoinBoxes
 	storedDispatches
 	storedWaking
@@ -244,6 +246,7 @@ func (m *Mailbox) initParts() {
 	m.waking = waking.NewSchedule(m.facts, m.roster, m.readers, &k.storedWaking, m.wakingChanged)
 	m.stragglers = &stragglers{
 		localLog: m.localLog, roster: m.roster, hosts: m.hosts, stored: k, readers: m.readers, joinBoxes: m.joinBoxes, revocations: &m.revocations, slips: &m.slips[Short],
+		needsInterim: m.needsInterim,
 	}
 	m.requester = &requester{localLog: m.localLog, peers: m.peers, contents: m.contents, history: m.history, stored: k, schedule: &m.schedule}
 	m.responder = &responder{localLog: m.localLog, roster: m.roster, contents: m.contents, history: m.history, stored: k}
@@ -408,6 +411,7 @@ func (m *Mailbox) Review() {
 	m.joinBoxes.Update(m.outbox.LastOwn())
 	m.reviewLeads()
 	m.reviewChoice()
+	m.reviewInterim()
 	m.publishStatus()
 	if vouches := m.planned == readsAll && (m.stored.Vouches || m.facts.Checked()); vouches != m.stored.Vouches {
 		m.stored.Vouches, m.stored.changed = vouches, true

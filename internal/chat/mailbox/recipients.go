@@ -76,6 +76,9 @@ func (m *Mailbox) checkLastLetter() {
 		m.stored.ResendAt, m.stored.Asked = 0, nil // its requests are gone too
 		m.repostUnacknowledged()
 	}
+	if m.needsInterim() {
+		m.stragglers.markAll() // a member whose pointer is lost sees nothing to ask for
+	}
 	m.inbox.mayHaveMissed = m.stored.wasAway(m.wall())
 }
 

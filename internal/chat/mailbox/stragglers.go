@@ -37,6 +37,8 @@ type stragglers struct {
 	joinBoxes   *joinbox.Boxes
 	revocations *revocations
 	slips       *SlipQueue
+
+	needsInterim func() bool
 }
 
 // reads reports whether the device has confirmed that it knows a box or a later one. An earlier release names no box,
@@ -107,7 +109,8 @@ func (st *stragglers) isStraggler(d demes.DeviceID, r *recipient) bool {
 		isOverdue := r.OwedSince != 0 && st.wall()-r.OwedSince > expulsionTimeout
 		return r.hasUsedMail() && !r.KnowsOut && !isOverdue
 	}
-	return !st.roster.IsOut(d) && !st.hosts.Online(d) && !r.reads(st.stored.newest())
+	mayLackBox := !r.reads(st.stored.newest()) || st.needsInterim() // no letter confirms an interim box
+	return !st.roster.IsOut(d) && !st.hosts.Online(d) && mayLackBox
 }
 
 // queueSlips queues the slips that are scheduled, once the earlier ones are posted.
@@ -144,6 +147,8 @@ func (st *stragglers) slipFor(d demes.DeviceID, r *recipient) *Slip {
 		news.Kind = &wire.Slip_Expulsion{Expulsion: st.expulsionOf(d)}
 	case st.roster.IsOut(d):
 		return nil
+	case k.Interim != nil && st.needsInterim():
+		news = k.interimPointer(min(facts.State().Members[d].SinceMs, st.wall()))
 	default:
 		b := k.lastOpen()
 		if r.reads(b) {

@@ -83,6 +83,9 @@ func (m *Mailbox) nextRange() parcel {
 		p.box = m.stored.lastOpen()
 		p.isClosed = posts == postsAnswers
 	}
+	if m.needsInterim() {
+		p.box = m.safeInterim()
+	}
 	return p
 }
 

@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"testing/cryptotest"
+
+	"github.com/demes-chat/demes"
+)
+
+const otherRelay = "wss://other.example"
+
+// setRelays chooses the chat's relays. Without any, it turns the mailbox off.
+func (n *Node) setRelays(relays ...string) {
+	n.input(func() { _ = n.chat.At(n.clock()).Mailbox().SetRelays(relays) })
+}
+
+// removedWhileOff returns a connected chat whose founder has turned the mailbox off, and then removed the last member.
+// The members at the given indexes have missed the removal.
+func removedWhileOff(t *testing.T, people int, away ...int) (p *parted, members []*Node) {
+	cryptotest.SetGlobalRandom(t, 1)
+	w, r := withMailbox(t, 1, people, lan.Planted)
+	p = &parted{World: w, t: t, relay: r, founder: w.Nodes[0]}
+	p.founder.setRelays()
+	w.Run(60_000)
+	for _, i := range away {
+		w.Nodes[i].Crash()
+	}
+	w.Run(30_000)
+	removes(t, p.founder, w.Nodes[people-1])
+	w.Run(120_000)
+	return p, w.Nodes[:people-1]
+}
+
+// awaitReopened lets the members visit in turns, until the mailbox is on for each and it lists longAfterRemoval.
+func (p *parted) awaitReopened(members []*Node) {
+	p.t.Helper()
+	done := map[*Node]bool{}
+	visits := p.turns(func(n *Node) bool {
+		isText := func(m demes.MessageView) bool { return m.Text == longAfterRemoval }
+		if slices.ContainsFunc(n.listed(), isText) && n.chat.Mailbox().IsOn() {
+			done[n] = true
+		}
+		return len(done) == len(members)
+	}, members...)
+	p.t.Logf("it took %d visits each", visits)
+	p.converge(members...)
+}
+
+func TestReopeningByMailAvoidsTheSecretOfARemovedMember(t *testing.T) {
+	for _, people := range []int{3, 4, 8} {
+		t.Run(fmt.Sprint(people), func(t *testing.T) {
+			p, members := removedWhileOff(t, people)
+			allGo(t, p.World)
+			p.skip(7 * day)
+			p.visit(p.founder, func() {
+				p.founder.setRelays(otherRelay)
+				_ = p.founder.Say(longAfterRemoval)
+			})
+			p.awaitReopened(members)
+		})
+	}
+}
+
+func TestReopeningHidesTheBacklogFromARemovedMember(t *testing.T) {
+	byMail := func(p *parted) {
+		allGo(p.t, p.World)
+		p.visit(p.founder, func() { p.founder.setRelays(otherRelay) })
+	}
+	for name, reopen := range map[string]func(p *parted){
+		"by mail": byMail,
+		"with lost pointers": func(p *parted) {
+			byMail(p)
+			p.relay.forget()
+		},
+		"over links": func(p *parted) {
+			p.founder.setRelays(otherRelay)
+			p.Run(60_000)
+			allGo(p.t, p.World)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, members := removedWhileOff(t, 4, 2)
+			_ = p.founder.Say(longAfterRemoval)
+			p.Run(10_000)
+			reopen(p)
+			p.awaitReopened(members)
+		})
+	}
+}
