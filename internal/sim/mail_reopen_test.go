@@ -13,6 +13,7 @@ const otherRelay = "wss://other.example"
 
 // setRelays chooses the chat's relays. Without any, it turns the mailbox off.
 func (n *Node) setRelays(relays ...string) {
+	n.world.saltsEachRun = true
 	n.input(func() { _ = n.chat.At(n.clock()).Mailbox().SetRelays(relays) })
 }
 

@@ -109,6 +109,9 @@ func (n *Node) config() session.Config {
 		Salt: func() (out [16]byte) {
 			salt++
 			out[0], out[1] = byte(salt), byte(salt>>8)
+			if n.world.saltsEachRun {
+				out[2], out[3] = byte(n.life), byte(n.life>>8)
+			}
 			return out
 		},
 	}

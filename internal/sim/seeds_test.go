@@ -81,6 +81,9 @@ var openSeeds = map[string][]uint64{
 	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
 	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
 	"Removed, but still listed": {1510054},
+	// A member leaves in a line whose only other member is lost. The others still list it, and visit its device until
+	// one of them removes it.
+	"the chat never rests": {2280591},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.

@@ -24,6 +24,7 @@ type sparse struct {
 	crowd  crowd
 	pins   int
 	relay  *relay // nil: the chat has no mailbox
+	off    offPeriod
 }
 
 // crowd says how many members are online together.
@@ -71,7 +72,8 @@ func playSparse(seed uint64, bugs Net, trace *strings.Builder, seen map[string]i
 	}
 	end := (2 + r.Int64N(3)) * day
 	errand, errandAt := r.IntN(4), r.Int64N(end/2)
-	for s.at < end && s.Err() == nil {
+	s.off = drawOffPeriod(seed, end)
+	for (s.at < end || s.off.isUnderWay()) && s.Err() == nil {
 		if err := s.comeOrGo(); err != nil {
 			return err
 		}
@@ -80,6 +82,7 @@ func playSparse(seed uint64, bugs Net, trace *strings.Builder, seen map[string]i
 		if s.at >= errandAt && s.runErrand(errand) {
 			errandAt = end + day
 		}
+		s.switchMailbox()
 		s.needOrder()
 		s.act()
 	}

@@ -64,6 +64,9 @@ type World struct {
 
 	welcome  int           // bytes of the last answer that let somebody in, and
 	entering time.Duration // the real time that it took to check it and go in: for benchmarks
+
+	// saltsEachRun gives each run of a node other salts. Without it, two runs at one head draw the same secrets.
+	saltsEachRun bool
 }
 
 // Net are the faults of the links; rates are between 0 and 1.
