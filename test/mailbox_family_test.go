@@ -309,7 +309,8 @@ func TestTheSixthReleaseReadsAnInterimBox(t *testing.T) {
 	ann.Must("DELETE", "/chats/"+g.Chat+"/members/"+di.Device, nil, nil)
 	for _, n := range g.Others(di) {
 		sees(g, n, "that the other three vote", func(v demes.ChatView) bool {
-			return len(v.Members) == 3 && !slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return !m.Council })
+			lacksVote := func(m demes.MemberView) bool { return !m.Council }
+			return len(v.Members) == 3 && !slices.ContainsFunc(v.Members, lacksVote)
 		})
 	}
 	for _, n := range g.Nodes {
