@@ -38,6 +38,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 		c.roster.RecordDeparture(s.Event, void, c.facts.State())
 		c.membership.Settled(s.Event, void, removals)
 		c.recordSettled(s, void, before)
+		c.proofs.Settled(s, council, host)
 		if s.Record != nil {
 			c.voting.CouncilNamed(council, s.Term, s.Slot)
 			c.elections.Settled(s.Record, host)
@@ -258,6 +259,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.outbox.Restore()
 	c.membership.Unsettle()
 	c.mailbox.Unsettle(to)
+	c.proofs.Unsettle(to)
 	c.metadata.RollBackTitle(to)
 	c.reads.LowerMarks()
 	c.receipts.Unsettle()

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
@@ -54,6 +55,7 @@ type Chat struct {
 	voting      *voting.Voting
 	recovery    *recovery.Recovery
 	audit       *audit.Audit
+	proofs      *proof.Proofs
 	replication *replication.Replication
 	snapshots   *snapshots.Snapshots
 	barrier     *barrier.Barrier
@@ -89,6 +91,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.keys = keys.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.out)
 	c.rebuiltAt = session.NewPerPeer[int64](c.peers)
 	c.snapshots = snapshots.New(c.facts, c.hosts, c.out)
+	c.proofs = proof.New(s, c.snapshots.StateAt, func() bool { return c.mailbox.HasBoxes() })
 	c.barrier = barrier.New(c.facts, c.hosts, owner.MarkSynced)
 	c.retention = &retention{facts: c.facts, peers: c.peers, hosts: c.hosts, status: c.status, out: c.out, snapshots: c.snapshots, pruneAt: now.Mono + PruneInterval}
 	c.heartbeat = heartbeat.New(c.facts, c.peers, c.hosts)
@@ -99,15 +102,15 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.history = history.New(c.facts, c.roster, c.peers, c.verifier, c.status, c.out, c.contents, c.changes)
 	c.receipts = receipts.New(c.facts, c.roster, c.reads, c.changes, c.contents, c.history)
 	c.membership = membership.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.outbox, c.keys)
-	c.hosting = hosting.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys)
+	c.hosting = hosting.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys, c.proofs)
 	c.voting = voting.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, func(index uint64, data []byte) bool { return c.audit.AcceptsEntry(index, data) })
 	c.audit = audit.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.out, c.keys, c.voting)
 	c.recovery = recovery.New(c.facts, c.roster, c.peers, c.hosts, c.status, c.out, c.membership, c.outbox, c.keys, c.voting, c.snapshots.CanRollBackFor)
-	c.replication = replication.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, c.history, c.audit, c.keys, c.recovery, c.apply)
-	c.mailRaft = mailraft.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.keys, c.contents, c.membership, c.hosting, c.voting, c.replication)
+	c.replication = replication.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, c.history, c.audit, c.proofs, c.keys, c.recovery, c.apply)
+	c.mailRaft = mailraft.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.keys, c.contents, c.membership, c.hosting, c.voting, c.replication, c.proofs)
 	c.mailbox = mailbox.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.status, c.out, mailbox.Components{
 		Outbox: c.outbox, Keys: c.keys, Contents: c.contents, History: c.history, Membership: c.membership, Voting: c.voting,
-		Recovery: c.recovery, Audit: c.audit, Replication: c.replication, Council: c.mailRaft, StepEvents: c.stepEvents, UpdatePhase: c.updatePhase,
+		Recovery: c.recovery, Proofs: c.proofs, Replication: c.replication, Council: c.mailRaft, StepEvents: c.stepEvents, UpdatePhase: c.updatePhase,
 	})
 	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)
 	c.announcer = server.NewAnnouncer(c.facts, c.roster, c.peers)
@@ -128,6 +131,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.mover = &mover{
 		facts: c.facts, peers: c.peers, hosts: c.hosts, status: c.status, out: c.out,
 		contents: c.contents, hosting: c.hosting, voting: c.voting, recovery: c.recovery, audit: c.audit, replication: c.replication, snapshots: c.snapshots, rollBack: c.rollBack,
+		proofs: c.proofs,
 	}
 	c.upgrader = &upgrader{
 		facts: c.facts, peers: c.peers, status: c.status, out: c.out, owner: c.owner,
@@ -196,6 +200,9 @@ func (c *Chat) Recovery() *recovery.Recovery { return c.recovery }
 
 // Mailbox returns the component that delivers events to offline members by storing them, encrypted, at relays.
 func (c *Chat) Mailbox() *mailbox.Mailbox { return c.mailbox }
+
+// Proofs returns the component that collects the voters' signatures of the log.
+func (c *Chat) Proofs() *proof.Proofs { return c.proofs }
 
 // Servers returns the component that holds the offers of the chat's own servers.
 func (c *Chat) Servers() *server.Offers { return c.servers }

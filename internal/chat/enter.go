@@ -44,6 +44,7 @@ func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byt
 	}
 	c.owner.SetFound(wire.PutEvent(e))
 	c.changes.Begin()
+	c.proofs.Begin(&wire.Signers{})
 	c.snapshots.SaveState(true)
 	c.voting.EnterLine(nil, true)
 	c.out.MakeStrict()
@@ -109,6 +110,7 @@ func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first 
 	c.metadata.LoadBoard(base.GetBoard())
 	c.contents.Prologue().InitFromBase(base.GetPrologue())
 	c.mailbox.InitFromBase(base, secrets)
+	c.proofs.Begin(base.GetSigners())
 	c.keys.EnterGroup(base, secrets)
 	for _, other := range others {
 		c.keys.EnterGroup(base, other)

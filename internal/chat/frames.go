@@ -100,6 +100,7 @@ var frameKinds = map[reflect.Type]frameKind{
 	}},
 	reflect.TypeFor[*wire.Frame_Status](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
 		if m := f.GetStatus(); c.hosting.StepStatus(from, m) && m.GetHead() != nil {
+			c.proofs.Add(m.GetHead())
 			return c.audit.StepHead(from, m.GetHead())
 		}
 		return nil
@@ -112,6 +113,7 @@ var frameKinds = map[reflect.Type]frameKind{
 		return nil
 	}},
 	reflect.TypeFor[*wire.Frame_Head](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+		c.proofs.Add(f.GetHead())
 		return c.audit.StepHead(from, f.GetHead())
 	}},
 	reflect.TypeFor[*wire.Frame_Judge](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -27,6 +28,7 @@ type mover struct {
 	voting      *voting.Voting
 	recovery    *recovery.Recovery
 	audit       *audit.Audit
+	proofs      *proof.Proofs
 	replication *replication.Replication
 	snapshots   *snapshots.Snapshots
 	rollBack    func(to uint64) error
@@ -165,4 +167,24 @@ func (mv *mover) rollBackDivergence() {
 	} else if err := mv.rollBack(back); err != nil {
 		mv.status.Halt(err)
 	}
+}
+
+// leaveOutrankedOrder rolls the log back to a fork, if a letter has proven an order that outranks it.
+func (mv *mover) leaveOutrankedOrder() {
+	fork, isDue := mv.proofs.Rollback()
+	if !isDue || mv.hosts.Raft().Ready() || !mv.facts.IsDurable() {
+		return
+	}
+	if err := mv.rollBack(fork); err != nil {
+		mv.status.Halt(err)
+		return
+	}
+	mv.audit.Reset()
+	mv.hosting.EndTerm()
+	mv.voting.RestartAtFork()
+	mv.replication.TrustAgain()
+	mv.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages have new places
+	mv.out.Notify(session.Notice{
+		Kind: session.NoticeHost, Text: "The members had this chat in two different orders. This device has taken the other one",
+	})
 }

@@ -53,6 +53,7 @@ func (c *Chat) processReady() {
 	for _, e := range r.Committed {
 		c.applyCommitted(e)
 	}
+	c.hosts.Raft().Commit(r.Applied) // drops those that have come by mail
 	c.voting.SaveApplied(r)
 	c.snapshots.SaveState(false)
 	for _, m := range r.Messages {
@@ -103,11 +104,10 @@ func (c *Chat) applyCommitted(e council.Entry) {
 	if !ok {
 		return // not decodable: ignored by everybody
 	}
-	if e.Index <= c.facts.State().Slot {
+	state := c.facts.State()
+	_, isHosted := c.hosts.CurrentHost()
+	if in.IsCoveredBy(state) || isHosted && e.Index <= state.Slot { // a host corrects a false slot with its entries
 		return // already received from another member, outside Raft
 	}
-	c.apply(ledger.Entry{
-		Line: c.facts.State().Head.Line, Term: e.Term, Slot: e.Index, LogMs: in.Entry.GetLogMs(),
-		Event: in.Event, Record: in.Entry.GetRecord(),
-	})
+	c.apply(in.AsEntry(state.Head.Line))
 }

@@ -168,6 +168,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.contents.Fetcher().RequestMissedDeletions(from)
 	c.metadata.Request()
 	c.mailbox.SendBox(from)
+	c.proofs.Connected(from)
 	c.announcer.SendOffer(from)
 	if c.roster.IsMine(from) {
 		c.readSync.sharedRead = readState{} // it may have missed updates while offline

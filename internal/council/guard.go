@@ -85,6 +85,9 @@ func (g *guard) admit(from demes.DeviceID, m *wire.Raft) (*pb.Message, error) {
 	if actsAsLeader && g.peers.get(raftID(from)).disconnected {
 		return nil, refuse("%s is not connected", from.Short())
 	}
+	if message.GetTerm() >= g.replica.view.term && !g.replica.mayVote(raftID(from)) && !g.admitsNonVoter(message) {
+		return nil, refuse("%s has no vote", from.Short())
+	}
 	if err := g.validate(from, message, m.GetNote()); err != nil {
 		return nil, err
 	}
@@ -114,9 +117,6 @@ func (g *guard) validate(from demes.DeviceID, message *pb.Message, note *wire.Ha
 		return refuse("message from %d to %d, sent by %d to %d", message.GetFrom(), message.GetTo(), id, g.self)
 	}
 	term := message.GetTerm()
-	if term >= g.replica.view.term && !g.replica.mayVote(id) && !g.admitsNonVoter(message) {
-		return refuse("%s has no vote", from.Short())
-	}
 	if term == 0 || term >= maxTerm || term > g.replica.view.term+maxTermJump {
 		return refuse("term %d, here it is %d", term, g.replica.view.term)
 	}

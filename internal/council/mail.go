@@ -2,6 +2,7 @@ package council
 
 import (
 	"encoding/binary"
+	"iter"
 	"maps"
 	"slices"
 
@@ -25,6 +26,7 @@ import (
 //	mail_elect.go   votes, and when to campaign
 //	mail_lead.go    the leader's appends and commits
 //	mail_follow.go  the follower's side of those
+//	mail_releases.go what only earlier releases need
 type Mail struct {
 	peers    *peers
 	replica  *replica
@@ -89,38 +91,32 @@ func (m *Mail) State() *wire.VoterState {
 	return s
 }
 
-// Observe replaces the known states of the other voters. posted returns a copy of a device's newest state, or nil.
+// Observe replaces the known states of the other members. It hears them all, because devices can disagree on who votes.
 // Impossible terms are ignored. A device that is not eligible still votes and acknowledges, but its own terms count
-// for nothing.
-func (m *Mail) Observe(posted func(demes.DeviceID) *wire.VoterState, eligible func(demes.DeviceID) bool) {
+// for nothing. Observe may modify the states.
+func (m *Mail) Observe(posted iter.Seq2[demes.DeviceID, *wire.VoterState], eligible func(demes.DeviceID) bool) {
 	r := m.replica
-	m.states, m.eligible, r.endorsed = map[uint64]*wire.VoterState{}, eligible, nil
-	for _, device := range m.peers.devices(r.council) {
-		if s := posted(device); s != nil && eligible(device) {
-			r.endorsed = append(r.endorsed, s.GetVote())
-		}
-	}
-	ids := slices.Concat(r.voterIDs(), r.council)
-	if slices.Contains(r.council, r.self) { // mayVote accepts these only for a new voter
-		ids = append(ids, r.endorsed...)
-	}
-	for _, device := range m.peers.devices(ids) {
-		id, s, limit := raftID(device), posted(device), min(r.view.term+maxTermJump, maxTerm-1)
-		if s == nil || id == r.self || !r.mayVote(id) {
+	m.states, m.eligible = map[uint64]*wire.VoterState{}, eligible
+	for device, s := range posted {
+		isUnheard := m.planted.Has(planted.Choosy) && !r.mayVote(raftID(device))
+		if s.GetTerm() == 0 || m.peers.member(device) == nil || isUnheard {
 			continue
 		}
+		limit := min(r.view.term+maxTermJump, maxTerm-1)
 		if !eligible(device) {
 			s.Role, limit = wire.VoterState_FOLLOWER, r.view.term
 		}
+		if s.GetAwaitedTerm() > limit {
+			s.AwaitedTerm, s.AwaitedStep = 0, 0
+		}
 		if s.GetTerm() <= limit {
-			m.states[id] = s
+			m.states[raftID(device)] = s
 		}
 	}
-	m.addNominees()
 }
 
-// voters returns the Raft ids of this device and of the voters whose states are known, sorted.
-func (m *Mail) voters() []uint64 {
+// participants returns the Raft ids of this device and of those whose states are known, sorted.
+func (m *Mail) participants() []uint64 {
 	ids := append(slices.Collect(maps.Keys(m.states)), m.replica.self)
 	slices.Sort(ids)
 	return ids
@@ -161,7 +157,7 @@ func (m *Mail) step(from uint64, message *pb.Message) {
 	m.guard.lowerSafeLast(message)
 }
 
-// admit addresses another voter's message to this device, and validates it like one from a link.
+// admit addresses another member's message to this device, and validates it.
 func (m *Mail) admit(from uint64, message *pb.Message) error {
 	message.From, message.To = &from, &m.replica.self
 	return m.guard.validate(m.peers.device(from), message, nil)

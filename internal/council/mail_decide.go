@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 )
 
 // Agenda supplies what a decision by mail needs from the chat.
@@ -12,8 +13,10 @@ type Agenda interface {
 	Council() []demes.DeviceID
 	// PassesVote reports whether the last host is passing the only vote to the device in Council.
 	PassesVote() bool
-	// Follow passes the next usable part of a leader's letters to StepSnapshot or StepAppend, and reports whether
-	// there was one.
+	// Settled returns the author and the term of the last settled host record, and the Raft index of the last settled
+	// entry.
+	Settled() (host demes.DeviceID, term, slot uint64)
+	// Follow passes the next usable part of a leader's letters to StepLetter, and reports whether there was one.
 	Follow(leader demes.DeviceID, term uint64) bool
 	// MayCampaign reports whether something needs the order, and no delay holds a campaign back.
 	MayCampaign() bool
@@ -33,7 +36,6 @@ const (
 	Unchanged   Outcome = iota
 	Changed             // persist the next Ready, and call Decide again
 	NeedsRepost         // a voter has missed entries that this leader has posted
-	OldCopy             // this leader has lost entries of its own, and must give up its vote
 )
 
 // Decide makes this device's next move, if it has one: it votes, leads, follows or campaigns.
@@ -47,11 +49,11 @@ func (m *Mail) Decide(a Agenda) Outcome {
 		return m.lead(a)
 	}
 	leader, term, isKnown := m.leader()
-	if isKnown && a.Follow(leader, term) {
+	if isKnown && (m.enterTerm(leader, term) || a.Follow(leader, term)) {
 		return Changed
 	}
-	candidate := m.favorite()
-	if candidate != 0 && a.MayCampaign() && m.campaign(candidate) {
+	if m.shouldCampaign() && a.MayCampaign() {
+		m.campaign()
 		return Changed
 	}
 	return Unchanged
@@ -62,14 +64,10 @@ func (m *Mail) Decide(a Agenda) Outcome {
 func (m *Mail) lead(a Agenda) Outcome {
 	own := m.State()
 	switch {
-	case m.hasLostEntries():
-		return OldCopy
+	case m.isBypassed(a) && !m.planted.Has(planted.Clinging):
+		m.resign()
 	case own.LastTerm != own.Term:
-		voters := m.peers.devices(m.replica.voterIDs())
-		if a.PassesVote() {
-			voters = slices.Clone(a.Council())
-		}
-		m.propose(a.RecordEntry(voters))
+		m.propose(a.RecordEntry(slices.Clone(a.Council())))
 	case m.commit():
 	case m.isSettled() && m.leaveJoint():
 	case !a.PassesVote() && m.appendNext(a):
@@ -79,6 +77,16 @@ func (m *Mail) lead(a Agenda) Outcome {
 		return Unchanged
 	}
 	return Changed
+}
+
+// isBypassed reports whether a voter or the settled log has entries of this leader's term that the leader lacks. Then
+// somebody lies, or this disk is an old copy. Only a new term makes the logs agree again.
+func (m *Mail) isBypassed(a Agenda) bool {
+	own := m.State()
+	host, term, slot := a.Settled()
+	isForeign := raftID(host) != m.replica.self || slot > own.LastIndex
+	isAhead := func(id uint64) bool { return m.acknowledged(id) > own.LastIndex }
+	return term == own.Term && isForeign || slices.ContainsFunc(m.participants(), isAhead)
 }
 
 // appendNext appends a step of a change of the voters or else the pending events, and reports whether there was

@@ -10,6 +10,14 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+// Checks are what a follower asks of the chat, so that it takes nothing on the leader's word alone.
+type Checks interface {
+	// HasSettled reports whether the settled log contains the head that a snapshot names.
+	HasSettled(snapshot []byte) bool
+	// IsTakeover reports whether the voters would let one person decide alone, where none can now.
+	IsTakeover(voters []demes.DeviceID) bool
+}
+
 // leader returns the other voter that says that it leads the newest term by mail, and that term. As over links, a
 // follower does not count the votes: they may have expired, or be those of a configuration that it lacks.
 func (m *Mail) leader() (leader demes.DeviceID, term uint64, ok bool) {
@@ -21,25 +29,68 @@ func (m *Mail) leader() (leader demes.DeviceID, term uint64, ok bool) {
 	return m.peers.device(id), s.GetTerm(), s.GetRole() == wire.VoterState_LEADER
 }
 
-// StepSnapshot applies a result of the leader's Snapshot, and reports whether anything has changed. If the log
-// lacks the snapshot's entry, the snapshot replaces the log, but only if hasData accepts its data.
-func (m *Mail) StepSnapshot(leader demes.DeviceID, raw []byte, hasData func([]byte) bool) bool {
-	message, ok := m.decodeFrom(leader, raw, pb.MsgSnap)
-	meta := message.GetSnapshot().GetMetadata()
-	if !ok || meta.GetIndex() <= m.replica.view.commit {
-		return false
-	}
-	if !m.hasEntry(meta.GetIndex(), meta.GetTerm()) && !hasData(message.GetSnapshot().GetData()) {
-		return false
-	}
-	return m.follow(leader, message)
+// enterTerm raises this device's term to the leader's, and reports whether it did.
+func (m *Mail) enterTerm(leader demes.DeviceID, term uint64) bool {
+	return term > m.State().Term && m.follow(leader, &pb.Message{Type: pb.MsgHeartbeat.Enum(), Term: &term})
 }
 
-// StepAppend applies a result of the leader's Append, and reports whether anything has changed. It changes nothing
-// if the log has all the entries, or lacks the one before them.
-func (m *Mail) StepAppend(leader demes.DeviceID, raw []byte) bool {
-	message, ok := m.decodeFrom(leader, raw, pb.MsgApp)
-	if !ok {
+// Followed returns the leader by mail of the newest term if this device has entered that term, or else the zero id.
+func (m *Mail) Followed() demes.DeviceID {
+	if leader, term, isKnown := m.leader(); isKnown && term == m.State().Term {
+		return leader
+	}
+	return demes.DeviceID{}
+}
+
+// StepLetter applies the results of the leader's Snapshot and Append, one per call, and reports whether anything has
+// changed.
+func (m *Mail) StepLetter(leader demes.DeviceID, rawSnapshot, rawAppend []byte, c Checks) bool {
+	snapshot, entries := m.decodeFrom(leader, rawSnapshot, pb.MsgSnap), m.decodeFrom(leader, rawAppend, pb.MsgApp)
+	isNews := snapshot.GetSnapshot().GetMetadata().GetIndex() > m.replica.view.commit
+	if snapshot != nil && (isNews || m.isContradicted(leader, entries)) {
+		return m.stepSnapshot(leader, snapshot, c)
+	}
+	return entries != nil && m.stepAppend(leader, entries, c)
+}
+
+// isContradicted reports whether the leader lacks the last entry that this device has committed. Only a liar can cause
+// that. message is an append, or nil.
+func (m *Mail) isContradicted(leader demes.DeviceID, message *pb.Message) bool {
+	commit := m.replica.view.commit
+	differs := func(e *pb.Entry) bool { return e.GetIndex() == commit && !m.hasEntry(commit, e.GetTerm()) }
+	before := &pb.Entry{Index: new(message.GetIndex()), Term: new(message.GetLogTerm())}
+	isShorter := m.states[raftID(leader)].GetLastIndex() < commit
+	lacksEntry := isShorter || differs(before) || slices.ContainsFunc(message.GetEntries(), differs)
+	return lacksEntry && m.State().LastTerm < m.State().Term && !m.planted.Has(planted.Unbending)
+}
+
+// stepSnapshot commits up to a snapshot, which replaces the log if that lacks its entry or is committed beyond it. A
+// follower commits in no other way, and settles nothing by it: the entries have come with their proof before.
+func (m *Mail) stepSnapshot(leader demes.DeviceID, message *pb.Message, c Checks) bool {
+	r, meta := m.replica, message.GetSnapshot().GetMetadata()
+	isInstalled := meta.GetIndex() == r.view.commit && m.hasEntry(meta.GetIndex(), meta.GetTerm())
+	if isInstalled || meta.GetIndex() <= 1 || !c.HasSettled(message.GetSnapshot().GetData()) {
+		return false
+	}
+	if c.IsTakeover(m.peers.devices(meta.GetConfState().GetVoters())) || m.admit(raftID(leader), message) != nil {
+		return false
+	}
+	if meta.GetIndex() <= r.view.commit {
+		r.clearLog()
+	}
+	m.resign()
+	m.step(raftID(leader), message)
+	if !m.planted.Has(planted.Gullible) {
+		r.skipUpTo = r.view.commit
+	}
+	return true
+}
+
+// stepAppend applies a result of the leader's Append, and reports whether anything has changed. It changes nothing
+// if the log has all the entries, or lacks the one before them. Nor does it before the snapshot that goes with it:
+// Raft's changes are safe only if a voter has committed the one before.
+func (m *Mail) stepAppend(leader demes.DeviceID, message *pb.Message, c Checks) bool {
+	if message.GetCommit() > m.replica.view.commit {
 		return false
 	}
 	// RawNode ignores an append that begins before its commit index, so the known entries are cut off.
@@ -51,13 +102,28 @@ func (m *Mail) StepAppend(leader demes.DeviceID, raw []byte) bool {
 		last := message.Entries[known-1]
 		message.Index, message.LogTerm, message.Entries = new(last.GetIndex()), new(last.GetTerm()), message.Entries[known:]
 	}
-	return m.hasEntry(message.GetIndex(), message.GetLogTerm()) && m.follow(leader, message)
+	fits := m.hasEntry(message.GetIndex(), message.GetLogTerm())
+	return fits && !m.hasTakeover(message, c) && m.follow(leader, message)
 }
 
-// decodeFrom decodes a leader's message. ok is false unless it has the given type and the leader's term.
-func (m *Mail) decodeFrom(leader demes.DeviceID, raw []byte, kind pb.MessageType) (message *pb.Message, ok bool) {
+// hasTakeover reports whether an append changes the configuration so that one person decides alone.
+func (m *Mail) hasTakeover(message *pb.Message, c Checks) bool {
+	return slices.ContainsFunc(message.GetEntries(), func(e *pb.Entry) bool {
+		if e.GetType() != pb.EntryConfChangeV2 {
+			return false
+		}
+		voters, _ := decodeChange(e.GetData()) // the guard refuses a malformed one
+		return c.IsTakeover(m.peers.devices(voters))
+	})
+}
+
+// decodeFrom decodes a leader's message. It returns nil unless that has the given type and the leader's term.
+func (m *Mail) decodeFrom(leader demes.DeviceID, raw []byte, kind pb.MessageType) *pb.Message {
 	message, err := decodeMessage(raw)
-	return message, err == nil && message.GetType() == kind && message.GetTerm() == m.states[raftID(leader)].GetTerm()
+	if err != nil || message.GetType() != kind || message.GetTerm() != m.states[raftID(leader)].GetTerm() {
+		return nil
+	}
+	return message
 }
 
 // hasEntry reports whether the log has an entry of the given term at index.

@@ -58,24 +58,13 @@ func (m *Mail) acknowledged(id uint64) uint64 {
 	return s.GetLastIndex()
 }
 
-// hasLostEntries reports whether a voter has entries of this leader that the leader lacks. Its disk is then an old
-// copy.
-func (m *Mail) hasLostEntries() bool {
-	for id := range m.states {
-		if m.acknowledged(id) > m.replica.log.last() {
-			return true
-		}
-	}
-	return false
-}
-
 // commit commits the entries that a quorum has acknowledged, and reports whether there were any. Only the leader
 // may call it.
 func (m *Mail) commit() bool {
 	commit := m.replica.view.commit
 	for _, voter := range m.replica.voterIDs() {
 		index := min(m.acknowledged(voter), m.replica.log.last())
-		if index > commit && m.replica.majority(func(id uint64) bool { return m.acknowledged(id) >= index }) {
+		if index > commit && m.isQuorum(func(id uint64) bool { return m.acknowledged(id) >= index }) {
 			commit = index
 		}
 	}

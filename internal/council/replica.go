@@ -19,8 +19,8 @@ type replica struct {
 	// council holds the Raft ids of the voters that the settled log names. It can be newer than the configuration in
 	// this device's Raft log.
 	council []uint64
-	// endorsed holds the Raft ids for which devices of the council have voted by mail; see mayVote.
-	endorsed []uint64
+	// skipUpTo is the index up to which committed entries are not passed on; see Mail.stepSnapshot.
+	skipUpTo uint64
 	// changed is called after each call to RawNode, with the view before it.
 	changed func(before view)
 
@@ -81,6 +81,18 @@ func (r *replica) raftConfig() *raft.Config {
 	}
 }
 
+// clearLog empties the log in memory, and keeps term and vote. The caller must step a snapshot before the next Ready,
+// which then replaces the log on the disk.
+func (r *replica) clearLog() {
+	_ = r.do(func() (err error) { // the same configuration has been accepted before
+		hard := &pb.HardState{Term: r.log.hard.Term, Vote: r.log.hard.Vote, Commit: new(uint64(1))}
+		r.log.restore(&pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: hard.Commit, Term: hard.Commit, ConfState: r.log.conf}})
+		r.log.hard = hard
+		r.node, err = raft.NewRawNode(r.raftConfig())
+		return err
+	})
+}
+
 func (r *replica) activate()               { r.active = true }
 func (r *replica) freeze()                 { r.frozen = true }
 func (r *replica) setCouncil(ids []uint64) { r.council = ids }
@@ -136,16 +148,16 @@ func (r *replica) hasVote(id uint64) bool {
 }
 
 // mayVote reports whether id is a voter according to either the local Raft configuration or the chat's committed
-// state. A new voter has no configuration yet, so it learns of an outgoing voter from the others' votes. That one may
-// have the only log that can win.
-func (r *replica) mayVote(id uint64) bool {
-	isEndorsed := id != r.self && !r.hasVote(r.self) && slices.Contains(r.endorsed, id)
-	return r.hasVote(id) || slices.Contains(r.council, id) || isEndorsed
-}
+// state.
+func (r *replica) mayVote(id uint64) bool { return r.hasVote(id) || slices.Contains(r.council, id) }
+
+// hasConfiguration reports whether this device has caught up with the record that gave it a vote. Until then, its
+// configuration is that of the line's beginning.
+func (r *replica) hasConfiguration() bool { return r.log.applied >= r.from }
 
 // mayLead reports whether this device may campaign for leader, which requires it to be a voter. A device that once
 // lost its Raft state must also have caught up to the log index Config.From.
-func (r *replica) mayLead() bool { return r.hasVote(r.self) && r.log.applied >= r.from }
+func (r *replica) mayLead() bool { return r.hasVote(r.self) && r.hasConfiguration() }
 
 // isSoleVoter reports whether this device is the only voter and may campaign.
 func (r *replica) isSoleVoter() bool {
@@ -156,17 +168,21 @@ func (r *replica) isSoleVoter() bool {
 // majority of each configuration.
 func (r *replica) majority(yes func(id uint64) bool) bool {
 	for _, side := range [][]uint64{r.log.conf.Voters, r.log.conf.VotersOutgoing} {
-		n := 0
-		for _, id := range side {
-			if yes(id) {
-				n++
-			}
-		}
-		if len(side) > 0 && n <= len(side)/2 {
+		if len(side) > 0 && !isMajorityOf(side, yes) {
 			return false
 		}
 	}
 	return true
+}
+
+func isMajorityOf(voters []uint64, yes func(id uint64) bool) bool {
+	n := 0
+	for _, id := range voters {
+		if yes(id) {
+			n++
+		}
+	}
+	return n > len(voters)/2
 }
 
 // expectsLog reports whether this device is named as a voter, and so should receive the log from the leader
@@ -256,7 +272,7 @@ func (r *replica) apply(out *Ready, committed []*pb.Entry) {
 			if r.applyChange(e.GetData()) {
 				r.unsavedConfig = true
 			}
-		case len(e.GetData()) > 0:
+		case len(e.GetData()) > 0 && e.GetIndex() > r.skipUpTo:
 			out.Committed = append(out.Committed, fromRaft(e))
 		}
 	}

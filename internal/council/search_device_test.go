@@ -56,26 +56,32 @@ type profile struct {
 	knowsChange bool   // that the scope's change of the voters is due
 	term        uint64 // as in saved
 	led         uint64 // a bit for each term that it has led
+
+	acks      [maxDevices]signature // the newest of each device; only in a scope with proofs
+	votedTerm uint64                // its term when it last rolled back
+	signedLie bool                  // it has signed a record of the liar before that settled here
 }
 
 func (p profile) key() string {
 	key := fmt.Sprintf("%d %t %d %s", p.named.Index, p.knowsChange, p.led, keyOf(p.settled))
+	key += fmt.Sprintf("%d %t %s", p.votedTerm, p.signedLie, keyOfAcks(p.acks))
 	if s := p.saved; s != nil {
 		key += fmt.Sprintf("|%d %d %d %s|%s|%s|%s", s.Applied, s.Compacted.Index, s.Compacted.Term, s.Hard, s.Config, s.Mail, keyOf(s.Entries))
 	}
 	return key
 }
 
-// letter is a device's newest letter. It has the whole settled log, which its readers believe.
+// letter is a device's newest letter. It has the whole settled log.
 type letter struct {
 	state            ref
 	snapshot, append []byte
 	settled          []Entry
+	acks             [maxDevices]signature
 	knowsChange      bool
 }
 
 func (l letter) key() string {
-	return fmt.Sprintf("%d %t %s|%s|%s", l.state, l.knowsChange, l.snapshot, l.append, keyOf(l.settled))
+	return fmt.Sprintf("%d %t %s|%s|%s", l.state, l.knowsChange, l.snapshot, l.append, keyOf(l.settled)) + keyOfAcks(l.acks)
 }
 
 // visitor is a running device, and its group's Agenda.
@@ -100,7 +106,8 @@ func (v *visitor) isEligible(d demes.DeviceID) bool { return d[0] != v.scope.rem
 func (v *visitor) settle(entries []Entry) {
 	for _, e := range entries {
 		names, isRecord := strings.CutPrefix(string(e.Data), recordMark)
-		isKnown := len(v.settled) > 0 && e.Index <= v.settled[len(v.settled)-1].Index
+		last := lastOf(v.settled)
+		isKnown := e.Index <= last.Index && e.Term <= last.Term
 		if isKnown || isRecord && !v.isMember(names[0]) {
 			continue
 		}
@@ -118,7 +125,7 @@ func (v *visitor) open() {
 	}
 	cfg := Config{
 		Self: deviceNamed(v.name), First: deviceNamed(v.scope.founder()), From: v.named.Index, FromTerm: v.named.Term,
-		Rand: func() uint64 { return 1 }, Planted: v.scope.bugs,
+		Rand: func() uint64 { return 1 }, Planted: v.scope.bugs, VotedTerm: v.votedTerm, AcceptsEntry: v.acceptsEntry,
 	}
 	group, err := New(cfg, v.saved)
 	if err != nil {
@@ -158,20 +165,18 @@ const maxMoves = 100
 
 // decide makes all moves that the other devices' states allow.
 func (v *visitor) decide(states [maxDevices]*wire.VoterState) {
-	posted := func(d demes.DeviceID) *wire.VoterState {
-		if !v.isMember(d[0]) {
-			return nil
+	posted := func(yield func(demes.DeviceID, *wire.VoterState) bool) {
+		for i, name := range []byte(v.scope.devices) {
+			if v.isMember(name) && !yield(deviceNamed(name), proto.CloneOf(states[i])) {
+				return
+			}
 		}
-		return proto.CloneOf(states[d[0]-'A'])
 	}
 	for range maxMoves {
 		v.host() // an only voter needs no mail
 		v.group.Mail().Observe(posted, v.isEligible)
-		outcome := v.group.Mail().Decide(v)
-		if outcome == OldCopy {
-			panic("an honest leader takes itself for an old copy")
-		}
-		if outcome != Changed {
+		v.signLog()
+		if v.group.Mail().Decide(v) != Changed {
 			return
 		}
 		v.persist()
@@ -201,9 +206,11 @@ func (v *visitor) host() {
 	}
 }
 
-func (v *visitor) Council() []demes.DeviceID {
+func (v *visitor) Council() []demes.DeviceID { return v.councilAfter(v.settled) }
+
+func (v *visitor) councilAfter(log []Entry) []demes.DeviceID {
 	council, removed := v.scope.voters, ""
-	for _, e := range v.settled {
+	for _, e := range log {
 		if string(e.Data) == removalEntry {
 			removed = string(v.scope.removes)
 		}
@@ -214,11 +221,20 @@ func (v *visitor) Council() []demes.DeviceID {
 	return devicesNamed(council)
 }
 
+func (v *visitor) Settled() (host demes.DeviceID, term, slot uint64) {
+	for _, e := range v.settled {
+		if names, isRecord := strings.CutPrefix(string(e.Data), recordMark); isRecord {
+			host, term = deviceNamed(names[0]), e.Term
+		}
+	}
+	return host, term, lastOf(v.settled).Index
+}
+
 func (v *visitor) PassesVote() bool { return false }
 
 func (v *visitor) Follow(leader demes.DeviceID, _ uint64) bool {
 	l, mail := v.box[leader[0]-'A'], v.group.Mail()
-	return mail.StepSnapshot(leader, l.snapshot, func([]byte) bool { return true }) || mail.StepAppend(leader, l.append)
+	return v.signOrder(leader, l) || mail.StepLetter(leader, l.snapshot, l.append, v)
 }
 
 func (v *visitor) MayCampaign() bool { return true }
@@ -244,7 +260,7 @@ func (v *visitor) RecordEntry(voters []demes.DeviceID) []byte {
 
 func (v *visitor) NextEntries(int) (entries [][]byte) {
 	add := func(data string) {
-		if !contains(v.saved.Entries, data) && !contains(v.settled, data) {
+		if !contains(v.prospect(), data) {
 			entries = append(entries, []byte(data))
 		}
 	}

@@ -96,6 +96,7 @@ func (m *meeting) deliver(from, to *visitor, message *wire.Raft) {
 	}
 	_ = to.group.Step(at(m.now), deviceNamed(from.name), message) // the guard may refuse it
 	to.persist()
+	from.sendAcks(to)
 	to.host()
 	var end [maxDevices]ref
 	for _, v := range m.all {

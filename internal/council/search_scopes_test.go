@@ -1,7 +1,6 @@
 package council
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/demes-chat/demes/internal/longtest"
@@ -15,10 +14,16 @@ var (
 	threeMeet  = scope{devices: "ABC", voters: "ABC", ahead: "A", meetings: meetingsOfThree, terms: 2, faults: 1}
 	threeToOne = scope{devices: "ABC", voters: "ABC", removes: 'C', becomes: []string{"A", "B"}, meetings: meetingsOfThree, terms: 1, faults: 1}
 
-	fourReplace = scope{devices: "ABCD", voters: "ABC", becomes: []string{"ABD"}, meetings: meetingsOfFour, terms: 2, faults: 1, depth: 7}
+	fourReplace = scope{devices: "ABCD", voters: "ABC", becomes: []string{"ABD"}, meetings: meetingsOfFour, terms: 2, faults: 1, depth: 8}
 	fourByMail  = scope{devices: "ABCD", voters: "ABC", first: 'C', becomes: []string{"ABD"}, terms: 2, depth: 14}
 	fourRemove  = scope{devices: "ABCD", voters: "ABC", removes: 'C', becomes: []string{"ABD"}, meetings: meetingsOfFour, terms: 2, faults: 1, depth: 8}
-	fiveToThree = scope{devices: "ABCDE", voters: "ABCDE", ahead: "ACDE", becomes: []string{"ABC"}, meetings: []string{"ADEbc"}, terms: 2, faults: 1, depth: 5}
+	fiveToThree = scope{devices: "ABCDE", voters: "ABCDE", ahead: "ACDE", becomes: []string{"ABC"}, meetings: []string{"ADEbc"}, terms: 2, faults: 1, depth: 6}
+	founderGoes = scope{devices: "ABCD", voters: "ABC", first: 'C', becomes: []string{"ABD"}, meetings: meetingsOfFour, terms: 2, faults: 1, depth: 6}
+
+	threeProve = scope{devices: "ABC", voters: "ABC", proofs: true, meetings: []string{"AB"}, terms: 1, faults: 1}
+	threeLie   = scope{devices: "ABC", voters: "ABC", proofs: true, liar: 'C', terms: 2, faults: 2}
+	fourProve  = scope{devices: "ABCD", voters: "ABC", proofs: true, becomes: []string{"ABD"}, meetings: meetingsOfFour, terms: 2, faults: 1, depth: 5}
+	fiveLie    = scope{devices: "ABCDE", voters: "ABCDE", proofs: true, liar: 'E', terms: 2, faults: 2, depth: 4}
 )
 
 // safeTo returns the scope with a greater depth, and without the check of progress.
@@ -45,33 +50,14 @@ func TestSearchOfOneTerm(t *testing.T) {
 
 func TestSearchOfThreeDevices(t *testing.T) {
 	longtest.Only(t)
-	searchAll(t, map[string]scope{"visits": threeVisit, "meetings": threeMeet, "removal": threeToOne})
+	searchAll(t, map[string]scope{"visits": threeVisit, "meetings": threeMeet, "removal": threeToOne, "proofs": threeProve, "liar": threeLie})
 }
 
 func TestSearchOfLargerCouncils(t *testing.T) {
 	longtest.Only(t)
 	searchAll(t, map[string]scope{
 		"replacement": fourReplace, "replacement by mail": fourByMail, "removal": fourRemove, "shrinking": fiveToThree,
+		"replacement of the founder": founderGoes, "proofs": fourProve, "liar": fiveLie,
 		"safety of a replacement": fourReplace.safeTo(11), "safety of shrinking": fiveToThree.safeTo(7),
 	})
-}
-
-// These are known faults. A voter has missed the end of its replacement, and campaigns. Some voters ignore it, and
-// others wait or vote for it. Voters would have to hear every member, which is unsafe while an order settles on its
-// leader's word.
-func TestSearchFindsTheOpenStalls(t *testing.T) {
-	longtest.Only(t)
-	four, founderGoes := fourReplace, fourReplace
-	four.meetings = []string{"ACD"}
-	founderGoes.first = 'C'
-	for path, s := range map[string]scope{
-		"start, A, C, A wants the change, ABD meet until point 18":             founderGoes,
-		"start, A, B, A wants the change, ACD meet until point 20, C, B, D, C": four,
-		"start, A, C, B, A wants the change, ADEbc meet until point 42, D":     fiveToThree,
-	} {
-		s.depth++
-		if found := explore(s); !strings.HasPrefix(found.fault, stall) || found.path != path {
-			t.Errorf("want a stall after: %s\ngot %v", path, found)
-		}
-	}
 }

@@ -24,9 +24,11 @@ type scope struct {
 	becomes         []string // once the change is due, a leader wants the first of these councils that has it
 	removes         byte     // the device whose removal is that change; 0: none
 	meetings        []string // the first guest campaigns; one in lower case misses the election
+	proofs          bool     // readers check the proofs of orders; otherwise they believe them, which leaves far fewer states
+	liar            byte     // the last device, if it posts only lies; 0: all are honest
 
 	terms      uint64 // how many can begin
-	faults     uint8  // how many expiries, unposted visits and meetings there can be, together
+	faults     uint8  // how many expiries, unposted visits, meetings and lies there can be, together
 	depth      int    // the longest path; 0: no limit
 	safetyOnly bool   // progress is not checked
 	bugs       planted.Bugs
@@ -171,7 +173,7 @@ func (s *search) start() situation {
 // steps yields what can happen next, and where that leads. The caller must not stop early.
 func (s *search) steps(here situation) iter.Seq2[string, situation] {
 	return func(yield func(string, situation) bool) {
-		for i := range s.devices {
+		for i := range s.honest() {
 			name, there := s.devices[i:i+1], s.visit(here, i, false)
 			yield(name, there)
 			if here.faults > 0 {
@@ -189,6 +191,11 @@ func (s *search) steps(here situation) iter.Seq2[string, situation] {
 		}
 		here.faults--
 		yield("expiry", situation{profiles: here.profiles, heard: here.heard, faults: here.faults})
+		for name, l := range s.lies(here) {
+			there := here
+			there.box[s.liar-'A'] = s.letters.intern(l.key(), l)
+			yield(name, there)
+		}
 		for _, guests := range s.meetings {
 			for point, end := range s.meet(guests, here.profiles) {
 				there := here
@@ -226,9 +233,9 @@ func (s *search) runVisit(in visitInput) visitOutput {
 		if v.isMember(sender) {
 			v.box[i], heard[i] = s.letters.all[in.box[i]], s.states.all[in.heard[i]]
 			v.knowsChange = v.knowsChange || v.box[i].knowsChange
-			v.settle(v.box[i].settled)
 		}
 	}
+	v.readOrders()
 	if !v.isMember(v.name) {
 		return visitOutput{profile: s.profiles.intern(v.key(), v.profile)}
 	}
@@ -239,8 +246,10 @@ func (s *search) runVisit(in visitInput) visitOutput {
 		state = v.group.Mail().WaitingState()
 	}
 	if state.Role == wire.VoterState_LEADER {
-		l.snapshot, l.append = v.group.Mail().Snapshot(nil), v.group.Mail().Append(0)
+		l.snapshot, l.append = v.group.Mail().Snapshot([]byte(keyOf(v.settled))), v.group.Mail().Append(0)
 	}
+	v.keepAcks()
+	l.acks = v.acks
 	l.state, l.settled = s.states.intern(string(wire.Marshal(state)), state), v.settled
 	return visitOutput{s.profiles.intern(v.key(), v.profile), s.letters.intern(l.key(), l)}
 }
@@ -250,6 +259,8 @@ const (
 	twoOrders  = "two orders"
 	twoLeaders = "two leaders of one term"
 	stall      = "a stall"
+	unsigned   = "an entry without a majority"
+	takeover   = "a takeover"
 )
 
 // check returns a fault of a situation, or "", and the situation in which it shows.
@@ -257,11 +268,14 @@ func (s *search) check(at situation) (fault string, end situation) {
 	if fault := s.checkSafety(at); fault != "" || s.safetyOnly {
 		return fault, at
 	}
-	mayBeLost := s.devices
+	mayBeLost := "-" + s.devices
 	if s.removes != 0 && s.profiles.all[at.profiles[0]].knowsChange { // the removed device is the one loss that a council survives
-		mayBeLost = string(s.removes)
+		mayBeLost = "-" + string(s.removes)
 	}
-	for _, lost := range "-" + mayBeLost {
+	if s.liar != 0 {
+		mayBeLost = string(s.liar)
+	}
+	for _, lost := range mayBeLost {
 		end, settles := s.takeTurns(at, lost)
 		fault := s.checkSafety(end)
 		if !settles {
@@ -275,13 +289,13 @@ func (s *search) check(at situation) (fault string, end situation) {
 }
 
 func (s *search) checkSafety(at situation) (fault string) {
-	same := func(a, b Entry) bool {
-		return a.Index == b.Index && a.Term == b.Term && string(a.Data) == string(b.Data)
+	if s.liar != 0 { // it can cause two orders, which takeTurns has to heal
+		return s.checkLiar(at)
 	}
 	for i := range s.devices {
 		for j := range i {
 			a, b := &s.profiles.all[at.profiles[i]], &s.profiles.all[at.profiles[j]]
-			if n := min(len(a.settled), len(b.settled)); !slices.EqualFunc(a.settled[:n], b.settled[:n], same) {
+			if sharedLength(a.settled, b.settled) < min(len(a.settled), len(b.settled)) {
 				return twoOrders
 			}
 			if a.led&b.led != 0 {
@@ -296,6 +310,7 @@ func (s *search) checkSafety(at situation) (fault string) {
 const maxTurns = 20
 
 // takeTurns has all devices but the lost one visit in turns, and reports whether a new entry settles.
+// With proofs, it has to settle on all of them, in one order.
 func (s *search) takeTurns(at situation, lost rune) (end situation, settles bool) {
 	for range maxTurns {
 		for i, name := range s.devices {
@@ -303,7 +318,7 @@ func (s *search) takeTurns(at situation, lost rune) (end situation, settles bool
 				continue
 			}
 			at = s.visit(at, i, true)
-			if contains(s.profiles.all[at.profiles[i]].settled, probeEntry) {
+			if contains(s.profiles.all[at.profiles[i]].settled, probeEntry) && (!s.proofs || s.allAgree(at, i, lost)) {
 				return at, true
 			}
 		}
@@ -314,7 +329,7 @@ func (s *search) takeTurns(at situation, lost rune) (end situation, settles bool
 func (s *search) describe(at situation) (text string) {
 	for i, name := range []byte(s.devices) {
 		v := &visitor{profile: s.profiles.all[at.profiles[i]], scope: s.scope, name: name}
-		text += fmt.Sprintf("%c: council %s", name, namesOf(v.Council()))
+		text += fmt.Sprintf("%c: council %s, %d settled", name, namesOf(v.Council()), len(v.settled))
 		v.open()
 		if g := v.group; g != nil {
 			own, posted := g.Mail().State(), s.states.all[s.letters.all[at.box[i]].state]

@@ -50,6 +50,16 @@ func (g *Group) ActingVoters() (out []demes.DeviceID) {
 // IsVoter reports whether this device is a voter in the applied configuration.
 func (g *Group) IsVoter() bool { return g.replica.hasVote(g.replica.self) }
 
+// HasConfiguration reports whether this device has caught up with the record that gave it a vote. Until then, Voters
+// are those of the line's beginning.
+func (g *Group) HasConfiguration() bool { return g.replica.hasConfiguration() }
+
+// IsSeated reports whether this device votes, and Raft has finished the change to the council that the log names.
+func (g *Group) IsSeated() bool {
+	r := g.replica
+	return r.mayLead() && r.councilsAgree() && len(r.log.conf.GetVotersOutgoing()) == 0
+}
+
 // IsMajority reports whether the predicate yes holds for a quorum of the voters. During a joint change, that needs
 // a majority of each configuration.
 func (g *Group) IsMajority(yes func(demes.DeviceID) bool) bool {

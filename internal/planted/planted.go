@@ -72,8 +72,18 @@ const (
 	Discreet                           // M3: letters carry no revocations
 )
 
-// The bugs of elections by mail. The search in package council tries them.
+// The bugs of the council by mail. The search in package council tries them.
 const (
-	LateNominee = Discreet + 1 + iota // S7: a device accepts a nomination for a term whose entries it has
-	Doubting                          // L8: a voter follows only a leader for which it has voted
+	Doubting   = Discreet + 1 + iota // L8: a voter follows only a leader for which it has voted
+	Choosy                           // L8: a voter hears only those whom it knows as voters
+	Modest                           // L8: a voter whose log is ahead of the candidate's does not campaign
+	Stubborn                         // L8: a candidate does not campaign again after a split vote
+	Uninformed                       // L8: a voter ignores the terms and steps that only others have read
+	Aloof                            // L8: a voter ignores its nomination by an earlier release
+	Clinging                         // L8: a leader keeps a term in which a liar has settled entries
+	Torn                             // L8: a voter does not campaign when two claim to lead its term
+	Unbending                        // L8: a voter keeps a commit of a liar that its leader's log contradicts
+	Gullible                         // B7: an entry settles on its sender's word
+	Meek                             // B7: a voter signs a takeover
+	Proud                            // B1: a device keeps its order although another outranks it
 )

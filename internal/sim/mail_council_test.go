@@ -113,7 +113,7 @@ func TestAMajorityDecidesByMail(t *testing.T) {
 	}
 }
 
-func TestAVoterWhoseLogIsBehindNominatesAnother(t *testing.T) {
+func TestAVoterWhoseLogIsBehindWaitsForAnother(t *testing.T) {
 	w, r := withMailbox(t, 1, 3, lan.Planted)
 	ann, behind := w.Nodes[0], slices.DeleteFunc(others(w, w.Host()), func(n *Node) bool { return n == w.Nodes[0] })[0]
 	behind.Crash()
@@ -122,8 +122,8 @@ func TestAVoterWhoseLogIsBehindNominatesAnother(t *testing.T) {
 	allGo(t, w)
 	p := &parted{World: w, t: t, relay: r, founder: ann}
 	p.visit(ann, func() { ann.setRole(behind, demes.RoleAdmin) })
-	if visits := p.turns(hasRole(behind, demes.RoleAdmin), behind, ann); visits > 2 {
-		t.Errorf("it took %d more visits each, want at most 2", visits)
+	if visits := p.turns(hasRole(behind, demes.RoleAdmin), behind, ann); visits > 3 {
+		t.Errorf("it took %d more visits each, want at most 3", visits)
 	}
 	p.converge(p.Nodes...)
 }
@@ -164,8 +164,8 @@ func TestACandidateDoesNotRelyOnTheVoteOfWhoIsBeingRemoved(t *testing.T) {
 	p.visit(ann, func() { removes(t, ann, cy) })
 	p.visit(cy)
 	isRemoved := func(n *Node) bool { return n.chat.Facts().State().Members[cy.ID] == nil }
-	if visits := p.turns(isRemoved, bo, ann); visits > 2 {
-		t.Errorf("it took %d more visits each, want at most 2", visits)
+	if visits := p.turns(isRemoved, bo, ann); visits > 3 {
+		t.Errorf("it took %d more visits each, want at most 3", visits)
 	}
 }
 
@@ -302,7 +302,10 @@ func TestTextsSettleByMailAndThenNothingIsPosted(t *testing.T) {
 		p.visit(n, func() { _ = n.Say("hello") })
 	}
 	for _, n := range slices.Repeat(p.Nodes, 3) {
-		p.visit(n)
+		p.visit(n, func() { // without a power cut, after which a device repeats its last letter
+			p.Run(7_000)
+			_ = n.synced.sync(len(n.synced.relaxed))
+		})
 	}
 	before := len(p.relay.letters)
 	for _, n := range p.Nodes {

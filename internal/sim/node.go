@@ -183,6 +183,9 @@ func (n *Node) turn() {
 		n.world.check.fail("%s: %v", n.Name, out.Err)
 		return
 	}
+	if n.world.onNotices != nil {
+		n.world.onNotices(n, out.Notices)
+	}
 	if asked := n.chat.Hosting().SurveyCount(); asked != n.surveys {
 		n.surveys = asked
 		n.survey()

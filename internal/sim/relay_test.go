@@ -24,7 +24,8 @@ type relay struct {
 	known   map[*Node]map[demes.Hash]bool // the secrets that each device has ever had
 	unused  map[*Node]bool                // whose users have not agreed
 
-	unreadable *Node // whose letters it takes, and loses
+	lies       []*wire.LetterBody // that the devices of their authors do not get
+	unreadable *Node              // whose letters it takes, and loses
 }
 
 type stored struct {
@@ -142,7 +143,8 @@ func (r *relay) fetch(n *Node, rd *reader) {
 				break
 			}
 			for _, l := range r.letters[rd.cursors[b.ID]["relay"]:] {
-				isKept := l.raw != nil && n.clock().Wall-l.at < 14*day
+				isOwnLie := l.from == n && slices.Contains(r.lies, l.body)
+				isKept := l.raw != nil && !isOwnLie && n.clock().Wall-l.at < 14*day
 				if isKept && slices.Contains(b.Personal, l.secret) {
 					personal = append(personal, l.raw)
 				}

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// alwaysOnSeeds are regression seeds whose worlds need a mailbox that stays on.
+// alwaysOnSeeds are regression seeds whose worlds need a mailbox that stays on, and no liar.
 var alwaysOnSeeds = []uint64{
 	1310198, 1410020, 1500116, 1500386, 1520012, 1570154, 1600166, 1610216, 6000020, 6000116, 6000332, 7200062,
 	7300634,

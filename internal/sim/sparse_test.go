@@ -73,6 +73,7 @@ func playSparse(seed uint64, bugs Net, trace *strings.Builder, seen map[string]i
 	end := (2 + r.Int64N(3)) * day
 	errand, errandAt := r.IntN(4), r.Int64N(end/2)
 	s.off = drawOffPeriod(seed, end)
+	liar := s.drawMailLiar()
 	for (s.at < end || s.off.isUnderWay()) && s.Err() == nil {
 		if err := s.comeOrGo(); err != nil {
 			return err
@@ -83,6 +84,7 @@ func playSparse(seed uint64, bugs Net, trace *strings.Builder, seen map[string]i
 			errandAt = end + day
 		}
 		s.switchMailbox()
+		s.lieByMail(liar)
 		s.needOrder()
 		s.act()
 	}

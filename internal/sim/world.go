@@ -47,8 +47,9 @@ type World struct {
 	watch     func(from *Node, f session.Outgoing)      // sees every frame that is sent; nil: nobody
 	tamper    func(from *Node, f session.Outgoing) bool // changes frames of liars; nil: nobody lies
 	onDurable func(n *Node, b *journal.Batch)           // sees every batch that became durable; nil: nobody
-	opening   func(n *Node)                             // sees every node that starts; nil: nobody
-	idle      func(n *Node)                             // sees every node that has stored everything, and has nothing to do; nil: nobody
+	onNotices func(*Node, []session.Notice)
+	opening   func(n *Node) // sees every node that starts; nil: nobody
+	idle      func(n *Node) // sees every node that has stored everything, and has nothing to do; nil: nobody
 	// welcoming alters the base that a joiner is given; nil: nobody does.
 	welcoming  func(b *wire.Base)
 	meters     meters                  // measure the links as real nodes do; nil: delays are known at once

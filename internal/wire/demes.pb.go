@@ -295,7 +295,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109, 0}
+	return file_demes_proto_rawDescGZIP(), []int{111, 0}
 }
 
 type Slip_Farewell int32
@@ -344,7 +344,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128, 0}
+	return file_demes_proto_rawDescGZIP(), []int{130, 0}
 }
 
 type VoterState_Role int32
@@ -353,7 +353,7 @@ const (
 	VoterState_FOLLOWER  VoterState_Role = 0
 	VoterState_CANDIDATE VoterState_Role = 1 // it has begun this term by mail
 	VoterState_LEADER    VoterState_Role = 2 // and has won it
-	VoterState_NOMINATOR VoterState_Role = 3 // it has begun this term by mail with a vote for another device
+	VoterState_NOMINATOR VoterState_Role = 3 // an earlier release has begun this term with a vote for another device
 )
 
 // Enum value maps for VoterState_Role.
@@ -396,7 +396,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133, 0}
+	return file_demes_proto_rawDescGZIP(), []int{135, 0}
 }
 
 type JoinAnswer_State int32
@@ -454,7 +454,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149, 0}
+	return file_demes_proto_rawDescGZIP(), []int{151, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -504,7 +504,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153, 0}
+	return file_demes_proto_rawDescGZIP(), []int{155, 0}
 }
 
 type Sleep_Minder int32
@@ -553,7 +553,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154, 0}
+	return file_demes_proto_rawDescGZIP(), []int{156, 0}
 }
 
 // Why there are no notes, or not all.
@@ -618,7 +618,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165, 0}
+	return file_demes_proto_rawDescGZIP(), []int{167, 0}
 }
 
 type Event struct {
@@ -1379,6 +1379,7 @@ type HostRecord struct {
 	Council       [][]byte               `protobuf:"bytes,1,rep,name=council,proto3" json:"council,omitempty"`                             // devices
 	Cause         HostRecord_Cause       `protobuf:"varint,2,opt,name=cause,proto3,enum=demes.v1.HostRecord_Cause" json:"cause,omitempty"` // in the first record of a term
 	WallMs        int64                  `protobuf:"varint,3,opt,name=wall_ms,json=wallMs,proto3" json:"wall_ms,omitempty"`                // with cause: the author's clock, since log time may stand still at a takeover
+	Author        []byte                 `protobuf:"bytes,4,opt,name=author,proto3" json:"author,omitempty"`                               // the signer, whom the entry hash does not cover otherwise; empty: an earlier release
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1432,6 +1433,13 @@ func (x *HostRecord) GetWallMs() int64 {
 		return x.WallMs
 	}
 	return 0
+}
+
+func (x *HostRecord) GetAuthor() []byte {
+	if x != nil {
+		return x.Author
+	}
+	return nil
 }
 
 // PlanRecord sets the succession, best first.
@@ -5802,6 +5810,7 @@ type Base struct {
 	Board         []*Retitled            `protobuf:"bytes,500,rep,name=board,proto3" json:"board,omitempty"`         // the changes of the board that are in force, without pins
 	Mailboxes     []*Mailbox             `protobuf:"bytes,501,rep,name=mailboxes,proto3" json:"mailboxes,omitempty"` // the box that is in force at the state, and later ones
 	Prologue      *PrologueGrants        `protobuf:"bytes,900,opt,name=prologue,proto3" json:"prologue,omitempty"`
+	Signers       *Signers               `protobuf:"bytes,10,opt,name=signers,proto3" json:"signers,omitempty"` // absent: the sender does not know them
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5916,6 +5925,13 @@ func (x *Base) GetMailboxes() []*Mailbox {
 func (x *Base) GetPrologue() *PrologueGrants {
 	if x != nil {
 		return x.Prologue
+	}
+	return nil
+}
+
+func (x *Base) GetSigners() *Signers {
+	if x != nil {
+		return x.Signers
 	}
 	return nil
 }
@@ -7679,6 +7695,7 @@ type SignedHead struct {
 	Body          []byte                 `protobuf:"bytes,1,opt,name=body,proto3" json:"body,omitempty"` // HeadBody
 	Device        []byte                 `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`
 	Signature     []byte                 `protobuf:"bytes,3,opt,name=signature,proto3" json:"signature,omitempty"`
+	Acks          []*SignedHead          `protobuf:"bytes,4,rep,name=acks,proto3" json:"acks,omitempty"` // the proof: what other voters have signed of the log up to that head
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7734,10 +7751,20 @@ func (x *SignedHead) GetSignature() []byte {
 	return nil
 }
 
+func (x *SignedHead) GetAcks() []*SignedHead {
+	if x != nil {
+		return x.Acks
+	}
+	return nil
+}
+
 type HeadBody struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
 	Head          *Head                  `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"`
+	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`           // of the signer's leader; 0: in a Status, or from an earlier release
+	Unsettled     uint64                 `protobuf:"varint,4,opt,name=unsettled,proto3" json:"unsettled,omitempty"` // how many entries up to head the signer has not settled yet
+	Seated        bool                   `protobuf:"varint,5,opt,name=seated,proto3" json:"seated,omitempty"`       // the signer's Raft configuration is the settled council
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7786,6 +7813,133 @@ func (x *HeadBody) GetHead() *Head {
 	return nil
 }
 
+func (x *HeadBody) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *HeadBody) GetUnsettled() uint64 {
+	if x != nil {
+		return x.Unsettled
+	}
+	return 0
+}
+
+func (x *HeadBody) GetSeated() bool {
+	if x != nil {
+		return x.Seated
+	}
+	return false
+}
+
+// ProofLetter is the part of a letter about proofs (spec/log.md#proofs). Earlier releases have none.
+type ProofLetter struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Acks          []*SignedHead          `protobuf:"bytes,1,rep,name=acks,proto3" json:"acks,omitempty"`         // the sender's own
+	Unproven      *Head                  `protobuf:"bytes,2,opt,name=unproven,proto3" json:"unproven,omitempty"` // asks the voters to sign this head
+	Samples       []*Head                `protobuf:"bytes,3,rep,name=samples,proto3" json:"samples,omitempty"`   // earlier heads of the sender, while a member has another order
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ProofLetter) Reset() {
+	*x = ProofLetter{}
+	mi := &file_demes_proto_msgTypes[84]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ProofLetter) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ProofLetter) ProtoMessage() {}
+
+func (x *ProofLetter) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[84]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
+func (*ProofLetter) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{84}
+}
+
+func (x *ProofLetter) GetAcks() []*SignedHead {
+	if x != nil {
+		return x.Acks
+	}
+	return nil
+}
+
+func (x *ProofLetter) GetUnproven() *Head {
+	if x != nil {
+		return x.Unproven
+	}
+	return nil
+}
+
+func (x *ProofLetter) GetSamples() []*Head {
+	if x != nil {
+		return x.Samples
+	}
+	return nil
+}
+
+// Signers tells a guest which members sign no acks.
+type Signers struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Except        [][]byte               `protobuf:"bytes,1,rep,name=except,proto3" json:"except,omitempty"` // devices
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Signers) Reset() {
+	*x = Signers{}
+	mi := &file_demes_proto_msgTypes[85]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Signers) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Signers) ProtoMessage() {}
+
+func (x *Signers) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[85]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Signers.ProtoReflect.Descriptor instead.
+func (*Signers) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{85}
+}
+
+func (x *Signers) GetExcept() [][]byte {
+	if x != nil {
+		return x.Except
+	}
+	return nil
+}
+
 // ContinueAsk asks a member that has settled more, or that has the keys, to continue
 // the chat without the devices that are gone.
 type ContinueAsk struct {
@@ -7796,7 +7950,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7808,7 +7962,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7821,7 +7975,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -7834,7 +7988,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7846,7 +8000,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7859,7 +8013,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -7879,7 +8033,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7891,7 +8045,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7904,7 +8058,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -7932,7 +8086,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7944,7 +8098,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7957,7 +8111,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -7985,7 +8139,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7997,7 +8151,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8010,7 +8164,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -8040,7 +8194,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8052,7 +8206,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8065,7 +8219,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -8109,7 +8263,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8121,7 +8275,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8134,7 +8288,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -8184,7 +8338,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8196,7 +8350,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8209,7 +8363,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -8245,7 +8399,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8257,7 +8411,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8270,7 +8424,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -8296,7 +8450,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8308,7 +8462,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8321,7 +8475,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -8342,7 +8496,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8354,7 +8508,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8367,7 +8521,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -8394,7 +8548,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8406,7 +8560,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8419,7 +8573,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -8497,7 +8651,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8509,7 +8663,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8522,7 +8676,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -8630,7 +8784,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8642,7 +8796,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8655,7 +8809,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Have) GetHead() *Head {
@@ -8756,7 +8910,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8768,7 +8922,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8781,7 +8935,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -8829,7 +8983,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8841,7 +8995,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8854,7 +9008,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -8876,7 +9030,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8888,7 +9042,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8901,7 +9055,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -8935,7 +9089,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8947,7 +9101,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8960,7 +9114,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -8981,7 +9135,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8993,7 +9147,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9006,7 +9160,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -9041,7 +9195,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9053,7 +9207,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9066,7 +9220,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -9095,7 +9249,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9107,7 +9261,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9120,7 +9274,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -9155,7 +9309,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9167,7 +9321,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9180,7 +9334,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -9205,7 +9359,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9217,7 +9371,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9230,7 +9384,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -9298,7 +9452,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9310,7 +9464,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9323,7 +9477,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -9389,7 +9543,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9401,7 +9555,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9414,7 +9568,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -9457,7 +9611,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9469,7 +9623,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9482,7 +9636,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -9519,7 +9673,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9531,7 +9685,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9544,7 +9698,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -9586,7 +9740,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9598,7 +9752,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9611,7 +9765,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -9642,7 +9796,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9654,7 +9808,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9667,7 +9821,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -9716,7 +9870,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9728,7 +9882,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9741,7 +9895,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -9769,7 +9923,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9781,7 +9935,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9794,7 +9948,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -9831,7 +9985,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9843,7 +9997,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9856,7 +10010,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -9941,7 +10095,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9953,7 +10107,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9966,7 +10120,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -9999,7 +10153,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10011,7 +10165,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10024,7 +10178,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -10039,7 +10193,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10051,7 +10205,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10064,7 +10218,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -10101,7 +10255,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10113,7 +10267,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10126,7 +10280,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -10172,7 +10326,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10184,7 +10338,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10197,7 +10351,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -10211,7 +10365,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10223,7 +10377,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10236,7 +10390,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -10264,7 +10418,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10276,7 +10430,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10289,7 +10443,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -10316,7 +10470,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10328,7 +10482,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10341,7 +10495,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -10368,7 +10522,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10380,7 +10534,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10393,7 +10547,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -10464,7 +10618,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10476,7 +10630,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10489,7 +10643,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -10546,13 +10700,14 @@ type LetterBody struct {
 	Wakes            bool                   `protobuf:"varint,29,opt,name=wakes,proto3" json:"wakes,omitempty"`                                              // the sender sends pushes; only said in a chat with a browser
 	Lapsed           [][]byte               `protobuf:"bytes,30,rep,name=lapsed,proto3" json:"lapsed,omitempty"`                                             // SHA-256 of each subscription that its push service has ended
 	Reopens          bool                   `protobuf:"varint,31,opt,name=reopens,proto3" json:"reopens,omitempty"`                                          // the mailbox is off, and the sender has a pending amend that turns it on
+	Proof            *ProofLetter           `protobuf:"bytes,32,opt,name=proof,proto3" json:"proof,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10564,7 +10719,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10577,7 +10732,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -10797,6 +10952,13 @@ func (x *LetterBody) GetReopens() bool {
 	return false
 }
 
+func (x *LetterBody) GetProof() *ProofLetter {
+	if x != nil {
+		return x.Proof
+	}
+	return nil
+}
+
 // A join request that a member has seen before its invite expired.
 type Acceptance struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -10808,7 +10970,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10820,7 +10982,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10833,7 +10995,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -10870,7 +11032,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10882,7 +11044,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10895,7 +11057,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -11026,7 +11188,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11038,7 +11200,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11051,7 +11213,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -11093,7 +11255,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11105,7 +11267,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11118,7 +11280,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -11149,7 +11311,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11161,7 +11323,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11174,7 +11336,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -11219,14 +11381,14 @@ type CouncilLetter struct {
 	// The rest is only from a leader. The two Raft messages name no receiver.
 	Snapshot      []byte   `protobuf:"bytes,2,opt,name=snapshot,proto3" json:"snapshot,omitempty"` // a MsgSnap at its applied index, whose data is its settled head
 	Append        []byte   `protobuf:"bytes,3,opt,name=append,proto3" json:"append,omitempty"`     // a MsgApp
-	Settled       *Settled `protobuf:"bytes,4,opt,name=settled,proto3" json:"settled,omitempty"`   // from and entries: settled entries that no signed head covers
+	Settled       *Settled `protobuf:"bytes,4,opt,name=settled,proto3" json:"settled,omitempty"`   // from, entries and signed: settled entries that no order covers
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11238,7 +11400,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11251,7 +11413,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -11303,7 +11465,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11315,7 +11477,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11328,7 +11490,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -11419,7 +11581,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11431,7 +11593,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11444,7 +11606,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -11472,7 +11634,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11484,7 +11646,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11497,7 +11659,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -11531,7 +11693,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11543,7 +11705,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11556,7 +11718,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -11628,7 +11790,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11640,7 +11802,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11653,7 +11815,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -11699,7 +11861,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11711,7 +11873,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11724,7 +11886,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -11780,7 +11942,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11792,7 +11954,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11805,7 +11967,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -11836,7 +11998,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11848,7 +12010,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11861,7 +12023,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -11912,7 +12074,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11924,7 +12086,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11937,7 +12099,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -11991,7 +12153,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12003,7 +12165,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12016,7 +12178,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -12075,7 +12237,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12087,7 +12249,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12100,7 +12262,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -12166,7 +12328,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12178,7 +12340,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12191,7 +12353,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -12295,7 +12457,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12307,7 +12469,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12320,7 +12482,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Card) GetChat() []byte {
@@ -12433,7 +12595,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12445,7 +12607,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12458,7 +12620,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -12496,7 +12658,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12508,7 +12670,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12521,7 +12683,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -12579,7 +12741,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12591,7 +12753,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12604,7 +12766,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -12650,7 +12812,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12662,7 +12824,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12675,7 +12837,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -12783,7 +12945,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12795,7 +12957,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12808,7 +12970,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -12862,7 +13024,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12874,7 +13036,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12887,7 +13049,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -12962,7 +13124,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12974,7 +13136,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12987,7 +13149,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -13064,7 +13226,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13076,7 +13238,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13089,7 +13251,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -13171,7 +13333,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13183,7 +13345,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13196,7 +13358,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -13308,7 +13470,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13320,7 +13482,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13333,7 +13495,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -13410,7 +13572,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13422,7 +13584,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13435,7 +13597,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -13462,7 +13624,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13474,7 +13636,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13487,7 +13649,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -13515,7 +13677,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13527,7 +13689,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13540,7 +13702,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -13570,7 +13732,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13582,7 +13744,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13595,7 +13757,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -13637,7 +13799,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13649,7 +13811,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13662,7 +13824,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -13691,7 +13853,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13703,7 +13865,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13716,7 +13878,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -13752,7 +13914,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13764,7 +13926,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13777,7 +13939,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -13816,7 +13978,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13828,7 +13990,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13841,7 +14003,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -13905,7 +14067,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13917,7 +14079,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13930,7 +14092,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -13960,7 +14122,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13972,7 +14134,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13985,7 +14147,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -14034,7 +14196,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14046,7 +14208,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14059,7 +14221,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -14094,7 +14256,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14106,7 +14268,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14119,7 +14281,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -14147,7 +14309,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14159,7 +14321,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14172,7 +14334,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -14192,7 +14354,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14204,7 +14366,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14217,7 +14379,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -14245,7 +14407,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14257,7 +14419,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14270,7 +14432,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -14300,7 +14462,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14312,7 +14474,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14325,7 +14487,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -14379,7 +14541,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14391,7 +14553,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14404,7 +14566,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Link) GetChat() []byte {
@@ -14469,7 +14631,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14481,7 +14643,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14494,7 +14656,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -14589,12 +14751,13 @@ const file_demes_proto_rawDesc = "" +
 	"\x04host\x18\x04 \x01(\v2\x14.demes.v1.HostRecordH\x00R\x04host\x12*\n" +
 	"\x04plan\x18\x05 \x01(\v2\x14.demes.v1.PlanRecordH\x00R\x04plan\x12-\n" +
 	"\x05rules\x18\x06 \x01(\v2\x15.demes.v1.RulesRecordH\x00R\x05rulesB\x06\n" +
-	"\x04kind\"\xda\x01\n" +
+	"\x04kind\"\xf2\x01\n" +
 	"\n" +
 	"HostRecord\x12\x18\n" +
 	"\acouncil\x18\x01 \x03(\fR\acouncil\x120\n" +
 	"\x05cause\x18\x02 \x01(\x0e2\x1a.demes.v1.HostRecord.CauseR\x05cause\x12\x17\n" +
-	"\awall_ms\x18\x03 \x01(\x03R\x06wallMs\"g\n" +
+	"\awall_ms\x18\x03 \x01(\x03R\x06wallMs\x12\x16\n" +
+	"\x06author\x18\x04 \x01(\fR\x06author\"g\n" +
 	"\x05Cause\x12\f\n" +
 	"\bUNSTATED\x10\x00\x12\b\n" +
 	"\x04LOST\x10\x01\x12\f\n" +
@@ -14951,7 +15114,7 @@ const file_demes_proto_rawDesc = "" +
 	"HistoryEnd\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1d\n" +
 	"\n" +
-	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xdd\x03\n" +
+	"state_hash\x18\x02 \x01(\fR\tstateHash\"\x8a\x04\n" +
 	"\x04Base\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.demes.v1.StateR\x05state\x12%\n" +
 	"\x05lines\x18\x02 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12%\n" +
@@ -14964,7 +15127,9 @@ const file_demes_proto_rawDesc = "" +
 	"\bremovals\x18\t \x03(\v2\x11.demes.v1.RemovalR\bremovals\x12)\n" +
 	"\x05board\x18\xf4\x03 \x03(\v2\x12.demes.v1.RetitledR\x05board\x120\n" +
 	"\tmailboxes\x18\xf5\x03 \x03(\v2\x11.demes.v1.MailboxR\tmailboxes\x125\n" +
-	"\bprologue\x18\x84\a \x01(\v2\x18.demes.v1.PrologueGrantsR\bprologue\"X\n" +
+	"\bprologue\x18\x84\a \x01(\v2\x18.demes.v1.PrologueGrantsR\bprologue\x12+\n" +
+	"\asigners\x18\n" +
+	" \x01(\v2\x11.demes.v1.SignersR\asigners\"X\n" +
 	"\x0ePrologueGrants\x12\x18\n" +
 	"\ainvites\x18\x01 \x03(\fR\ainvites\x12\x1a\n" +
 	"\baccounts\x18\x02 \x03(\fR\baccounts\x12\x10\n" +
@@ -15107,15 +15272,25 @@ const file_demes_proto_rawDesc = "" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\"F\n" +
 	"\x05Knock\x12#\n" +
 	"\x03ask\x18\x01 \x01(\v2\x11.demes.v1.JoinAskR\x03ask\x12\x18\n" +
-	"\aaddress\x18\x02 \x01(\tR\aaddress\"V\n" +
+	"\aaddress\x18\x02 \x01(\tR\aaddress\"\x80\x01\n" +
 	"\n" +
 	"SignedHead\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"B\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\x12(\n" +
+	"\x04acks\x18\x04 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\"\x8c\x01\n" +
 	"\bHeadBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
-	"\x04head\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\x04head\"\r\n" +
+	"\x04head\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x12\n" +
+	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x1c\n" +
+	"\tunsettled\x18\x04 \x01(\x04R\tunsettled\x12\x16\n" +
+	"\x06seated\x18\x05 \x01(\bR\x06seated\"\x8d\x01\n" +
+	"\vProofLetter\x12(\n" +
+	"\x04acks\x18\x01 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\x12*\n" +
+	"\bunproven\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\bunproven\x12(\n" +
+	"\asamples\x18\x03 \x03(\v2\x0e.demes.v1.HeadR\asamples\"!\n" +
+	"\aSigners\x12\x16\n" +
+	"\x06except\x18\x01 \x03(\fR\x06except\"\r\n" +
 	"\vContinueAsk\"\x1f\n" +
 	"\aKeysAsk\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\"?\n" +
@@ -15318,7 +15493,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x8c\b\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xb9\b\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -15356,7 +15531,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\x12\x14\n" +
 	"\x05wakes\x18\x1d \x01(\bR\x05wakes\x12\x16\n" +
 	"\x06lapsed\x18\x1e \x03(\fR\x06lapsed\x12\x18\n" +
-	"\areopens\x18\x1f \x01(\bR\areopens\"C\n" +
+	"\areopens\x18\x1f \x01(\bR\areopens\x12+\n" +
+	"\x05proof\x18  \x01(\v2\x15.demes.v1.ProofLetterR\x05proof\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
@@ -15729,7 +15905,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 11)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 174)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 176)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
@@ -15826,96 +16002,98 @@ var file_demes_proto_goTypes = []any{
 	(*Knock)(nil),             // 92: demes.v1.Knock
 	(*SignedHead)(nil),        // 93: demes.v1.SignedHead
 	(*HeadBody)(nil),          // 94: demes.v1.HeadBody
-	(*ContinueAsk)(nil),       // 95: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 96: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 97: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 98: demes.v1.Rejoin
-	(*Judge)(nil),             // 99: demes.v1.Judge
-	(*RevealAsk)(nil),         // 100: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 101: demes.v1.Revealed
-	(*Content)(nil),           // 102: demes.v1.Content
-	(*Raft)(nil),              // 103: demes.v1.Raft
-	(*Events)(nil),            // 104: demes.v1.Events
-	(*Appended)(nil),          // 105: demes.v1.Appended
-	(*Settled)(nil),           // 106: demes.v1.Settled
-	(*SettledEntry)(nil),      // 107: demes.v1.SettledEntry
-	(*Have)(nil),              // 108: demes.v1.Have
-	(*Power)(nil),             // 109: demes.v1.Power
-	(*PowerHeard)(nil),        // 110: demes.v1.PowerHeard
-	(*Version)(nil),           // 111: demes.v1.Version
-	(*Versions)(nil),          // 112: demes.v1.Versions
-	(*VersionKnown)(nil),      // 113: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 114: demes.v1.Fetch
-	(*Suspicion)(nil),         // 115: demes.v1.Suspicion
-	(*Latency)(nil),           // 116: demes.v1.Latency
-	(*Report)(nil),            // 117: demes.v1.Report
-	(*Status)(nil),            // 118: demes.v1.Status
-	(*StatusDelta)(nil),       // 119: demes.v1.StatusDelta
-	(*Cells)(nil),             // 120: demes.v1.Cells
-	(*Forward)(nil),           // 121: demes.v1.Forward
-	(*Forwarded)(nil),         // 122: demes.v1.Forwarded
-	(*Held)(nil),              // 123: demes.v1.Held
-	(*KnownMarks)(nil),        // 124: demes.v1.KnownMarks
-	(*Delivered)(nil),         // 125: demes.v1.Delivered
-	(*Marks)(nil),             // 126: demes.v1.Marks
-	(*Positions)(nil),         // 127: demes.v1.Positions
-	(*Goodbye)(nil),           // 128: demes.v1.Goodbye
-	(*Handover)(nil),          // 129: demes.v1.Handover
-	(*HandoverBody)(nil),      // 130: demes.v1.HandoverBody
-	(*Typing)(nil),            // 131: demes.v1.Typing
-	(*Hint)(nil),              // 132: demes.v1.Hint
-	(*Realtime)(nil),          // 133: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 134: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 135: demes.v1.Mailbox
-	(*Letter)(nil),            // 136: demes.v1.Letter
-	(*LetterBody)(nil),        // 137: demes.v1.LetterBody
-	(*Acceptance)(nil),        // 138: demes.v1.Acceptance
-	(*Slip)(nil),              // 139: demes.v1.Slip
-	(*Expulsion)(nil),         // 140: demes.v1.Expulsion
-	(*Subscription)(nil),      // 141: demes.v1.Subscription
-	(*Side)(nil),              // 142: demes.v1.Side
-	(*CouncilLetter)(nil),     // 143: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 144: demes.v1.VoterState
-	(*Dispatch)(nil),          // 145: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 146: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 147: demes.v1.FileLetter
-	(*FilePart)(nil),          // 148: demes.v1.FilePart
-	(*EnclosureAsk)(nil),      // 149: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),     // 150: demes.v1.HistoryCursor
-	(*Enclosure)(nil),         // 151: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 152: demes.v1.Enclosed
-	(*Beat)(nil),              // 153: demes.v1.Beat
-	(*Hosting)(nil),           // 154: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 155: demes.v1.JoinAsk
-	(*Card)(nil),              // 156: demes.v1.Card
-	(*Admission)(nil),         // 157: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 158: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 159: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 160: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 161: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 162: demes.v1.AddedChat
-	(*Contact)(nil),           // 163: demes.v1.Contact
-	(*Ways)(nil),              // 164: demes.v1.Ways
-	(*Sleep)(nil),             // 165: demes.v1.Sleep
-	(*FileAsk)(nil),           // 166: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 167: demes.v1.ListChanges
-	(*ListRow)(nil),           // 168: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 169: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 170: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 171: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 172: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 173: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 174: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 175: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 176: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 177: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 178: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 179: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 180: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 181: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 182: demes.v1.FileKnown
-	(*Link)(nil),              // 183: demes.v1.Link
-	(*DeviceLink)(nil),        // 184: demes.v1.DeviceLink
+	(*ProofLetter)(nil),       // 95: demes.v1.ProofLetter
+	(*Signers)(nil),           // 96: demes.v1.Signers
+	(*ContinueAsk)(nil),       // 97: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 98: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 99: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 100: demes.v1.Rejoin
+	(*Judge)(nil),             // 101: demes.v1.Judge
+	(*RevealAsk)(nil),         // 102: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 103: demes.v1.Revealed
+	(*Content)(nil),           // 104: demes.v1.Content
+	(*Raft)(nil),              // 105: demes.v1.Raft
+	(*Events)(nil),            // 106: demes.v1.Events
+	(*Appended)(nil),          // 107: demes.v1.Appended
+	(*Settled)(nil),           // 108: demes.v1.Settled
+	(*SettledEntry)(nil),      // 109: demes.v1.SettledEntry
+	(*Have)(nil),              // 110: demes.v1.Have
+	(*Power)(nil),             // 111: demes.v1.Power
+	(*PowerHeard)(nil),        // 112: demes.v1.PowerHeard
+	(*Version)(nil),           // 113: demes.v1.Version
+	(*Versions)(nil),          // 114: demes.v1.Versions
+	(*VersionKnown)(nil),      // 115: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 116: demes.v1.Fetch
+	(*Suspicion)(nil),         // 117: demes.v1.Suspicion
+	(*Latency)(nil),           // 118: demes.v1.Latency
+	(*Report)(nil),            // 119: demes.v1.Report
+	(*Status)(nil),            // 120: demes.v1.Status
+	(*StatusDelta)(nil),       // 121: demes.v1.StatusDelta
+	(*Cells)(nil),             // 122: demes.v1.Cells
+	(*Forward)(nil),           // 123: demes.v1.Forward
+	(*Forwarded)(nil),         // 124: demes.v1.Forwarded
+	(*Held)(nil),              // 125: demes.v1.Held
+	(*KnownMarks)(nil),        // 126: demes.v1.KnownMarks
+	(*Delivered)(nil),         // 127: demes.v1.Delivered
+	(*Marks)(nil),             // 128: demes.v1.Marks
+	(*Positions)(nil),         // 129: demes.v1.Positions
+	(*Goodbye)(nil),           // 130: demes.v1.Goodbye
+	(*Handover)(nil),          // 131: demes.v1.Handover
+	(*HandoverBody)(nil),      // 132: demes.v1.HandoverBody
+	(*Typing)(nil),            // 133: demes.v1.Typing
+	(*Hint)(nil),              // 134: demes.v1.Hint
+	(*Realtime)(nil),          // 135: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 136: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 137: demes.v1.Mailbox
+	(*Letter)(nil),            // 138: demes.v1.Letter
+	(*LetterBody)(nil),        // 139: demes.v1.LetterBody
+	(*Acceptance)(nil),        // 140: demes.v1.Acceptance
+	(*Slip)(nil),              // 141: demes.v1.Slip
+	(*Expulsion)(nil),         // 142: demes.v1.Expulsion
+	(*Subscription)(nil),      // 143: demes.v1.Subscription
+	(*Side)(nil),              // 144: demes.v1.Side
+	(*CouncilLetter)(nil),     // 145: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 146: demes.v1.VoterState
+	(*Dispatch)(nil),          // 147: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 148: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 149: demes.v1.FileLetter
+	(*FilePart)(nil),          // 150: demes.v1.FilePart
+	(*EnclosureAsk)(nil),      // 151: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),     // 152: demes.v1.HistoryCursor
+	(*Enclosure)(nil),         // 153: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 154: demes.v1.Enclosed
+	(*Beat)(nil),              // 155: demes.v1.Beat
+	(*Hosting)(nil),           // 156: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 157: demes.v1.JoinAsk
+	(*Card)(nil),              // 158: demes.v1.Card
+	(*Admission)(nil),         // 159: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 160: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 161: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 162: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 163: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 164: demes.v1.AddedChat
+	(*Contact)(nil),           // 165: demes.v1.Contact
+	(*Ways)(nil),              // 166: demes.v1.Ways
+	(*Sleep)(nil),             // 167: demes.v1.Sleep
+	(*FileAsk)(nil),           // 168: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 169: demes.v1.ListChanges
+	(*ListRow)(nil),           // 170: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 171: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 172: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 173: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 174: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 175: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 176: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 177: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 178: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 179: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 180: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 181: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 182: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 183: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 184: demes.v1.FileKnown
+	(*Link)(nil),              // 185: demes.v1.Link
+	(*DeviceLink)(nil),        // 186: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	13,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -15963,7 +16141,7 @@ var file_demes_proto_depIdxs = []int32{
 	54,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
 	61,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	62,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	135, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	137, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	15,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	11,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
 	19,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
@@ -15986,190 +16164,196 @@ var file_demes_proto_depIdxs = []int32{
 	68,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	11,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
 	82,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	157, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	159, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	35,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	82,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	135, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	137, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	78,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	81,  // 73: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	80,  // 74: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	15,  // 75: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	63,  // 76: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	81,  // 77: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	11,  // 78: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	11,  // 79: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	103, // 80: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	104, // 81: demes.v1.Frame.events:type_name -> demes.v1.Events
-	106, // 82: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	108, // 83: demes.v1.Frame.have:type_name -> demes.v1.Have
-	114, // 84: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	115, // 85: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	68,  // 86: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	95,  // 87: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	116, // 88: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	118, // 89: demes.v1.Frame.status:type_name -> demes.v1.Status
-	128, // 90: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	129, // 91: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	134, // 92: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	131, // 93: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	126, // 94: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	105, // 95: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	96,  // 96: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	97,  // 97: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	98,  // 98: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	99,  // 99: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	100, // 100: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	101, // 101: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	93,  // 102: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	92,  // 103: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	89,  // 104: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	90,  // 105: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	133, // 106: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	109, // 107: demes.v1.Frame.power:type_name -> demes.v1.Power
-	110, // 108: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	88,  // 109: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	85,  // 110: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	135, // 111: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	183, // 112: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	164, // 113: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	146, // 114: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	162, // 115: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	84,  // 116: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	121, // 117: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	122, // 118: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	132, // 119: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	17,  // 120: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 121: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	63,  // 122: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	3,   // 123: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	14,  // 124: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	13,  // 125: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	91,  // 126: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	11,  // 127: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	155, // 128: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	14,  // 129: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	63,  // 130: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	102, // 131: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	36,  // 132: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	129, // 133: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	11,  // 134: demes.v1.Events.events:type_name -> demes.v1.Event
-	13,  // 135: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	107, // 136: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	14,  // 137: demes.v1.Settled.head:type_name -> demes.v1.Head
-	93,  // 138: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	11,  // 139: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	19,  // 140: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	13,  // 141: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	14,  // 142: demes.v1.Have.head:type_name -> demes.v1.Head
-	13,  // 143: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	14,  // 144: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	111, // 145: demes.v1.Have.version:type_name -> demes.v1.Version
-	36,  // 146: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	109, // 147: demes.v1.Have.power:type_name -> demes.v1.Power
-	113, // 148: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	111, // 149: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	117, // 150: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	123, // 151: demes.v1.Status.held:type_name -> demes.v1.Held
-	117, // 152: demes.v1.Status.reports:type_name -> demes.v1.Report
-	93,  // 153: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	119, // 154: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	120, // 155: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	4,   // 156: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	127, // 157: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	123, // 158: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	125, // 159: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	127, // 160: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	14,  // 161: demes.v1.Marks.head:type_name -> demes.v1.Head
-	13,  // 162: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	127, // 163: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	127, // 164: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 165: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	63,  // 166: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	63,  // 167: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	108, // 168: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	11,  // 169: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	106, // 170: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	149, // 171: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	151, // 172: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	155, // 173: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	143, // 174: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	142, // 175: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	83,  // 176: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	127, // 177: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	16,  // 178: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	138, // 179: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	139, // 180: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	14,  // 181: demes.v1.Slip.head:type_name -> demes.v1.Head
-	151, // 182: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	135, // 183: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	140, // 184: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	5,   // 185: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	151, // 186: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	36,  // 187: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	68,  // 188: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	144, // 189: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	106, // 190: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	6,   // 191: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	83,  // 192: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	162, // 193: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	148, // 194: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	63,  // 195: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	150, // 196: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	89,  // 197: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	150, // 198: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	150, // 199: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	107, // 200: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	102, // 201: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	79,  // 202: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	90,  // 203: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	81,  // 204: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	154, // 205: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	14,  // 206: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	44,  // 207: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	159, // 208: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	183, // 209: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	162, // 210: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	162, // 211: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	156, // 212: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	16,  // 213: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	14,  // 214: demes.v1.Card.head:type_name -> demes.v1.Head
-	157, // 215: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	36,  // 216: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	7,   // 217: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	77,  // 218: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	163, // 219: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	161, // 220: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	156, // 221: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	15,  // 222: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	15,  // 223: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	162, // 224: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	163, // 225: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 226: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 227: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	171, // 228: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	179, // 229: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	172, // 230: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	175, // 231: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	167, // 232: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	167, // 233: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	168, // 234: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 235: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 236: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 237: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 238: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 239: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	178, // 240: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 241: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	177, // 242: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	180, // 243: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	182, // 244: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	163, // 245: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	163, // 246: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	247, // [247:247] is the sub-list for method output_type
-	247, // [247:247] is the sub-list for method input_type
-	247, // [247:247] is the sub-list for extension type_name
-	247, // [247:247] is the sub-list for extension extendee
-	0,   // [0:247] is the sub-list for field type_name
+	96,  // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	81,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	80,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	15,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	63,  // 77: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	81,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	11,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	11,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	105, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	106, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
+	108, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	110, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
+	116, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	117, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	68,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	97,  // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	118, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	120, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
+	130, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	131, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	136, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	133, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	128, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	107, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	98,  // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	99,  // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	100, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	101, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	102, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	103, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	93,  // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	92,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	89,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	90,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	135, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	111, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
+	112, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	88,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	85,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	137, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	185, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	166, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	148, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	164, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	84,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	123, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	124, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	134, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	17,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 122: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	63,  // 123: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	3,   // 124: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	14,  // 125: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	13,  // 126: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	91,  // 127: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	11,  // 128: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	157, // 129: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	93,  // 130: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	14,  // 131: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	93,  // 132: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	14,  // 133: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	14,  // 134: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	63,  // 135: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	104, // 136: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	36,  // 137: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	131, // 138: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	11,  // 139: demes.v1.Events.events:type_name -> demes.v1.Event
+	13,  // 140: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	109, // 141: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	14,  // 142: demes.v1.Settled.head:type_name -> demes.v1.Head
+	93,  // 143: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	11,  // 144: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	19,  // 145: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	13,  // 146: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	14,  // 147: demes.v1.Have.head:type_name -> demes.v1.Head
+	13,  // 148: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	14,  // 149: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	113, // 150: demes.v1.Have.version:type_name -> demes.v1.Version
+	36,  // 151: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	111, // 152: demes.v1.Have.power:type_name -> demes.v1.Power
+	115, // 153: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	113, // 154: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	119, // 155: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	125, // 156: demes.v1.Status.held:type_name -> demes.v1.Held
+	119, // 157: demes.v1.Status.reports:type_name -> demes.v1.Report
+	93,  // 158: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	121, // 159: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	122, // 160: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	4,   // 161: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	129, // 162: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	125, // 163: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	127, // 164: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	129, // 165: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	14,  // 166: demes.v1.Marks.head:type_name -> demes.v1.Head
+	13,  // 167: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	129, // 168: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	129, // 169: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 170: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	63,  // 171: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	63,  // 172: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	110, // 173: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	11,  // 174: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	108, // 175: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	151, // 176: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	153, // 177: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	157, // 178: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	145, // 179: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	144, // 180: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	83,  // 181: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	129, // 182: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	16,  // 183: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	140, // 184: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	141, // 185: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	95,  // 186: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	14,  // 187: demes.v1.Slip.head:type_name -> demes.v1.Head
+	153, // 188: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	137, // 189: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	142, // 190: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	5,   // 191: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	153, // 192: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	36,  // 193: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	68,  // 194: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	146, // 195: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	108, // 196: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	6,   // 197: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	83,  // 198: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	164, // 199: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	150, // 200: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	63,  // 201: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	152, // 202: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	89,  // 203: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	152, // 204: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	152, // 205: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	109, // 206: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	104, // 207: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	79,  // 208: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	90,  // 209: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	81,  // 210: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	156, // 211: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	14,  // 212: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	44,  // 213: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	161, // 214: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	185, // 215: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	164, // 216: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	164, // 217: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	158, // 218: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	16,  // 219: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	14,  // 220: demes.v1.Card.head:type_name -> demes.v1.Head
+	159, // 221: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	36,  // 222: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	7,   // 223: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	77,  // 224: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	165, // 225: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	163, // 226: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	158, // 227: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	15,  // 228: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	15,  // 229: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	164, // 230: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	165, // 231: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 232: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 233: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	173, // 234: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	181, // 235: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	174, // 236: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	177, // 237: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	169, // 238: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	169, // 239: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	170, // 240: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 241: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 242: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 243: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 244: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 245: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	180, // 246: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 247: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	179, // 248: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	182, // 249: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	184, // 250: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	165, // 251: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	165, // 252: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	253, // [253:253] is the sub-list for method output_type
+	253, // [253:253] is the sub-list for method input_type
+	253, // [253:253] is the sub-list for extension type_name
+	253, // [253:253] is the sub-list for extension extendee
+	0,   // [0:253] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -16267,12 +16451,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[96].OneofWrappers = []any{
+	file_demes_proto_msgTypes[98].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[128].OneofWrappers = []any{
+	file_demes_proto_msgTypes[130].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -16286,7 +16470,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      11,
-			NumMessages:   174,
+			NumMessages:   176,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

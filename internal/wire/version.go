@@ -26,6 +26,8 @@ const (
 	LargeChatRelease = 4
 	// MailVoteRelease is the first that votes by mail.
 	MailVoteRelease = 5
+	// ProofRelease is the first whose voters sign the log.
+	ProofRelease = 7
 )
 
 // ErrNewer means that something is genuine, and of a kind that only a newer release knows.

@@ -37,6 +37,7 @@ const (
 	LabelRemoval    Label = "DeMes 1 removal\x00"
 	LabelAdmission  Label = "DeMes 1 admission\x00"
 	LabelHead       Label = "DeMes 1 head\x00"
+	LabelAck        Label = "DeMes 1 ack\x00"
 	LabelConfirm    Label = "DeMes 1 confirm\x00"
 	LabelLeaf       Label = "DeMes 1 leaf\x00"
 	LabelRevocation Label = "DeMes 1 revocation\x00"

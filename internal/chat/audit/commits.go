@@ -6,7 +6,8 @@ import (
 )
 
 // AcceptsEntry reports whether this voter accepts the leader's log entry at index. Unlike in standard Raft, voters
-// vet entries: they reject a switch to an unknown protocol version, and an MLS commit that they cannot process.
+// vet entries: they reject a switch to an unknown protocol version, a takeover, and an MLS commit that they cannot
+// process.
 func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 	entry := &wire.Entry{}
 	if wire.Unmarshal(data, entry) != nil {
@@ -16,7 +17,7 @@ func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 		return index <= a.facts.State().Slot
 	}
 	if entry.GetEvent() == nil {
-		return true
+		return a.acceptsRecord(index, entry.GetRecord())
 	}
 	e := a.verifier.Known(entry.GetEvent())
 	if e == nil {
@@ -28,6 +29,16 @@ func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 	author := a.facts.State().Members[e.ID.Device]
 	// An honest leader checks MLS commits with the voters before it appends them.
 	return author == nil || e.ID.Seq <= author.LastSeq || a.Accepts(e, index == a.hosts.Raft().Group().Applied()+1)
+}
+
+// acceptsRecord reports whether this voter accepts a record at a Raft index. record may be nil.
+func (a *Audit) acceptsRecord(index uint64, record *wire.Record) bool {
+	state := a.facts.State()
+	term, voters := wire.HostRecordIn(record)
+	if isSettled := index <= state.Slot && term <= state.Term; isSettled {
+		return true
+	}
+	return !state.IsTakeover(voters) && !wire.IsResigned(record)
 }
 
 // Accepts reports whether this voter accepts event e into the Raft log. Unlike in standard Raft, voters do not

@@ -98,7 +98,8 @@ func (a *Audit) StepHead(from demes.DeviceID, m *wire.SignedHead) error {
 		a.recordLie(signer, m)
 		return nil
 	}
-	if signer == from {
+	isOlder := func(known signedHead) bool { return known.signer == signer && head.Index < known.head.Index }
+	if signer == from && !isOlder(a.signed) && !isOlder(a.newSigned) { // a proof follows its status
 		a.checkSigned()
 		a.newSigned = signed // it is compared once that index has settled locally
 	}
@@ -144,14 +145,6 @@ func (a *Audit) checkSigned() {
 // Signed returns the newest log head (index and hash) that the Raft leader has signed and that is known to match
 // the local log. It returns nil if there is none.
 func (a *Audit) Signed() *wire.SignedHead { return a.signed.raw }
-
-// NewestSigned returns the Raft leader's newest signed log head (index and hash) that matches the local log, or
-// nil. Leaders sign their heads so that members can prove equivocation.
-func (a *Audit) NewestSigned() *wire.SignedHead {
-	// A newer head may have been waiting for the local log to catch up.
-	a.checkSigned()
-	return a.signed.raw
-}
 
 // SaveSigned persists the latest log hash that the Raft leader has signed, so that this device can still prove
 // after a restart that its log is authentic. It does nothing unless this device is a keeper (storage-only peer).

@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/delta"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/council/centrality"
@@ -48,6 +49,7 @@ type Hosting struct {
 
 	outbox *outbox.Outbox
 	keys   *keys.Keys
+	proofs *proof.Proofs
 
 	links session.PerPeer[link]
 
@@ -99,9 +101,9 @@ type Hosting struct {
 // reports this device's progress and latencies to the leader.
 func New(
 	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, reads *session.Reads, out *session.Turn,
-	own *outbox.Outbox, keys *keys.Keys,
+	own *outbox.Outbox, keys *keys.Keys, proofs *proof.Proofs,
 ) *Hosting {
-	h := &Hosting{facts: facts, roster: roster, peers: peers, hosts: hosts, reads: reads, out: out, outbox: own, keys: keys, links: session.NewPerPeer[link](peers)}
+	h := &Hosting{facts: facts, roster: roster, peers: peers, hosts: hosts, reads: reads, out: out, outbox: own, keys: keys, proofs: proofs, links: session.NewPerPeer[link](peers)}
 	h.sequencer = &Sequencer{facts: h.facts, roster: h.roster, peers: h.peers, hosts: h.hosts, keys: h.keys, links: h.links, hosting: h}
 	h.voters = &Voters{facts: h.facts, peers: h.peers, hosts: h.hosts, links: h.links, hosting: h}
 	h.marks = &Marks{facts: h.facts, peers: h.peers, hosts: h.hosts, reads: h.reads, out: h.out, outbox: h.outbox, links: h.links, hosting: h}
@@ -146,7 +148,7 @@ func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
 	if opensTerm := h.term != h.hosts.HostTerm(); opensTerm {
 		cause = h.takeoverCause()
 	}
-	if !h.sequencer.proposeRecord(HostRecord(voters, cause, h.facts.Now())) {
+	if !h.sequencer.proposeRecord(HostRecord(h.facts.Self(), voters, cause, h.facts.Now())) {
 		return false
 	}
 	h.voters.announced, h.voters.announcedAt = voters, h.facts.Now().Mono
@@ -154,9 +156,9 @@ func (h *Hosting) proposeCouncil(voters []demes.DeviceID) bool {
 }
 
 // HostRecord sorts voters, and returns the body of the record with which a Raft leader names them as the council.
-func HostRecord(voters []demes.DeviceID, cause wire.HostRecord_Cause, now demes.Now) *wire.RecordBody {
+func HostRecord(author demes.DeviceID, voters []demes.DeviceID, cause wire.HostRecord_Cause, now demes.Now) *wire.RecordBody {
 	slices.SortFunc(voters, demes.DeviceID.Compare)
-	record := &wire.HostRecord{Cause: cause}
+	record := &wire.HostRecord{Author: author[:], Cause: cause}
 	if cause != wire.HostRecord_UNSTATED {
 		record.WallMs = now.Wall
 	}

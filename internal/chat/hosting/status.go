@@ -58,7 +58,7 @@ func (h *Hosting) BroadcastStatus() {
 	}
 	forSleepers := !h.statusSent
 	h.sleepChanged = false
-	h.statusSent = len(h.facts.State().Keepers) == 0 || h.facts.Log().Safe() == h.facts.State().Head // a keeper needs the last head, too
+	h.statusSent = !h.proofs.IsNeeded() || h.facts.Log().Safe() == h.facts.State().Head // a proof needs the last head, too
 	h.statusAt = h.facts.Now().Mono + h.facts.ScaledInterval(h.facts.Config().Timing.Status)
 	status := &wire.Status{Term: h.hosts.HostTerm(), Online: [][]byte{h.facts.RawSelf()}}
 	if (len(h.facts.State().Council) > 1 || len(h.facts.State().Keepers) > 0) && h.facts.Log().Safe().Line == h.facts.State().Head.Line {
@@ -104,6 +104,7 @@ func (h *Hosting) sendStatus(to demes.DeviceID, status *wire.Status) {
 	switch l := h.links.Of(to); {
 	case !h.facts.State().IsMember(to):
 		status = proto.CloneOf(status)
+		status.Head = h.proofs.ForKeeper(to, status.Head)
 		for _, one := range status.GetHeld() {
 			one.Read = 0
 		}
@@ -116,10 +117,9 @@ func (h *Hosting) sendStatus(to demes.DeviceID, status *wire.Status) {
 }
 
 // BroadcastFinalHead broadcasts the end of the log (head), signed by the Raft leader, before the leader
-// disconnects. The signature lets keepers (storage-only peers) prove the log's order to members who connect later.
+// disconnects. The signature lets the others prove the log's order to members who come later.
 func (h *Hosting) BroadcastFinalHead() {
-	// Nothing is sent if the chat has no keepers.
-	if len(h.facts.State().Keepers) > 0 {
+	if h.proofs.IsNeeded() {
 		h.statusSent, h.statusAt = false, 0
 		h.BroadcastStatus()
 	}

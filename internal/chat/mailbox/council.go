@@ -13,34 +13,16 @@ import (
 func (m *Mailbox) reviewCouncil() {
 	if m.read {
 		m.council.Review(m.WroteRecently, m.readers.isOnline)
-		m.vouchForOrder()
+		m.retryWaiting() // this device may have a new leader, whose order it signs
 	} else {
 		m.council.Pause()
 	}
 }
 
-// vouchForOrder has a voter post the order for a member that is stuck, even if another has just done so. The member may
-// not know the leader as a voter, and then accepts its order only from one that it knows.
-func (m *Mailbox) vouchForOrder() {
-	if m.hosts.Raft().Group() == nil {
-		return
-	}
-	for _, r := range m.stored.Recipients {
-		if !r.IsStuck {
-			continue
-		}
-		r.IsStuck, m.stored.changed = false, true
-		if r.Index == r.ResendFrom && r.Index < m.facts.State().Head.Index {
-			r.Answered = false
-			m.repostAfter(r.Index)
-		}
-	}
-}
-
-// scheduleCouncil schedules a letter while the other voters need this device's Raft state, and makes it due in time.
+// scheduleCouncil schedules a letter while the other voters need this device's state or ack, and makes it due.
 func (m *Mailbox) scheduleCouncil() {
 	s := &m.schedule
-	if s.due || !m.council.IsDue() {
+	if s.due || !m.council.IsDue() && !m.proofs.IsDue() {
 		s.councilAt = 0
 		return
 	}
@@ -63,12 +45,12 @@ func (m *Mailbox) scheduleCouncil() {
 // composeCouncil returns the council's part of the next letter.
 func (m *Mailbox) composeCouncil() *wire.CouncilLetter {
 	m.schedule.councilAt = 0
-	return m.council.Compose(m.unsignedEntries)
+	return m.council.Compose(m.unprovenEntries)
 }
 
-// unsignedEntries returns the settled entries that a voter lacks and no known signed head covers, up to about
-// maxLetterBytes. A host that is lost may not have signed its last entries.
-func (m *Mailbox) unsignedEntries() *wire.Settled {
+// unprovenEntries returns the settled entries that a voter lacks and no order covers, up to about
+// maxLetterBytes. A voter that is lost may not have signed its last entries.
+func (m *Mailbox) unprovenEntries() *wire.Settled {
 	state := m.facts.State()
 	from := state.Head.Index + 1
 	for _, d := range state.Council {
@@ -80,7 +62,9 @@ func (m *Mailbox) unsignedEntries() *wire.Settled {
 		from = max(from, m.stored.Signed.Index+1)
 	}
 	out, size := &wire.Settled{From: max(from, m.facts.Log().First())}, 0
+	end := state.Head
 	for entry := range m.entries(out.From, state.Head.Index) {
+		end.Index, end.Hash = entry.Index, entry.Hash
 		out.Entries = append(out.Entries, session.PutEntry(entry, false))
 		size += len(entry.Record)
 		if entry.Event != nil {
@@ -93,6 +77,7 @@ func (m *Mailbox) unsignedEntries() *wire.Settled {
 	if len(out.Entries) == 0 {
 		return nil
 	}
+	out.Signed = m.proofs.SignSettled(end, out.From)
 	return out
 }
 

@@ -41,6 +41,7 @@ type schedule struct {
 	scanAt int64  // when to scan for events that a member lacks
 	upTo   uint64 // the Lamport clock of the newest event whose delay has passed by then
 	seen   progress
+	proven uint64 // the index up to which the log was proven at the last review
 	own    uint64 // this device's last sequence number then
 
 	measured uint64 // its last sequence number when the backlog was last measured
@@ -208,7 +209,7 @@ func (m *Mailbox) needsReceipt() bool {
 	if len(facts.State().Members) == 1 || facts.FatalError() != nil {
 		return false
 	}
-	orderUnposted := m.stored.Order < facts.Log().Durable() && m.stored.Order+1 >= facts.Log().First()
+	orderUnposted := m.stored.Order < m.stored.provenIndex() && m.stored.Order+1 >= facts.Log().First()
 	isIdleHost := m.schedule.scanAt == 0 && m.isLastHost()
 	hasRecords := isIdleHost && orderUnposted && m.areRecordsNews()
 	neverPosted := m.stored.Last == 0

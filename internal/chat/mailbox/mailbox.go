@@ -39,7 +39,6 @@ import (
 	"fmt"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/keys"
@@ -49,6 +48,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailraft"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -84,7 +84,7 @@ type Mailbox struct {
 	membership  *membership.Membership
 	voting      *voting.Voting
 	recovery    *recovery.Recovery
-	audit       *audit.Audit
+	proofs      *proof.Proofs
 	replication *replication.Replication
 	council     *mailraft.Raft
 	stepEvents  func(from demes.DeviceID, m *wire.Events) error // handles events as if they had arrived in a frame
@@ -211,7 +211,7 @@ type Components struct {
 	Membership  *membership.Membership
 	Voting      *voting.Voting
 	Recovery    *recovery.Recovery
-	Audit       *audit.Audit
+	Proofs      *proof.Proofs
 	Replication *replication.Replication
 	Council     *mailraft.Raft
 	// StepEvents applies the events of a letter, as if its sender had sent them in a frame.
@@ -230,7 +230,7 @@ func New(
 		boxSent:  session.NewPerPeer[int64](peers),
 		localLog: localLog{facts}, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
 		outbox: c.Outbox, keys: c.Keys, contents: c.Contents, history: c.History, membership: c.Membership, voting: c.Voting,
-		audit: c.Audit, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents, updatePhase: c.UpdatePhase,
+		proofs: c.Proofs, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents, updatePhase: c.UpdatePhase,
 	}
 	m.initParts()
 	c.Contents.Metadata().OnMailboxChange(m.boxSettled)
@@ -265,6 +265,9 @@ func (m *Mailbox) announce() {
 
 // JoinBoxes returns the boxes in which this device looks for join requests.
 func (m *Mailbox) JoinBoxes() *joinbox.Boxes { return m.joinBoxes }
+
+// HasBoxes reports whether the chat has a mailbox, or has had one.
+func (m *Mailbox) HasBoxes() bool { return m.stored.hasAnyBox() }
 
 // IsEnabled returns what SetEnabled has set.
 func (m *Mailbox) IsEnabled() bool { return m.enabled }
@@ -423,6 +426,7 @@ func (m *Mailbox) Review() {
 		m.rejoins.stepKeyFrames()
 	}
 	m.reviewCouncil()
+	m.reviewProofs()
 	if m.read {
 		m.recordRead()
 		m.waking.Review()

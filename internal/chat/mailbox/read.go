@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -21,8 +22,9 @@ type inbox struct {
 	waiting []*letter // oldest first
 	size    int
 	triedAt progress
-	hosted  bool // a host was known then
-	moving  bool // this device was moving to another line then
+	proofs  proof.Version // then
+	hosted  bool          // a host was known then
+	moving  bool          // this device was moving to another line then
 
 	hasNewSides bool  // a member's report has changed since publishSides
 	sidesDay    int64 // the day for which the reports were published; 0: none are
@@ -45,6 +47,7 @@ type letter struct {
 	size     int
 	recorded bool // its sender was a member, and everything but its events and its order is processed
 
+	isDoubted bool   // its order did not fit or lacked a proof, and does not count as posted
 	nextEpoch uint64 // the first MLS epoch in which its dispatches were not tried yet
 
 	contents []*wire.Content // that its sender has enclosed unasked, until their events are accepted
@@ -100,14 +103,17 @@ func (m *Mailbox) Step(letters [][]byte) {
 }
 
 // retryWaiting retries the letters (mailbox messages) that could not be applied earlier, until they make no more
-// progress. It does nothing unless the log has changed, the chat has gained or lost its Raft leader, or a move has
-// begun or ended, since the last attempt.
+// progress. It does nothing unless the log or its proofs have changed, the chat has gained or lost its Raft leader, or
+// a move has begun or ended, since the last attempt.
 func (m *Mailbox) retryWaiting() {
 	_, hosted := m.hosts.CurrentHost()
 	in := &m.inbox
-	changed := func() bool { return in.triedAt != m.progress() || in.hosted != hosted || in.moving != m.facts.Moving() }
+	changed := func() bool {
+		hasNews := in.triedAt != m.progress() || in.proofs != m.proofs.Version()
+		return hasNews || in.hosted != hosted || in.moving != m.facts.Moving()
+	}
 	for len(in.waiting) > 0 && changed() && !m.facts.Gone() {
-		in.triedAt, in.hosted, in.moving = m.progress(), hosted, m.facts.Moving()
+		in.triedAt, in.proofs, in.hosted, in.moving = m.progress(), m.proofs.Version(), hosted, m.facts.Moving()
 		in.waiting = slices.DeleteFunc(in.waiting, func(l *letter) bool {
 			done := m.apply(l)
 			if done {
@@ -146,7 +152,6 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 	m.waking.Add(m.eventsToPush(l, fresh))
 	m.schedule.hasNewMessage = m.schedule.hasNewMessage || len(fresh) > 0
 	if l.Order != nil && m.applyOrder(l) {
-		m.storeSignedHead(l.Order.GetSigned())
 		l.Order = nil
 	}
 	m.openDispatches(l)
@@ -193,7 +198,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	r.Spares = l.GetSpares()
 	m.recordSide(l, r)
 	m.rejoins.recordKeyFrame(l)
-	index := m.sharedIndex(wire.GetHead(l.GetHave().GetHead()))
+	index := m.proofs.SharedWith(l.from, m.sharedIndex(wire.GetHead(l.GetHave().GetHead())))
 	r.holds, r.Pending = map[demes.DeviceID]uint64{}, map[demes.DeviceID]uint64{}
 	for _, raw := range l.GetHave().GetMarks() {
 		mark := wire.GetMark(raw)
@@ -206,6 +211,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	if l.GetNumber() == r.Number {
 		return
 	}
+	m.proofs.HandleLetter(l.from, l.LetterBody)
 	r.Number, r.Index, r.OwedSince, m.stored.changed = l.GetNumber(), max(r.Index, index), 0, true
 	r.Box, r.NamesBox = cmp.Or(l.GetBox(), r.Box), l.GetBox() != 0
 	r.Reopens = l.GetReopens()
@@ -221,8 +227,6 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	m.recordOnline(l.from)
 	r.Subscription, r.Wakes = m.waking.HandleLetter(l.from, l.LetterBody), l.GetWakes()
 	if id := l.GetResend(); id != 0 && id != r.Resend && !m.roster.IsOut(l.from) {
-		r.IsStuck = r.Answered && r.ResendFrom == index
-		r.ResendFrom = index
 		r.Resend, r.Answered, r.Index = id, false, index
 		m.repostFor(l.from, r)
 	} else if m.hasMissedOff(l.from, r) {
@@ -257,6 +261,10 @@ func (m *Mailbox) recordExpected(l *letter) {
 	if entries := l.GetOrder().GetEntries(); len(entries) > 0 && l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line {
 		in.order = max(in.order, l.GetOrder().GetFrom()+uint64(len(entries))-1)
 	}
+	isLeader := l.GetCouncil().GetState().GetRole() == wire.VoterState_LEADER
+	if head := l.GetHave().GetHead(); isLeader && head.GetLine() == m.facts.State().Head.Line {
+		in.order = max(in.order, head.GetIndex()) // a voter cannot follow without these entries
+	}
 }
 
 // hasGap reports whether this device may have missed data that was sent through the store-and-forward relays.
@@ -268,7 +276,8 @@ func (m *Mailbox) hasGap() bool {
 			return true
 		}
 	}
-	return in.mayHaveMissed || len(in.waiting) > 0 || in.order > state.Head.Index
+	lacksOrder := in.order > state.Head.Index || m.proofs.IsStalled()
+	return in.mayHaveMissed || len(in.waiting) > 0 || lacksOrder
 }
 
 // markPosted records that the relays hold the events and log entries of a letter (mailbox message), so that they
@@ -295,11 +304,7 @@ func (m *Mailbox) markPosted(l *wire.LetterBody, own bool) {
 		}
 		k.Posted[d], k.changed = s, true
 	}
-	order := l.GetOrder()
-	if n := uint64(len(order.GetEntries())); n > 0 && order.GetFrom() <= k.Order+1 && l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line {
-		k.Order = max(k.Order, order.GetFrom()+n-1)
-		k.Settled, k.changed = max(k.Settled, k.Order), true
-	}
+	m.markOrderPosted(l)
 	for _, r := range k.Recipients {
 		r.Answered = r.Answered || slices.Contains(l.GetResent(), r.Resend)
 	}

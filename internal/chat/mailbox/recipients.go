@@ -18,14 +18,12 @@ type recipient struct {
 	Number  uint64 // of its last letter; 0: none has arrived
 	WroteAt int64  // Unix ms of that letter, at most that of its arrival
 
-	Resend     uint64 // ID of its last resend request
-	Answered   bool   // a letter has answered that request
-	ResendFrom uint64 `json:",omitempty"` // its Index at that request
-	IsStuck    bool   `json:",omitempty"` // the answer to the request before has not advanced its log
-	Ask        []byte // its encoded EnclosureAsk that has no response yet
-	Rest       []byte `json:",omitempty"` // the same for the next part of its history
-	Parts      int    `json:",omitempty"` // how many this device has posted for it
-	OwnBefore  uint64 `json:",omitempty"` // this device's last settled event when it welcomed that one
+	Resend    uint64 // ID of its last resend request
+	Answered  bool   // a letter has answered that request
+	Ask       []byte // its encoded EnclosureAsk that has no response yet
+	Rest      []byte `json:",omitempty"` // the same for the next part of its history
+	Parts     int    `json:",omitempty"` // how many this device has posted for it
+	OwnBefore uint64 `json:",omitempty"` // this device's last settled event when it welcomed that one
 
 	Welcomed bool       `json:",omitempty"` // this device has let it in by mail
 	HeldOwn  demes.Mark `json:",omitzero"`  // the last event of this device that its last letter acknowledged

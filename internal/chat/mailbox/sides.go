@@ -82,20 +82,6 @@ func (m *Mailbox) currentSideNews() sideNews {
 	return news
 }
 
-// applyOrder applies the settled entries in a letter, as far as that is possible. It returns false if they have to
-// wait: for earlier entries, or for this device to enter their line.
-func (m *Mailbox) applyOrder(l *letter) (done bool) {
-	line, own := l.GetHave().GetHead().GetLine(), m.facts.State().Head.Line
-	if line == own || l.GetSide() == nil {
-		return m.replication.StepSigned(l.from, l.Order)
-	}
-	if m.facts.Moving() {
-		m.replication.StepUpToFork(l.from, l.Order)
-		return false
-	}
-	return m.roster.IsOut(l.from) || !m.isReported(line)
-}
-
 // isReported reports whether the newest letter of some member comes from a line.
 func (m *Mailbox) isReported(line uint64) bool {
 	for _, r := range m.stored.Recipients {

@@ -119,7 +119,7 @@ func (st *stragglers) queueSlips() {
 	if len(k.Untold) == 0 || !st.slips.isEmpty() || st.facts.Config().Planted.Has(planted.Untold) {
 		return
 	}
-	all := k.everybody()
+	all, newest := k.everybody(), k.newest()
 	for _, d := range demes.SortedDevices(k.Untold) {
 		r := all[d]
 		s := st.slipFor(d, r)
@@ -128,6 +128,9 @@ func (st *stragglers) queueSlips() {
 			continue
 		}
 		s.onPosted = func() {
+			if k.newest() != newest { // the slip is outdated already
+				return
+			}
 			delete(k.Untold, d)
 			r.ToldAt = st.wall()
 			r.owe(st.wall())

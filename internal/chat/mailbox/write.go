@@ -22,36 +22,6 @@ const (
 	minResendDelay = 60_000
 )
 
-// signedHead is a log head that a host has signed, and that matches the local log. The zero value means none.
-type signedHead struct {
-	Raw   []byte
-	Line  uint64
-	Index uint64
-}
-
-// storeSignedHead stores the Raft leader's signature of the log, if it is valid and the newest. Unlike in standard
-// Raft, the leader signs its log, so that any member can pass on verifiable entries through the relays.
-func (m *Mailbox) storeSignedHead(signed *wire.SignedHead) {
-	facts, k := m.facts, &m.stored
-	if signed == nil || bytes.Equal(wire.Marshal(signed), k.Signed.Raw) {
-		return
-	}
-	head, signer, err := wire.OpenHead(signed, facts.ChatID())
-	hash, here := facts.HashAt(head.Index)
-	matchesLog := err == nil && here && hash == head.Hash
-	isCurrent := head.Line == facts.State().Head.Line && signer == facts.State().Host
-	superseded := head.Line == k.Signed.Line && head.Index <= k.Signed.Index
-	if !matchesLog || !isCurrent || superseded {
-		return
-	}
-	k.Signed, k.changed = signedHead{wire.Marshal(signed), head.Line, head.Index}, true
-	for _, b := range k.Boxes {
-		if (b.Proof.Raw == nil || b.Proof.Line != head.Line) && b.Index <= head.Index {
-			b.Proof = k.Signed
-		}
-	}
-}
-
 // cutOrder describes an order in an old box that has not reached its signed head. Its readers can verify it, and so
 // learn of the next box, only with the rest.
 type cutOrder struct {
@@ -126,11 +96,7 @@ func (m *Mailbox) unpostedRange() parcel {
 // maxLetterBytes. It selects what some member lacks and the relays do not hold. The committed log must be durable.
 func (m *Mailbox) gather() parcel {
 	facts := m.facts
-	if head := facts.State().Head; !m.isLastHost() {
-		m.storeSignedHead(m.audit.NewestSigned())
-	} else if m.stored.Order < head.Index && (m.stored.Signed.Line != head.Line || m.stored.Signed.Index < head.Index) {
-		m.storeSignedHead(wire.SealHead(facts.Config().Key, facts.ChatID(), head))
-	}
+	m.storeProof()
 	p, size := m.nextRange(), 0
 	add := func(e *demes.Event, index uint64) {
 		needed := m.readers.isNeeded(e.ID, index) && (index == 0 || !wire.IsDropped(e)) // the order itself carries a dropped event
@@ -261,13 +227,13 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	body.Reopens = m.phase() == phaseReopening && len(m.choice.relays) > 0 && facts.Checked()
 	body.Accepted = m.joinBoxes.Accepted()
 	body.Lacks = m.reads.OwnLacks().Wire()
-	body.Council = m.composeCouncil()
+	body.Council, body.Proof = m.composeCouncil(), m.proofs.Compose()
 	m.waking.Compose(body)
 	for _, e := range m.copyCheck.proofs {
 		body.Events = append(body.Events, wire.PutEvent(e))
 	}
 	if signed := (&wire.SignedHead{}); len(p.order) > 0 && wire.Unmarshal(p.signed.Raw, signed) == nil {
-		body.Order = &wire.Settled{From: p.from, Entries: p.order, Signed: signed}
+		body.Order = &wire.Settled{From: p.from, Entries: p.order, Signed: m.proofs.Attach(signed, p.from)}
 	}
 	for _, d := range demes.SortedDevices(k.Recipients) {
 		if r := k.Recipients[d]; r.Resend != 0 && !r.Answered && earlier == nil {
@@ -340,6 +306,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	}
 	m.dispatches.Posted(l.dispatched)
 	m.council.Posted(l.body.GetCouncil())
+	m.proofs.Posted(l.body.GetProof())
 	m.recordWherePosted(l)
 	m.waking.Posted(l.body)
 	s.urgent, s.hasNewMessage = false, s.hasNewMessage && !bytes.Equal(s.lastHave, wire.Marshal(m.have()))

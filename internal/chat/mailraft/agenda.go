@@ -16,6 +16,11 @@ func (a agenda) Council() []demes.DeviceID { return a.raft.facts.State().Council
 
 func (a agenda) PassesVote() bool { return a.raft.facts.State().IsPassingVote() }
 
+func (a agenda) Settled() (host demes.DeviceID, term, slot uint64) {
+	state := a.raft.facts.State()
+	return state.Host, state.Term, state.Slot
+}
+
 func (a agenda) Follow(leader demes.DeviceID, term uint64) bool { return a.raft.follow(leader, term) }
 
 func (a agenda) MayCampaign() bool { return a.raft.waiting && !a.raft.delayCampaign() }
@@ -23,7 +28,23 @@ func (a agenda) MayCampaign() bool { return a.raft.waiting && !a.raft.delayCampa
 func (a agenda) WantedVoters() []demes.DeviceID { return a.raft.wantedVoters(a.isActive) }
 
 func (a agenda) RecordEntry(voters []demes.DeviceID) []byte {
-	return a.raft.hosting.Sequencer().RecordEntry(hosting.HostRecord(voters, wire.HostRecord_UNSTATED, a.raft.facts.Now()))
+	record := hosting.HostRecord(a.raft.facts.Self(), voters, wire.HostRecord_UNSTATED, a.raft.facts.Now())
+	return a.raft.hosting.Sequencer().RecordEntry(record)
 }
 
 func (a agenda) NextEntries(room int) [][]byte { return a.raft.nextEntries(room) }
+
+// checks implements council.Checks.
+type checks struct{ raft *Raft }
+
+func (c checks) HasSettled(snapshot []byte) bool {
+	raw, log := &wire.Head{}, c.raft.facts.Log()
+	if wire.Unmarshal(snapshot, raw) != nil || raw.GetIndex() > log.Durable() {
+		return false
+	}
+	return raw.GetIndex() < log.First() || c.raft.proofs.HasSettled(wire.GetHead(raw))
+}
+
+func (c checks) IsTakeover(voters []demes.DeviceID) bool {
+	return c.raft.facts.State().IsTakeover(voters)
+}

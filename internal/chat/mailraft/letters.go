@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -91,33 +92,22 @@ func (r *Raft) checkOwnState(posted *wire.VoterState) {
 func (r *Raft) follow(leader demes.DeviceID, term uint64) bool {
 	mail, state := r.mail(), r.facts.State()
 	commit := r.hosts.Raft().Group().Commit()
+	hasFollowed := mail.State().GetLastTerm() == term
 	r.inbox.remove(func(l leaderLetter) bool {
-		return l.GetState().GetTerm() < term || l.GetState().GetLastIndex() <= commit
+		return l.GetState().GetTerm() < term || hasFollowed && l.GetState().GetLastIndex() <= commit
 	})
 	for _, l := range r.inbox.letters {
 		if l.from != leader || l.GetState().GetLine() != state.Head.Line {
 			continue
 		}
-		if l.Settled != nil && r.replication.StepFromLeader(leader, l.Settled) {
+		if l.Settled != nil && r.replication.StepFromLeader(leader, l.Settled) == proof.Fits {
 			l.Settled = nil
 		}
-		if r.facts.Gone() || mail.StepSnapshot(leader, l.GetSnapshot(), r.hasSettled) {
-			return true
-		}
-		if mail.StepAppend(leader, l.GetAppend()) {
+		if r.facts.Gone() || mail.StepLetter(leader, l.GetSnapshot(), l.GetAppend(), checks{r}) {
 			return true
 		}
 	}
 	return false
-}
-
-// hasSettled reports whether the settled log on this device's disk contains the head that a snapshot names.
-func (r *Raft) hasSettled(snapshot []byte) bool {
-	raw := &wire.Head{}
-	if wire.Unmarshal(snapshot, raw) != nil {
-		return false
-	}
-	return raw.GetIndex() <= r.facts.Log().Durable()
 }
 
 // ownState returns what this device's next letter says of its vote.
@@ -180,17 +170,15 @@ func (r *Raft) CanWait() bool {
 }
 
 // Compose returns the council's part of the next letter. The caller must sync the disk before it posts the letter.
-// unsigned returns the settled entries that the other voters may lack and no signed head covers.
-func (r *Raft) Compose(unsigned func() *wire.Settled) *wire.CouncilLetter {
+// unproven returns the settled entries that the other voters may lack and no order covers.
+func (r *Raft) Compose(unproven func() *wire.Settled) *wire.CouncilLetter {
 	l := &wire.CouncilLetter{State: r.ownState()}
 	if l.State.GetRole() != wire.VoterState_LEADER {
 		return l
 	}
 	l.Snapshot = r.mail().Snapshot(wire.Marshal(wire.PutHead(r.facts.State().Head)))
 	l.Append = r.mail().Append(r.postedUpTo(l.State))
-	if l.Append != nil {
-		l.Settled = unsigned()
-	}
+	l.Settled = unproven()
 	return l
 }
 

@@ -23,6 +23,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
@@ -60,6 +61,7 @@ type Raft struct {
 	hosting     *hosting.Hosting
 	voting      *voting.Voting
 	replication *replication.Replication
+	proofs      *proof.Proofs
 
 	stored  storedState
 	changed bool // stored has changed since it was last persisted
@@ -94,8 +96,9 @@ type report struct {
 func New(
 	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, out *session.Turn,
 	k *keys.Keys, c *contents.Contents, members *membership.Membership, h *hosting.Hosting, v *voting.Voting, r *replication.Replication,
+	proofs *proof.Proofs,
 ) *Raft {
-	return &Raft{facts: facts, roster: roster, peers: peers, hosts: hosts, out: out, keys: k, contents: c, membership: members, hosting: h, voting: v, replication: r}
+	return &Raft{facts: facts, roster: roster, peers: peers, hosts: hosts, out: out, keys: k, contents: c, membership: members, hosting: h, voting: v, replication: r, proofs: proofs}
 }
 
 // Restore loads the persisted state after a restart.
@@ -143,12 +146,16 @@ func (r *Raft) isNeeded() bool {
 		return false // an election over links may be under way
 	}
 	_, hosted := r.hosts.CurrentHost()
-	return !hosted && !g.IsMajority(func(d demes.DeviceID) bool { return d == r.facts.Self() || r.peers.Attends(d) })
+	isLinked := func(d demes.DeviceID) bool { return d == r.facts.Self() || r.peers.Attends(d) }
+	return !hosted && (!g.HasConfiguration() || !g.IsMajority(isLinked))
 }
 
 // Pause stops waiting and campaigning until the next Review. Call it instead of Review while the mailbox cannot be
 // used.
-func (r *Raft) Pause() { r.waiting, r.reviewAt = false, 0 }
+func (r *Raft) Pause() {
+	r.waiting, r.reviewAt = false, 0
+	r.proofs.SetLeader(demes.DeviceID{})
+}
 
 // Review makes this device's next move, if it has one: it votes, follows, leads or campaigns. isActive reports
 // whether a device has written a letter lately, and isOnline whether it has done so just now.
@@ -159,21 +166,19 @@ func (r *Raft) Review(isActive, isOnline func(demes.DeviceID) bool) {
 		return
 	}
 	mail := r.mail()
-	mail.Observe(r.stateOf, r.isEligible)
+	mail.Observe(r.states, r.isEligible)
 	r.recordLinkTerm()
-	r.waiting = r.currentBacklog().hasEvents || r.facts.State().IsPassingVote()
+	r.proofs.SetLeader(mail.Followed())
+	r.proofs.SignLog()
+	r.waiting = r.currentBacklog().hasEvents || r.facts.State().IsPassingVote() || r.proofs.IsIncomplete()
 	if !mail.IsIdle() || r.hosts.Raft().Ready() {
 		return
 	}
 	if mail.Leads() && r.isEligible(r.facts.Self()) {
 		r.membership.PlanRemovals()
 	}
-	outcome := mail.Decide(agenda{r, isActive})
-	switch outcome {
-	case council.NeedsRepost:
+	if mail.Decide(agenda{r, isActive}) == council.NeedsRepost {
 		r.repostOnce()
-	case council.OldCopy:
-		r.voting.GiveUpVote()
 	}
 }
 
@@ -192,6 +197,15 @@ func (r *Raft) stateOf(d demes.DeviceID) *wire.VoterState {
 		return nil
 	}
 	return s
+}
+
+// states yields the result of stateOf for each device that has posted a state.
+func (r *Raft) states(yield func(demes.DeviceID, *wire.VoterState) bool) {
+	for d := range r.stored.Others {
+		if !yield(d, r.stateOf(d)) {
+			return
+		}
+	}
 }
 
 // recordLinkTerm notices a term that a connected voter has begun. That voter may have links to a majority although

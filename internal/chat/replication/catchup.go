@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
@@ -25,14 +26,16 @@ type catchUp struct {
 	progress session.PerPeer[progress]
 	history  *history.History
 	audit    *audit.Audit
+	proofs   *proof.Proofs
 	keys     *keys.Keys
 	recovery *recovery.Recovery
 	apply    func(ledger.Entry) ledger.Outcome
 
-	chain     *chain       // unverified entries from a device other than the host; nil: none
-	proven    []demes.Head // heads of a long chain that was verified: its entries are fetched again
-	signed    signedHead   // the signed head with which a keeper proves its order; zero: none
-	requestAt int64        // Mono ms when the log is requested again
+	chain     *chain          // unverified entries from a device other than the host; nil: none
+	proven    []demes.Head    // heads of a long chain that was verified: its entries are fetched again
+	evidence  *proof.Evidence // for those entries; nil: a continuation proves them
+	signed    signedHead      // of the order from a keeper or letter that is being read; zero: none
+	requestAt int64           // Mono ms when the log is requested again
 
 	silent      demes.DeviceID // the host, if it was asked and has not supplied anything since
 	silentAt    int64          // Mono ms when it was asked first
@@ -118,7 +121,7 @@ func (u *catchUp) applyFrom(from demes.DeviceID, m *wire.Settled) error {
 		if !known && u.facts.State().Keepers[from] != nil {
 			u.signed = u.verifySignedHead(m.GetSigned())
 		}
-		// The entries are applied once their hash chain matches a trusted hash, such as one that the last leader signed.
+		// The entries are applied once a continuation or the voters' signatures prove them.
 		return u.extendChain(from, m)
 	}
 	// The host's own followers settle by Raft; for them this is a range that
@@ -130,7 +133,7 @@ func (u *catchUp) applyFrom(from demes.DeviceID, m *wire.Settled) error {
 	if known && (host != from || !u.hosts.HasFollowers(host, 2)) {
 		u.audit.MarkUnconfirmed()
 	}
-	return u.applyAll(from, m.GetEntries()[skip:], false)
+	return u.applyAll(from, m.GetEntries()[skip:], u.judgeCommit)
 }
 
 // isTrustedSource reports whether committed entries from member d may be applied without proof, although d is not
@@ -146,9 +149,9 @@ func (u *catchUp) isTrustedSource(d demes.DeviceID) bool {
 }
 
 // applyAll validates entries and applies them to the end of the committed log, stopping at the first error. from is
-// the peer that sent them: it is asked again if an entry refers to a missing event. proven is true if they were
-// already verified against a trusted log hash, which skips the check that their MLS commits can be processed.
-func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, proven bool) error {
+// the peer that sent them: it is asked again if an entry refers to a missing event. check may refuse each
+// entry when it is the next.
+func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, check func(ledger.Entry) error) error {
 	opened := u.verifier.OpenEntries(entries)
 	u.keys.Preverify(session.Fresh(opened))
 	for i, entry := range entries {
@@ -163,13 +166,21 @@ func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, pr
 		if wire.RulesIn(s.Record) > u.facts.Config().Rules {
 			return fmt.Errorf("entry %d from %s: %w", u.facts.State().Head.Index+1, from.Short(), wire.ErrNewer)
 		}
-		if !proven && s.Event != nil && !u.audit.Accepts(s.Event, true) {
-			return fmt.Errorf("entry %d from %s is a commit that cannot be processed: %w", u.facts.State().Head.Index+1, from.Short(), wire.ErrInvalid)
+		if err := check(s); err != nil {
+			return fmt.Errorf("entry %d from %s: %w", u.facts.State().Head.Index+1, from.Short(), err)
 		}
 		if out := u.apply(s); out != ledger.Consumed {
 			u.audit.RecordMismatch(from, s.Line)
 			return fmt.Errorf("entry %d from %s is not the next: %w", u.facts.State().Head.Index+1, from.Short(), wire.ErrInvalid)
 		}
+	}
+	return nil
+}
+
+// judgeCommit refuses an entry with an MLS commit that this voter cannot process.
+func (u *catchUp) judgeCommit(s ledger.Entry) error {
+	if s.Event != nil && !u.audit.Accepts(s.Event, true) {
+		return fmt.Errorf("a commit that cannot be processed: %w", wire.ErrInvalid)
 	}
 	return nil
 }

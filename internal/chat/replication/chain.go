@@ -1,10 +1,12 @@
 package replication
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -21,35 +23,25 @@ const (
 // a trusted head. If it is too long to buffer, its entries are fetched again, part by part, once the heads between
 // the parts are verified.
 type chain struct {
-	from    demes.DeviceID
-	base    demes.Head           // Invariant: the chain starts at the local settled head, or is discarded
-	head    demes.Head           // where it leads
-	logMs   int64                // at head
-	entries []*wire.SettledEntry // from base to head; nil once they are too many
-	size    int
-	tooLong bool         // its entries were too many
-	parts   []demes.Head // where its parts end
-	at      int64        // Mono ms of the newest part
-	leaders leaders      // up to head
+	from     demes.DeviceID
+	base     demes.Head           // Invariant: the chain starts at the local settled head, or is discarded
+	head     demes.Head           // where it leads
+	logMs    int64                // at head
+	entries  []*wire.SettledEntry // from base to head; nil once they are too many
+	size     int
+	tooLong  bool           // its entries were too many
+	parts    []demes.Head   // where its parts end
+	at       int64          // Mono ms of the newest part
+	evidence proof.Evidence // up to head
 }
 
 // add appends an unverified log entry to the buffer, and computes the log hash that applying it would give.
-func (w *chain) add(entry *wire.SettledEntry) {
+func (w *chain) add(entry *wire.SettledEntry, offer proof.Offer) {
 	w.logMs = ledger.NextLogMs(w.logMs, entry.GetLogMs())
-	hash, size := demes.Hash{}, 0
-	switch what := entry.GetWhat().(type) {
-	case *wire.SettledEntry_Event:
-		hash = demes.Sum(what.Event.GetBody())
-		size = len(what.Event.GetBody()) + len(what.Event.GetPayload())
-	case *wire.SettledEntry_Record:
-		hash, size = wire.RecordHash(what.Record), len(what.Record.GetBody())
-		w.leaders.applyRecord(what.Record)
-	case *wire.SettledEntry_Held:
-		hash = wire.HashOf(what.Held.GetHash())
-	}
 	w.head.Index++
-	w.head.Hash = ledger.NextHash(w.head.Hash, w.logMs, hash)
-	w.size += size
+	w.head.Hash = ledger.NextHash(w.head.Hash, w.logMs, wire.EntryHash(entry))
+	w.evidence.Extend(offer, w.head, entry.GetRecord())
+	w.size += len(entry.GetEvent().GetBody()) + len(entry.GetEvent().GetPayload()) + len(entry.GetRecord().GetBody())
 	if w.size > MaxChainBytes {
 		w.entries, w.tooLong = nil, true
 	}
@@ -77,21 +69,35 @@ func (u *catchUp) chainFrom(from demes.DeviceID) *chain {
 // newChain returns an empty buffer for a sender's unverified log entries, starting at the end of the committed
 // log.
 func (u *catchUp) newChain(from demes.DeviceID) *chain {
-	return &chain{from: from, base: u.facts.State().Head, head: u.facts.State().Head, logMs: u.facts.State().LogMs, leaders: leaders{host: u.facts.State().Host, voters: u.facts.State().Council}}
+	return &chain{from: from, base: u.facts.State().Head, head: u.facts.State().Head, logMs: u.facts.State().LogMs, evidence: u.proofs.NewEvidence()}
 }
 
 // trustedHeads returns the log positions (index and hash) against which entries from untrusted peers can be
 // verified. All of them lie beyond the end of the local log.
 func (u *catchUp) trustedHeads() (out []demes.Head) {
-	// While this device is switching to a fork of the log, the fork point is trusted.
-	if next, ok := u.recovery.NextLine(u.facts.State().Head.Line); u.facts.Moving() && ok && next != nil {
-		out = append(out, next.Base)
-	}
-	// A position is also trusted if an earlier fetch verified it or a Raft leader signed it.
-	out = append(append(out, u.proven...), u.signed.head)
+	out = slices.Concat([]demes.Head{u.forkAhead()}, u.proven, []demes.Head{u.signed.head})
 	return slices.DeleteFunc(out, func(h demes.Head) bool {
 		return h.Line != u.facts.State().Head.Line || h.Index <= u.facts.State().Head.Index
 	})
+}
+
+// forkAhead returns the head where the line begins to which this device moves, or the zero value.
+func (u *catchUp) forkAhead() demes.Head {
+	if next, ok := u.recovery.NextLine(u.facts.State().Head.Line); u.facts.Moving() && ok && next != nil {
+		return next.Base
+	}
+	return demes.Head{}
+}
+
+// evidenceFor returns what has to prove a chain that has reached a trusted head, or nil if a continuation does.
+func (u *catchUp) evidenceFor(w *chain) *proof.Evidence {
+	switch {
+	case w.head == u.forkAhead():
+		return nil
+	case slices.Contains(u.proven, w.head):
+		return u.evidence
+	}
+	return &w.evidence
 }
 
 // extendChain buffers log entries from a device other than the Raft leader, and applies them once they lead to a
@@ -113,7 +119,7 @@ func (u *catchUp) extendChain(from demes.DeviceID, m *wire.Settled) error {
 		if entry.GetLine() != u.facts.State().Head.Line {
 			break // from here on, the sender's log is in another line
 		}
-		w.add(entry)
+		w.add(entry, u.signed.offer)
 		if err := u.verifyChain(w, milestones); err != nil {
 			return err
 		}
@@ -143,7 +149,7 @@ func (u *catchUp) replayChain(w *chain, milestones []demes.Head) error {
 		if w.head.Index >= u.recovery.Limit() {
 			return nil
 		}
-		w.add(entry)
+		w.add(entry, u.signed.offer)
 		if err := u.verifyChain(w, milestones); err != nil {
 			return err
 		}
@@ -158,31 +164,39 @@ func (u *catchUp) verifyChain(w *chain, milestones []demes.Head) error {
 		if t.Index != w.head.Index {
 			continue
 		}
-		if t.Hash != w.head.Hash || t == u.signed.head && !u.maySign(w) {
+		if t.Hash != w.head.Hash {
 			u.chain = nil
 			u.progress.Of(w.from).distrusted = true
 			u.RequestMore()
-			return fmt.Errorf("the order that %s tells is not the proven one at %d: %w", w.from.Short(), t.Index, wire.ErrInvalid)
+			return fmt.Errorf("the order that %s tells differs at %d: %w", w.from.Short(), t.Index, errOtherOrder)
 		}
-		// An overflowed buffer has dropped its entries. Record the verified hashes, so that the entries can be fetched
-		// again.
-		if w.tooLong {
-			u.chain, u.proven = nil, append(w.parts, w.head)
-			return nil
-		}
-		if t == u.signed.head {
-			u.audit.MarkUnconfirmed() // only one host vouches for it
-		}
-		entries := w.entries
-		w.entries, w.size, w.parts = nil, 0, nil
-		if err := u.applyAll(w.from, entries, true); err != nil {
-			u.chain = nil
-			return err
-		}
-		w.base = u.facts.State().Head
-		return nil
+		return u.applyChain(w)
 	}
 	return nil
+}
+
+// applyChain applies a chain that has reached a trusted head. Entries that lack a proof stay in it.
+func (u *catchUp) applyChain(w *chain) error {
+	evidence := u.evidenceFor(w)
+	// An overflowed buffer has dropped its entries. Record the verified hashes, so that the entries can be fetched
+	// again.
+	if w.tooLong {
+		u.chain, u.proven, u.evidence = nil, append(w.parts, w.head), evidence
+		return nil
+	}
+	err := u.applyProven(w.from, w.entries, evidence)
+	head := u.facts.State().Head
+	w.base, w.entries, w.parts = head, w.entries[head.Index-w.base.Index:], nil
+	switch {
+	case err == nil:
+		w.entries, w.size = nil, 0
+	case errors.Is(err, errUnproven):
+		u.proven = nil
+		u.proofs.RecordStall(w.head)
+	default:
+		u.chain = nil
+	}
+	return err
 }
 
 // IsDistrusted reports whether a device has sent log entries that contradicted a trusted log hash.

@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
@@ -35,7 +36,7 @@ func secondOfThree(t *testing.T) (*Replication, session.Owner, *ledgertest.Scrip
 		out, _ := state.Apply(entry)
 		return out
 	}
-	return New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Status, s.Turn, nil, audit.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Turn, k, nil), k, recovery.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Status, s.Turn, nil, nil, k, nil, nil), apply), owner, script
+	return New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Status, s.Turn, nil, audit.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Turn, k, nil), proof.New(s, nil, func() bool { return false }), k, recovery.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Status, s.Turn, nil, nil, k, nil, nil), apply), owner, script
 }
 
 // TestAWayHasAsManyPartsAsMayBe is told an unproven order in more parts than are

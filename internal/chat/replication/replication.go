@@ -20,6 +20,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
@@ -74,13 +75,13 @@ func (p *progress) scheduleCompare(at int64) { p.compareAt = session.Earlier(p.c
 // committed entry.
 func New(
 	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, verifier *session.Verifier, status *session.Status, out *session.Turn,
-	past *history.History, a *audit.Audit, k *keys.Keys, r *recovery.Recovery, apply func(ledger.Entry) ledger.Outcome,
+	past *history.History, a *audit.Audit, proofs *proof.Proofs, k *keys.Keys, r *recovery.Recovery, apply func(ledger.Entry) ledger.Outcome,
 ) *Replication {
 	of := session.NewPerPeer[progress](peers)
 	return &Replication{
 		facts: facts, peers: peers, hosts: hosts, progress: of,
-		catchUp:  &catchUp{facts: facts, peers: peers, hosts: hosts, verifier: verifier, status: status, progress: of, history: past, audit: a, keys: k, recovery: r, apply: apply},
-		serving:  &serving{facts: facts, roster: roster, peers: peers, hosts: hosts, progress: of, audit: a},
+		catchUp:  &catchUp{facts: facts, peers: peers, hosts: hosts, verifier: verifier, status: status, progress: of, history: past, audit: a, proofs: proofs, keys: k, recovery: r, apply: apply},
+		serving:  &serving{facts: facts, roster: roster, peers: peers, hosts: hosts, progress: of, audit: a, proofs: proofs},
 		receipts: &receipts{facts: facts, peers: peers, hosts: hosts, out: out, queued: map[demes.DeviceID]map[demes.DeviceID]bool{}},
 		gaps:     &gaps{facts: facts, peers: peers, from: map[demes.DeviceID]bool{}},
 		carried:  &carried{facts: facts, peers: peers, out: out},
@@ -151,7 +152,7 @@ func (r *Replication) SyncWithHost(host demes.DeviceID) {
 // EnterLine resets replication after this device has switched to another fork of the chat's log. It discards the
 // buffered unverified entries and the peers' subscriptions.
 func (r *Replication) EnterLine() {
-	r.chain, r.proven = nil, nil
+	r.chain, r.proven, r.evidence = nil, nil, nil
 	for _, p := range r.progress.All() {
 		p.live, p.lastFetch = false, servedFetch{}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
@@ -225,7 +226,7 @@ func (v *serving) sendRange(to demes.DeviceID, first uint64) (end uint64, err er
 	answer := &wire.Settled{From: first, Head: wire.PutHead(v.facts.State().Head), Answer: true}
 	answer.Term = v.hosts.HostTerm()
 	if v.facts.IsKeeper() {
-		answer.Signed = v.audit.Signed()
+		answer.Signed = v.proofs.Attach(v.audit.Signed(), first)
 	}
 	end = first - 1
 	for _, entry := range entries {
@@ -259,6 +260,7 @@ type serving struct {
 
 	progress session.PerPeer[progress]
 	audit    *audit.Audit
+	proofs   *proof.Proofs
 	fresh    []journal.Entry // entries applied in this turn
 	accepted []acceptedEvent // events first accepted in this turn
 	withheld []acceptedEvent // events not relayed yet, oldest first

@@ -1,68 +1,98 @@
 package replication
 
 import (
-	"slices"
+	"errors"
+	"fmt"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/proof"
+	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A keeper serves the settled order while no host is online. It need not be trusted: the order comes with the
-// newest head that a host has signed (spec/members.md#keepers).
+// Letters and keepers bring the settled order while no host is online. Neither is trusted: the order comes with the
+// signatures of a majority of the voters (spec/log.md#proofs).
 
-// signedHead is a settled head, and the host that has signed it.
+var (
+	errUnproven   = fmt.Errorf("too few voters have signed it: %w", wire.ErrInvalid)
+	errOtherOrder = fmt.Errorf("it is not the signed order: %w", wire.ErrInvalid)
+)
+
+// signedHead is the head to which an order leads, with the acks that may prove it.
 type signedHead struct {
-	head demes.Head
-	host demes.DeviceID
+	head  demes.Head
+	offer proof.Offer
 }
 
-// verifySignedHead verifies the signature on a log position (index and hash), and returns the position and its
-// signer. It returns the zero value if m is nil or the signature is invalid.
+// verifySignedHead returns the zero value if m is nil, or is no valid signature of a settled head.
 func (u *catchUp) verifySignedHead(m *wire.SignedHead) signedHead {
-	if m == nil {
+	body, err := u.facts.Checker().OpenAck(m, u.facts.ChatID())
+	if err != nil || body.GetUnsettled() > 0 {
 		return signedHead{}
 	}
-	head, host, err := wire.OpenHead(m, u.facts.ChatID())
-	if err != nil {
-		return signedHead{}
-	}
-	return signedHead{head, host}
+	return signedHead{wire.GetHead(body.GetHead()), u.proofs.Offer(m)}
 }
 
-// StepSigned applies committed log entries that arrived through a store-and-forward relay. The relay is not
-// trusted, so the entries must match a log hash signed by a Raft leader. It returns false if the caller should
-// retry later.
-func (u *catchUp) StepSigned(from demes.DeviceID, m *wire.Settled) (done bool) {
+// StepSigned applies the order in a letter, as far as it is proven. The caller retries one that is deferred or doubted.
+func (u *catchUp) StepSigned(from demes.DeviceID, m *wire.Settled) proof.Verdict {
+	return u.stepOrder(from, m, u.verifySignedHead(m.GetSigned()))
+}
+
+// StepFromLeader is StepSigned for the settled entries in the council's part of a letter.
+func (u *catchUp) StepFromLeader(leader demes.DeviceID, m *wire.Settled) proof.Verdict {
+	if m.GetSigned() != nil {
+		return u.StepSigned(leader, m)
+	}
+	head, offer, isNext := u.proofs.ReadUnsigned(leader, m)
+	if !isNext {
+		return proof.Deferred
+	}
+	return u.stepOrder(leader, m, signedHead{head, offer})
+}
+
+func (u *catchUp) stepOrder(from demes.DeviceID, m *wire.Settled, signed signedHead) proof.Verdict {
 	isHere := func() bool { return m.GetFrom()+uint64(len(m.GetEntries())) <= u.facts.State().Head.Index+1 }
-	if m.GetFrom() == 0 || isHere() {
-		return true
+	host, isHosted := u.hosts.CurrentHost()
+	switch {
+	case m.GetFrom() == 0 || signed.head.Index == 0 || signed.head.Line != u.facts.State().Head.Line:
+		return proof.Refused
+	case isHere() && (isHosted || u.proofs.HasSettled(signed.head)):
+		return proof.Fits
+	case isHosted && host == u.facts.Self():
+		return proof.Refused
+	case isHosted:
+		return proof.Deferred
 	}
-	// A device that still follows a leader retries later.
-	if host, known := u.hosts.CurrentHost(); known {
-		return host == u.facts.Self()
+	canCompare := u.facts.IsDurable()
+	if canCompare {
+		if verdict := u.proofs.Compare(from, m, signed.head); verdict != proof.Fits || isHere() {
+			return verdict
+		}
 	}
-	u.signed = u.verifySignedHead(m.GetSigned())
-	if u.signed.head.Line != u.facts.State().Head.Line {
-		return true
+	err := u.extendByLetter(from, m, signed)
+	switch {
+	case errors.Is(err, errUnproven):
+		return proof.Doubted
+	case errors.Is(err, errOtherOrder) && canCompare:
+		return proof.Refused
+	case u.proofs.HasSettled(signed.head):
+		return proof.Fits
 	}
-	_ = u.extendChain(from, m) // it has applied what it could
-	u.hosts.Raft().ReleaseSnapshot(u.facts.Now(), u.facts.State().Head.Index)
-	// Retry later if earlier entries or referenced events are missing.
-	return isHere() || u.IsDistrusted(from)
+	return proof.Deferred
 }
 
-// StepFromLeader applies settled entries that the leader of a term by mail vouches for. Like a host's entries on a
-// link, they need no signed head. It returns false if earlier entries are missing.
-func (u *catchUp) StepFromLeader(leader demes.DeviceID, m *wire.Settled) (done bool) {
-	next := u.facts.State().Head.Index + 1
-	if m.GetFrom() > next {
-		return false
+// extendByLetter is extendChain for a letter. One with another order does not discredit its sender's next letter.
+func (u *catchUp) extendByLetter(from demes.DeviceID, m *wire.Settled, signed signedHead) error {
+	sender := u.progress.Of(from)
+	wasDistrusted := sender.distrusted
+	u.signed, sender.distrusted = signed, false
+	err := u.extendChain(from, m)
+	sender.distrusted = wasDistrusted
+	if err != nil {
+		u.chain = nil // its letters are retried
 	}
-	if skip := next - m.GetFrom(); skip < uint64(len(m.GetEntries())) {
-		u.audit.MarkUnconfirmed()
-		_ = u.applyAll(leader, m.GetEntries()[skip:], false) // a retry would fail too
-	}
-	return true
+	u.hosts.Raft().ReleaseSnapshot(u.facts.Now(), u.facts.State().Head.Index)
+	return err
 }
 
 // StepUpToFork applies the entries of a letter from another line that this device needs to move there: those up to
@@ -74,56 +104,40 @@ func (u *catchUp) StepUpToFork(from demes.DeviceID, m *wire.Settled) {
 	}
 }
 
-// leaders tracks the host and the voters along a chain of entries. The last host must have been a voter before, or
-// a voter must vouch for it, so that no other device can sign an order of its own. During a change of the voters, Raft
-// can elect a device that the newest record does not name. Its records name no voters then.
-type leaders struct {
-	host    demes.DeviceID
-	voters  []demes.DeviceID
-	usurped bool // the host is none of the known voters
+// applyProven applies the next entries as far as the evidence proves them, or all if that is nil. No entry of a letter
+// or keeper reaches the ledger in another way.
+func (u *catchUp) applyProven(from demes.DeviceID, entries []*wire.SettledEntry, evidence *proof.Evidence) error {
+	if evidence == nil {
+		return u.applyAll(from, entries, func(ledger.Entry) error { return nil })
+	}
+	start := u.facts.State().Head.Index
+	err := u.applyAll(from, entries, func(s ledger.Entry) error {
+		isProven := u.proofs.Accepts(*evidence, s.Record)
+		if !isProven && u.proofs.Follows(from) {
+			u.proofs.SignOrder(evidence, u.acceptable(entries[u.facts.State().Head.Index-start:]))
+			isProven = u.proofs.Accepts(*evidence, s.Record)
+		}
+		if !isProven {
+			return errUnproven
+		}
+		u.audit.MarkUnconfirmed() // a liar among the signers may have signed another order too
+		return nil
+	})
+	u.proofs.Keep(*evidence)
+	return err
 }
 
-// applyRecord updates the tracked Raft leader and voters from a log record that announces a new leader. It sets
-// the usurped flag if the new leader was not a voter.
-func (l *leaders) applyRecord(r *wire.Record) {
-	body := &wire.RecordBody{}
-	if wire.Unmarshal(r.GetBody(), body) != nil || body.GetHost() == nil {
-		return
+// acceptable decodes the next entries, up to the first that this voter would refuse in an append.
+func (u *catchUp) acceptable(entries []*wire.SettledEntry) (out []ledger.Entry) {
+	for i, opened := range u.verifier.OpenEntries(entries) {
+		s, err := u.decodeEntry(entries[i], opened)
+		if err != nil || wire.RulesIn(s.Record) > u.facts.Config().Rules {
+			break
+		}
+		if s.Event != nil && !u.audit.Accepts(s.Event, i == 0) {
+			break
+		}
+		out = append(out, s)
 	}
-	host := wire.Device(r.GetDevice())
-	if host != l.host {
-		l.host, l.usurped = host, !slices.Contains(l.voters, host)
-	}
-	if l.usurped {
-		return
-	}
-	l.voters = nil
-	for _, d := range body.GetHost().GetCouncil() {
-		l.voters = append(l.voters, wire.Device(d))
-	}
-}
-
-// isLegitimateHost reports whether the given device is the latest host (Raft leader) in the log seen so far, and
-// was one of the known voters.
-func (l *leaders) isLegitimateHost(host demes.DeviceID) bool { return l.host == host && !l.usurped }
-
-// isVouchedFor reports whether the device is the latest host, and the sender of its order one of the known voters.
-// Such a sender could sign an order of its own, so trusting it here gives it no further power.
-func (l *leaders) isVouchedFor(host, sender demes.DeviceID) bool {
-	return l.host == host && slices.Contains(l.voters, sender)
-}
-
-// maySign reports whether the signed head proves a chain that leads to it.
-func (u *catchUp) maySign(w *chain) bool {
-	signer := u.signed.host
-	canBeConvicted := u.facts.State().Members[signer] != nil
-	isTrusted := w.leaders.isVouchedFor(signer, w.from) || w.leaders.host == signer && u.isFellowVoter(signer)
-	return w.leaders.isLegitimateHost(signer) || canBeConvicted && isTrusted
-}
-
-// isFellowVoter reports whether this device and d both vote in this device's Raft configuration. This device would
-// then follow d as a leader too.
-func (u *catchUp) isFellowVoter(d demes.DeviceID) bool {
-	g := u.hosts.Raft().Group()
-	return g != nil && g.IsVoter() && slices.Contains(g.Voters(), d)
+	return out
 }

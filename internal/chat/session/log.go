@@ -46,8 +46,23 @@ const CheckpointInterval = 512
 // InLog is a decoded entry of the council's Raft log, cached so that it is decoded only once.
 type InLog struct {
 	Index uint64
+	Term  uint64
 	Entry *wire.Entry
 	Event *demes.Event // nil for a record
+}
+
+// AsEntry returns the entry as the ledger of a line applies it.
+func (in InLog) AsEntry(line uint64) ledger.Entry {
+	return ledger.Entry{
+		Line: line, Term: in.Term, Slot: in.Index, LogMs: in.Entry.GetLogMs(), Event: in.Event, Record: in.Entry.GetRecord(),
+	}
+}
+
+// IsCoveredBy reports whether the state has got the entry outside Raft. No proof covers slots, so a false one must not
+// hide the record of a later leader.
+func (in InLog) IsCoveredBy(state *ledger.State) bool {
+	opensTerm := in.Entry.GetRecord() != nil && in.Term > state.Term
+	return in.Index <= state.Slot && !opensTerm
 }
 
 // Log describes which range of the settled (committed) log this device has, and how much of it is durable.

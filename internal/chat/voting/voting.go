@@ -123,12 +123,28 @@ func (v *Voting) CouncilNamed(before []demes.DeviceID, term, slot uint64) {
 	// To prevent double voting, a former voter starts only if the entry is past every entry that it may have
 	// acknowledged (spec/log.md#votes).
 	if was := v.left[v.facts.State().Head.Line]; v.hosts.Raft().Group() == nil && newly && slot > was.Last {
-		v.grantedAt = place{index: slot, term: term}
-		v.out.Put(valueGranted, append(journal.Number(slot), journal.Number(term)...))
-		v.joinCouncil(nil)
+		v.grantVote(place{index: slot, term: term})
 	}
 	v.UpdateSuccession()
 	v.hosts.ScheduleDuties(0)
+}
+
+// grantVote makes this device a new voter, with an empty Raft log.
+func (v *Voting) grantVote(at place) {
+	v.grantedAt = at
+	v.out.Put(valueGranted, append(journal.Number(at.index), journal.Number(at.term)...))
+	v.joinCouncil(nil)
+}
+
+// RestartAtFork discards the Raft log after a rollback from an outranked order. The device remembers its term, and goes
+// on like a new voter (spec/log.md#two-orders).
+func (v *Voting) RestartAtFork() {
+	if v.hosts.Raft().Group() == nil {
+		return
+	}
+	v.LeaveLine(v.facts.State().Head.Line)
+	v.EnterLine(nil, false)
+	v.grantVote(place{index: 2, term: 1}) // the lowest place that an entry can have
 }
 
 // acceptsChange reports whether this device accepts the leader's proposed change of the Raft voters at index.
@@ -314,12 +330,12 @@ func (v *Voting) RecordEntries(appended []council.Entry) []*demes.Event {
 		if !isDecoded || entry.GetEvent() == nil && entry.GetRecord() == nil {
 			continue // Raft's own entry, or garbage, which every member ignores
 		}
-		entries, events = append(entries, session.InLog{Index: e.Index, Entry: entry}), append(events, entry.GetEvent())
+		entries, events = append(entries, session.InLog{Index: e.Index, Term: e.Term, Entry: entry}), append(events, entry.GetEvent())
 	}
 	opened := v.verifier.OpenLogged(events)
 	for i, in := range entries {
 		if event := opened[i].Event; event != nil || events[i] == nil {
-			v.hosts.Raft().Append(session.InLog{Index: in.Index, Entry: in.Entry, Event: event})
+			v.hosts.Raft().Append(session.InLog{Index: in.Index, Term: in.Term, Entry: in.Entry, Event: event})
 		}
 	}
 	return session.Fresh(opened)

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal"
@@ -110,6 +111,11 @@ func (d *Device) NewChanges() *changes.Changes { return changes.New(d.Facts, d.R
 // yet.
 func (d *Device) NewVoting() *voting.Voting {
 	return voting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Verifier, d.Status, d.Session.Turn, nil)
+}
+
+// NewProofs returns the device's proofs, for a chat without a mailbox.
+func (d *Device) NewProofs() *proof.Proofs {
+	return proof.New(d.Session, nil, func() bool { return false })
 }
 
 // NewKeys returns a key-management component for the device, with no keys loaded.

@@ -1,0 +1,194 @@
+// Package proof collects the voters' signatures of the log, so that an order from a letter or a keeper does not rest
+// on its sender's word (spec/log.md#proofs).
+//
+// An ack is a device's signature of a head. A proof is a set of acks that council.Proves accepts.
+//
+//	acks.go      which acks this device keeps, and how far they prove its log
+//	sign.go      what it signs
+//	evidence.go  whether an entry of another device's order may settle
+//	releases.go  what only earlier releases need
+//	links.go     the exchange over links
+//	letters.go   the exchange by mail
+//	disputes.go  noticing two orders
+//	rival.go     choosing between them
+//
+// The caller reports what is Settled, and calls Review at the end of each turn. A chat that has neither a mailbox nor
+// a keeper signs nothing.
+package proof
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/storekey"
+)
+
+// valueProofs is the key under which storedState is stored.
+var valueProofs = storekey.NewChat("proofs", storekey.NotInBackup, storekey.DeletedOnRejoin)
+
+const (
+	day = 24 * 60 * 60 * 1000
+	// letterTTL is how long a letter counts, in ms.
+	letterTTL = 14 * day
+	// maxFormer bounds the former voters whose acks are kept.
+	maxFormer = 48
+)
+
+// Proofs holds the acks of one chat.
+type Proofs struct {
+	facts      *session.Facts
+	roster     *session.Roster
+	peers      *session.Peers
+	hosts      *session.Hosts
+	out        *session.Turn
+	stateAt    func(index uint64) (*ledger.State, error)
+	hasMailbox func() bool
+
+	stored   storedState
+	changed  bool // stored or acks have changed since they were last persisted
+	acks     []ack
+	releases releases
+
+	version  Version
+	reviewed Version // at the last refresh
+	prospect prospect
+	links    links
+	rival    *rival
+}
+
+// storedState is what survives a restart. It holds for one line, and is stored as JSON under its field names.
+type storedState struct {
+	Line    uint64 `json:",omitempty"`
+	Acks    []byte `json:",omitempty"` // an encoded ProofLetter
+	Proven  uint64 `json:",omitempty"` // the highest index whose head a majority has signed
+	EventAt uint64 `json:",omitempty"` // the index of the last event
+	HostAt  uint64 `json:",omitempty"` // and of the record with which the host has taken over
+
+	ChangedAt uint64           `json:",omitempty"` // the index of the last change of the council
+	Previous  []demes.DeviceID `json:",omitempty"` // the council before it
+	Former    []demes.DeviceID `json:",omitempty"` // all earlier voters, the latest first
+
+	Sole   soleVoter                 `json:",omitzero"`
+	Stall  stall                     `json:",omitzero"`
+	Posted posted                    `json:",omitzero"`
+	Claims map[demes.DeviceID]*claim `json:",omitempty"`
+}
+
+// Version changes whenever an order that had to wait is worth a retry.
+type Version struct {
+	news    uint64 // counts new acks and claims
+	leader  demes.DeviceID
+	head    demes.Head
+	durable uint64
+}
+
+// New returns the component that collects a chat's proofs. stateAt rebuilds the state at an index.
+// hasMailbox reports whether the chat has ever had a mailbox.
+func New(s *session.Session, stateAt func(uint64) (*ledger.State, error), hasMailbox func() bool) *Proofs {
+	return &Proofs{
+		facts: s.Facts, roster: s.Roster, peers: s.Peers, hosts: s.Hosts, out: s.Turn,
+		stateAt: stateAt, hasMailbox: hasMailbox,
+		links: links{sent: session.NewPerPeer[sent](s.Peers)},
+	}
+}
+
+// Restore loads the persisted state after a restart.
+func (p *Proofs) Restore(values journal.Values) error {
+	for key, into := range map[storekey.Chat]any{valueProofs: &p.stored, valueSigners: &p.releases} {
+		if len(values[key]) == 0 {
+			continue
+		}
+		if err := json.Unmarshal(values[key], into); err != nil {
+			return fmt.Errorf("read the voters' signatures: %w", err)
+		}
+	}
+	return p.restoreAcks()
+}
+
+// IsNeeded reports whether an order of this chat can come from a letter or a keeper.
+func (p *Proofs) IsNeeded() bool { return len(p.facts.State().Keepers) > 0 || p.hasMailbox() }
+
+// Version returns the current Version.
+func (p *Proofs) Version() Version {
+	p.version.head, p.version.durable = p.facts.State().Head, p.facts.Log().Durable()
+	return p.version
+}
+
+// Settled records an entry that was just applied. council and host are those before it.
+func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, host demes.DeviceID) {
+	if !p.IsNeeded() {
+		return
+	}
+	p.followLine()
+	k, state := &p.stored, p.facts.State()
+	if entry.Event != nil {
+		p.changed = p.changed || k.EventAt <= k.Proven // further events need no write of their own
+		k.EventAt = state.Head.Index
+		return
+	}
+	if state.Host != host {
+		k.HostAt, p.changed = state.Head.Index, true
+	}
+	if !slices.Equal(council, state.Council) {
+		k.Former = slices.DeleteFunc(k.Former, func(d demes.DeviceID) bool { return slices.Contains(council, d) })
+		k.Former = slices.Concat(council, k.Former[:min(len(k.Former), maxFormer)])
+		k.ChangedAt, k.Previous, p.changed = state.Head.Index, council, true
+	}
+	p.trackSoleVoter(council)
+}
+
+// Unsettle handles a rollback of the log to an index.
+func (p *Proofs) Unsettle(to uint64) {
+	k := &p.stored
+	k.Proven, k.EventAt, k.HostAt = 0, min(k.EventAt, to), min(k.HostAt, to)
+	if k.ChangedAt > to {
+		k.ChangedAt, k.Previous, k.Sole = 0, nil, soleVoter{}
+	}
+	p.acks = slices.DeleteFunc(p.acks, func(a ack) bool { return a.Index > to })
+	p.rival, p.changed = nil, true
+}
+
+// followLine drops what holds only for a line that this device has left.
+func (p *Proofs) followLine() {
+	if line := p.facts.State().Head.Line; line != p.stored.Line {
+		p.stored, p.acks, p.rival, p.changed = storedState{Line: line}, nil, nil, true
+	}
+}
+
+// refresh compares acks and claims with the log, if one of them has changed.
+func (p *Proofs) refresh() {
+	if p.reviewed == p.Version() {
+		return
+	}
+	p.reviewed = p.Version()
+	p.followLine()
+	p.matchAcks()
+	p.reviewSoleVoter()
+	p.advanceProven()
+	p.pruneAcks()
+	p.compareClaims()
+}
+
+// Review sends the acks that are due over links, and persists the state if it has changed.
+func (p *Proofs) Review() {
+	if !p.IsNeeded() {
+		return
+	}
+	p.refresh()
+	p.reviewLinks()
+	p.reviewReleases()
+	if p.changed {
+		p.stored.Acks, p.changed = p.encodeAcks(), false
+		p.put(valueProofs, p.stored)
+	}
+}
+
+func (p *Proofs) put(key storekey.Chat, value any) {
+	raw, _ := json.Marshal(value) // never fails
+	p.out.Put(key, raw)
+}

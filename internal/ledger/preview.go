@@ -1,0 +1,43 @@
+package ledger
+
+import (
+	"maps"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/council"
+)
+
+// A voter works out what entries would do before it signs them (spec/log.md#proofs).
+
+// Clone returns a copy to which entries can be applied without a change to s.
+func (s *State) Clone() *State {
+	clone := *s
+	clone.Members, clone.Keepers, clone.Invites = cloneValues(s.Members), cloneValues(s.Keepers), cloneValues(s.Invites)
+	clone.Gone = maps.Clone(s.Gone)
+	return &clone
+}
+
+func cloneValues[K comparable, V any](m map[K]*V) map[K]*V {
+	out := make(map[K]*V, len(m))
+	for key, value := range m {
+		out[key] = new(*value)
+	}
+	return out
+}
+
+// IsTakeover reports whether a council of these voters would let one person decide alone, where none can now.
+func (s *State) IsTakeover(voters []demes.DeviceID) bool {
+	return len(voters) > 0 && council.IsTakeover(s.ownersOf(s.Council), s.ownersOf(voters), len(s.People()))
+}
+
+// ownersOf returns the account of each distinct member among the devices.
+func (s *State) ownersOf(devices []demes.DeviceID) (owners []demes.AccountID) {
+	seen := map[demes.DeviceID]bool{}
+	for _, d := range devices {
+		if s.IsMember(d) && !seen[d] {
+			seen[d] = true
+			owners = append(owners, s.AccountOf(d))
+		}
+	}
+	return owners
+}
