@@ -30,7 +30,7 @@ step_compat() { # the samples and interfaces of all releases, and the program of
 step_core() { # the long tests of a chat: alone, in the simulator's scripts, and in whole nodes
   DEMES_LONG=1 GOGC=400 go_test core -timeout 60m -count=1 -vet=off \
     ./internal/sim ./internal/feature/featuretest ./internal/chat/... ./internal/council/... ./internal/ledger \
-    -skip '^Test(Seeds$|OpenSeedsAreSafe$|Planted|SearchOfLargerCouncils$|SearchFindsTheOpenStalls$)'
+    -skip '^Test(Seeds$|OpenSeedsAreSafe$|Planted|SearchOfLargerCouncils$)'
 }
 
 step_seeds() { # the seeds that are kept because they have found a fault

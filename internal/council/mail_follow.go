@@ -80,8 +80,9 @@ func (m *Mail) stepSnapshot(leader demes.DeviceID, message *pb.Message, c Checks
 	}
 	m.resign()
 	m.step(raftID(leader), message)
-	if !m.planted.Has(planted.Gullible) {
-		r.skipUpTo = r.view.commit
+	r.skipUpTo = r.view.commit
+	if m.planted.Has(planted.Gullible) {
+		r.skipUpTo = 0
 	}
 	return true
 }

@@ -10,16 +10,28 @@ import (
 )
 
 func TestPlantedBugsOfElectionsAreCaught(t *testing.T) {
-	for _, c := range []struct {
+	if campaignsAsNominee(planted.Only(planted.Aloof)) {
+		t.Error("the scene does not depend on the nomination")
+	}
+	for name, c := range map[string]struct {
 		bug   planted.Bug
 		scope scope
 		fault string
 	}{
-		{planted.Hasty, threeVisit, twoOrders},
-		{planted.LateNominee, fiveToThree.safeTo(7), twoLeaders},
-		{planted.Doubting, threeVisit, stall},
+		"hasty":      {planted.Hasty, threeVisit, twoOrders},
+		"doubting":   {planted.Doubting, threeVisit, stall},
+		"choosy":     {planted.Choosy, founderGoes, stall},
+		"modest":     {planted.Modest, threeMeet, stall},
+		"stubborn":   {planted.Stubborn, threeVisit, stall},
+		"uninformed": {planted.Uninformed, threeVisit, stall},
+		"clinging":   {planted.Clinging, threeLie, stall},
+		"torn":       {planted.Torn, threeLie, stall},
+		"unbending":  {planted.Unbending, threeLie, stall},
+		"gullible":   {planted.Gullible, fiveLie.safeTo(4), unsigned},
+		"meek":       {planted.Meek, threeLie, takeover},
+		"proud":      {planted.Proud, threeLie, stall},
 	} {
-		t.Run(c.fault, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			c.scope.bugs = planted.Only(c.bug)
 			found := explore(c.scope)
 			t.Log(found)

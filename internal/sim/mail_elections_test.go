@@ -102,9 +102,11 @@ func TestALateNominationGivesATermNoSecondLeader(t *testing.T) {
 	p.visit(rest[1], func() { rest[1].inviteAnybody() })
 	p.visit(rest[2])
 	p.visit(behind)
-	if vote := p.lastLetter(behind).body.GetCouncil().GetState().GetVote(); vote == binary.BigEndian.Uint64(rest[2].ID[:]) {
-		nominee = rest[2]
-	}
+	nomination := p.lastLetter(behind).body // as version 0.0.6 would have written it
+	state := nomination.Council.State
+	state.Role, state.Term, state.Vote = wire.VoterState_NOMINATOR, state.Term+1, binary.BigEndian.Uint64(nominee.ID[:])
+	nomination.Number++
+	r.postAs(behind, nomination)
 
 	r.setDown(true)
 	early := except(w.Nodes, behind, nominee)

@@ -11,7 +11,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/longtest"
-	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -53,15 +52,15 @@ func (r *relay) postAs(liar *Node, body *wire.LetterBody) {
 }
 
 // withLiar returns a chat at rest, its state, and a voter that is neither its founder nor its host.
-func withLiar(t *testing.T, people int, bugs planted.Bugs) (p *parted, s *ledger.State, liar *Node) {
+func withLiar(t *testing.T, people int) (p *parted, s *ledger.State, liar *Node) {
 	cryptotest.SetGlobalRandom(t, 1)
-	p = partedChat(t, 1, people, bugs)
+	p = partedChat(t, 1, people, lan.Planted)
 	s = p.settledState(p.founder)
 	return p, s, except(p.voters, p.founder, p.node(s.Host))[0]
 }
 
 func TestAVoterWhoIsBeingRemovedSettlesNothing(t *testing.T) {
-	p, s, liar := withLiar(t, 4, lan.Planted)
+	p, s, liar := withLiar(t, 4)
 	p.visit(p.founder, func() { removes(t, p.founder, liar) })
 	p.relay.postAs(liar, asLeader(liar.falseOrder(s, s.Term+1, liar.ID)))
 	if p.settledState(p.founder).Host == liar.ID {
@@ -82,7 +81,7 @@ func TestOneVoterSettlesNothingAloneAndTakesNoCouncil(t *testing.T) {
 	} {
 		for _, people := range []int{4, 5} {
 			t.Run(fmt.Sprint(name, " among ", people), func(t *testing.T) {
-				p, s, liar := withLiar(t, people, lan.Planted)
+				p, s, liar := withLiar(t, people)
 				honest := except(p.Nodes, liar)
 				for range 2 { // waiting does not weaken the proof to one signature
 					p.relay.postAs(liar, lie(liar, s))
@@ -117,7 +116,7 @@ func TestAFormerVoterSettlesNothing(t *testing.T) {
 }
 
 func TestAFalseOrderJustBeforeTheLeadersChangesNothing(t *testing.T) {
-	p, s, liar := withLiar(t, 4, lan.Planted)
+	p, s, liar := withLiar(t, 4)
 	two := except(p.voters, liar)
 	p.visit(p.founder, func() { p.founder.inviteAnybody() })
 	leader := p.visitUntilRole(wire.VoterState_LEADER, two[1], two[0])
@@ -135,8 +134,8 @@ func TestAFalseOrderJustBeforeTheLeadersChangesNothing(t *testing.T) {
 
 // tellTwoOrders has a liar settle one order with each half of the other voters. The relay loses what would warn the
 // second half.
-func tellTwoOrders(t *testing.T, people int, bugs planted.Bugs) (p *parted, honest []*Node) {
-	p, s, liar := withLiar(t, people, bugs)
+func tellTwoOrders(t *testing.T, people int) (p *parted, honest []*Node) {
+	p, s, liar := withLiar(t, people)
 	p.check.lied = true
 	voters, heads := except(p.voters, liar), map[demes.Head]bool{}
 	for half := range slices.Chunk(voters, len(voters)/2) {
@@ -161,7 +160,7 @@ func tellTwoOrders(t *testing.T, people int, bugs planted.Bugs) (p *parted, hone
 func TestTwoOrdersAreShownAndHealedByMail(t *testing.T) {
 	for _, people := range []int{4, 5} {
 		t.Run(fmt.Sprint(people), func(t *testing.T) {
-			p, honest := tellTwoOrders(t, people, lan.Planted)
+			p, honest := tellTwoOrders(t, people)
 			disagrees := func(n *Node) bool {
 				return slices.ContainsFunc(honest, func(o *Node) bool { return slices.Contains(n.chat.Proofs().Dissenters(), o.ID) })
 			}

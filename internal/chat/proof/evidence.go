@@ -5,7 +5,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/council"
-	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -64,7 +63,7 @@ func (p *Proofs) Accepts(e Evidence, record *wire.Record) bool {
 	if wire.IsResigned(record) {
 		return false
 	}
-	if p.isSigned(state.Council, e, index) || p.facts.Config().Planted.Has(planted.Gullible) {
+	if p.isSigned(state.Council, e, index) {
 		return true
 	}
 	if _, voters := wire.HostRecordIn(record); state.IsTakeover(voters) {

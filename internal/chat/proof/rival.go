@@ -8,7 +8,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/ledger"
-	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -109,7 +108,7 @@ func (p *Proofs) findFork(m *wire.Settled) (fork demes.Head, differs bool) {
 
 // isOutrankedBy reports whether this device has to leave its order for another.
 func (p *Proofs) isOutrankedBy(other *branch) bool {
-	if !p.hasRecentSigners(other) || p.facts.Config().Planted.Has(planted.Proud) {
+	if !p.hasRecentSigners(other) {
 		return false
 	}
 	atFork, err := p.stateAt(other.fork.Index)
