@@ -675,6 +675,7 @@ schema = {
     [7] = { name = "read", form = "uint", encoding = 0 },
     [8] = { name = "admission", form = "message", encoding = 2, inner = "admission" },
     [9] = { name = "removals", form = "message", encoding = 2, repeated = true, inner = "removal" },
+    [10] = { name = "signers", form = "message", encoding = 2, inner = "signers" },
     [500] = { name = "board", form = "message", encoding = 2, repeated = true, inner = "retitled" },
     [501] = { name = "mailboxes", form = "message", encoding = 2, repeated = true, inner = "mailbox" },
     [900] = { name = "prologue", form = "message", encoding = 2, inner = "prologue_grants" },
@@ -990,6 +991,9 @@ schema = {
   ["head_body"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
     [2] = { name = "head", form = "message", encoding = 2, inner = "head" },
+    [3] = { name = "term", form = "uint", encoding = 0 },
+    [4] = { name = "unsettled", form = "uint", encoding = 0 },
+    [5] = { name = "seated", form = "bool", encoding = 0 },
   },
   ["held"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
@@ -1006,6 +1010,7 @@ schema = {
     [1] = { name = "council", form = "id", encoding = 2, repeated = true },
     [2] = { name = "cause", form = "enum", encoding = 0, names = { [0] = "UNSTATED", [1] = "LOST", [2] = "DEPARTED", [3] = "OUTRANKED", [4] = "REQUESTED", [5] = "RESTING", [6] = "CONTINUED", } },
     [3] = { name = "wall_ms", form = "int", encoding = 0 },
+    [4] = { name = "author", form = "id", encoding = 2 },
   },
   ["hosting"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
@@ -1363,6 +1368,10 @@ schema = {
     [1] = { name = "body", form = "message", encoding = 2, inner = "head_body" },
     [2] = { name = "device", form = "id", encoding = 2 },
     [3] = { name = "signature", form = "size", encoding = 2 },
+    [4] = { name = "acks", form = "message", encoding = 2, repeated = true, inner = "signed_head" },
+  },
+  ["signers"] = {
+    [1] = { name = "except", form = "size", encoding = 2, repeated = true },
   },
   ["sleep"] = {
     [1] = { name = "seq", form = "uint", encoding = 0 },
