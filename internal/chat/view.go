@@ -37,6 +37,9 @@ func (c *Chat) View() demes.ChatView {
 			d, _ := demes.ParseDeviceID(p.Device)
 			return c.mailbox.WroteRecently(d) && !c.peers.IsConnected(d)
 		})
+		for _, d := range c.proofs.Dissenters() {
+			v.Dissenters = append(v.Dissenters, *c.roster.PeerView(d))
+		}
 	}
 	if v.Problem == nil && v.Apart != nil && c.recovery.LeftBehind() {
 		v.Problem = &demes.ProblemView{
