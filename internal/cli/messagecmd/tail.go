@@ -81,6 +81,7 @@ type tail struct {
 	between tailChanges
 	calls   tailCalls
 	noHost  string // the line that was printed about a missing host; empty while there is one
+	dissent string // the line that was printed about dissenters; empty while there are none
 }
 
 // begin prints the latest messages, or all since a time.
@@ -109,6 +110,7 @@ func (t *tail) begin(ctx context.Context) error {
 	}
 	if err == nil {
 		t.printChanges(nil)
+		t.printDissent(t.Chat)
 	}
 	return err
 }
@@ -376,7 +378,7 @@ func (t *tail) show(ctx context.Context, event client.Event) error {
 		t.printOrHold(m)
 	}
 	t.followHost(event)
-	if event.Text != "" {
+	if event.Text != "" && !wording.RepeatsDissent(event.Text) {
 		t.Printf("%6s  %s\n", "*", console.Plain(event.Text))
 	}
 	return nil

@@ -46,6 +46,7 @@ func Status(p *task.Program) *cobra.Command {
 		for _, chat := range list.Chats {
 			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat), checkServerOffer(chat))
 			problems = append(problems, checkUnsent(ctx, t.Node, chat, settings)...)
+			problems = append(problems, checkDissent(chat)...)
 		}
 		switch {
 		case t.JSON:
@@ -158,6 +159,15 @@ func checkUnreachable(ctx context.Context, t *task.Task, chat demes.ChatView) []
 		return nil
 	}
 	return []check{{Name: "reach", Detail: console.InQuotes(chat.Title) + ": " + who, Advice: t.UnreachableAdvice(ctx, chat)}}
+}
+
+// checkDissent returns a problem if a member has a chat in another order.
+func checkDissent(chat demes.ChatView) []check {
+	who := wording.Dissent(chat)
+	if who == "" {
+		return nil
+	}
+	return []check{{Name: "order", Detail: console.InQuotes(chat.Title) + ": " + who, Advice: wording.DissentAdvice}}
 }
 
 // checkHistories returns the members whose release cannot read the history that is shared with them.

@@ -48,6 +48,18 @@ func TestEachStepOfMembersWhoAreApartIsOneInstruction(t *testing.T) {
 	}
 }
 
+func TestStatusNamesDissenters(t *testing.T) {
+	chat := demes.ChatView{Title: "Ducks"}
+	if got := checkDissent(chat); got != nil {
+		t.Errorf("without dissenters: got %+v", got)
+	}
+	chat.Dissenters = []demes.Peer{{Device: "1", Name: "Bo"}, {Device: "2", Name: "Cy"}, {Device: "3", Name: "Bo"}}
+	const want = `"Ducks": Bo and Cy have this chat in a different order`
+	if got := checkDissent(chat); len(got) != 1 || got[0].Detail != want {
+		t.Errorf("got %+v, want %q", got, want)
+	}
+}
+
 func TestStatusNamesWhoCannotGetTheHistory(t *testing.T) {
 	chat := demes.ChatView{Title: "Ducks", Members: []demes.MemberView{{}, {HistoryNeedsUpdate: true}}}
 	chat.Members[1].Name = "Cy"
