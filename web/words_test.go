@@ -65,6 +65,28 @@ func TestEverySentenceOfTheNodeIsTranslated(t *testing.T) {
 	}
 }
 
+// src/state/dissent.ts and the shell's wording.RepeatsDissent recognise these notices by their words.
+func TestNoticesOfTwoOrdersKeepTheirWords(t *testing.T) {
+	t.Parallel()
+	core, err := readProgram("github.com/demes-chat/demes", "..", "/internal/chat", values)
+	if err != nil {
+		t.Fatal(err)
+	}
+	said, err := core.sentences([]string{"/internal/chat/session.Notice.Text"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, sentence := range []string{
+		"{1} has this chat in a different order",
+		"The members had this chat in two different orders", "This device has taken the other one",
+		"{1} sent the members different versions of this chat", "The chat continues without it",
+	} {
+		if !slices.Contains(said, sentence) {
+			t.Errorf("no notice says %q; they say %q", sentence, said)
+		}
+	}
+}
+
 func TestSentencesAreFoundHoweverTheyAreBuilt(t *testing.T) {
 	t.Parallel()
 	sample, err := readProgram("sample", "testdata", "/sentences", []string{"cut.text"})

@@ -2393,6 +2393,8 @@ export interface components {
             /** @description Plain text, in one or more lines. */
             description?: string;
             desk: components["schemas"]["Desk"];
+            /** @description Devices whose letters show the chat in another order. */
+            dissenters?: components["schemas"]["Peer"][];
             /** Format: int64 */
             epoch: number;
             epoch_code?: string;

@@ -7,6 +7,7 @@ import { UpdateLink } from '../ui/ProjectLink'
 import { fromNode } from '../words/fromNode'
 import { soon } from '../ui/later'
 import { t } from '../words/words'
+import { DissentLine, OrderNoticeLine } from './DissentLine'
 
 const RequestBanner = soon(async () => (await import('./RequestBanner')).RequestBanner)
 const StaleCopy = soon(async () => (await import('./StaleCopy')).StaleCopy)
@@ -62,6 +63,8 @@ export function Banners({ chat }: { chat: Chat }) {
         </div>
       )}
       {live && <RevokedMembers chat={chat} />}
+      {live && <DissentLine chat={chat} />}
+      {live && <OrderNoticeLine chat={chat} />}
       {live && chat.keys.state === 'lost' && keysAreComing && (
         <div className="banner banner-warn">
           <Icon name="lock" />

@@ -1,5 +1,6 @@
 /** The page's reducer: pure, and tested without a browser. */
 import type { LiveEvent, Message, Preview } from '../api/types'
+import { orderNoticeOf } from './dissent'
 import { isExpired, withoutCleared, withoutExpired } from './gone'
 import { isSamePerson } from './people'
 import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withMessages, withNewLine, withPage, withPreview, withQuoted } from './room'
@@ -87,6 +88,11 @@ function withoutChat(state: State, id: string): State {
   }
 }
 
+function withOrderNotice(room: Room, event: LiveEvent): Room {
+  const orderNotice = orderNoticeOf(event)
+  return orderNotice === undefined ? room : { ...room, orderNotice }
+}
+
 function live(state: State, event: LiveEvent, at: number): State {
   const known = event.run === state.run ? { ...state, seq: Math.max(state.seq, event.seq) } : anotherRun(state, event)
   if (event.type === 'device' || event.type === 'account') return { ...known, accountChanges: known.accountChanges + 1 }
@@ -101,11 +107,11 @@ function live(state: State, event: LiveEvent, at: number): State {
   }
   const chat = chatOf(event)
   if (chat !== null && state.rooms[chat.id] === undefined) {
-    const room = newRoom(chat, event.seq, at)
+    const room = withOrderNotice(newRoom(chat, event.seq, at), event)
     return { ...known, rooms: { ...known.rooms, [chat.id]: room } }
   }
   return inRoom(known, event.chat, (room) => {
-    const next = chat === null ? room : withChat(room, chat, event.seq, at)
+    const next = withOrderNotice(chat === null ? room : withChat(room, chat, event.seq, at), event)
     const messages = messagesOf(event)
     return messages.length === 0 ? next : { ...withMessages(next, messages, ownDevice(next.chat, state.node), at), lastAsOf: event.seq }
   })
@@ -205,6 +211,8 @@ function change(state: State, action: Action): State {
       return inRoom(state, action.chat, (room) => (unreadOf(room) > 0 ? withNewLine(room) : room))
     case 'invited':
       return inRoom(state, action.chat, (room) => (room.chat.mode === 'provisional' ? { ...room, invited: true } : room))
+    case 'order notice dismissed':
+      return inRoom(state, action.chat, (room) => ({ ...room, orderNotice: undefined }))
     case 'keeper link':
       return inRoom(state, action.chat, (room) => ({ ...room, keeperLink: action.link }))
     case 'persisting':

@@ -1,5 +1,6 @@
 /** The state of the page. Only `reduce` changes it. */
 import type { AppRun, Change, Chat, Desk, Desktop, Device, Invite, Join, LinkPreview, LiveEvent, Message, MessagePage, NetworkSettings, NewPoll, Node, Preview, Problem } from '../api/types'
+import type { OrderNotice } from './dissent'
 import { isOwn } from './people'
 
 /** How many messages of a chat the page keeps. The node has the others. */
@@ -101,6 +102,8 @@ export interface Room {
   /** Who came and went, and what was changed: all that the node has, oldest first. They are loaded with the messages. */
   changes: Change[]
   notices: Notice[]
+  /** The latest notice about two orders, until the user dismisses it. */
+  orderNotice?: OrderNotice
   /** Who is typing, and when that was last reported. */
   typing: Typist[]
   /** How far the user has read. The node may not know it yet. */
@@ -248,6 +251,7 @@ export type Action =
   | { type: 'join'; join: Join | null }
   | { type: 'joins'; joins: Join[] }
   | { type: 'returning'; joins: Join[] }
+  | { type: 'order notice dismissed'; chat: string }
   | { type: 'toast'; toast: Omit<Toast, 'id'> }
   | { type: 'toast closed'; id: number }
 

@@ -45,4 +45,28 @@ export const host = {
   'Total delay to all: {time}.': ['Gesamte Laufzeit zu allen: {time}.', 'مجموع تأخیر تا همه: {time}.'],
   'Take over as host': ['Als Host übernehmen', 'میزبان شوید'],
   'You’re taking over as host': ['Du übernimmst als Host', 'شما میزبان می‌شوید'],
+  '{name} has this chat in a different order.': [
+    '{name} hat diesen Chat in einer anderen Reihenfolge.',
+    '{name} این گفتگو را با ترتیب دیگری دارد.',
+  ],
+  '{who} have this chat in a different order.': [
+    '{who} haben diesen Chat in einer anderen Reihenfolge.',
+    '{who} این گفتگو را با ترتیب دیگری دارند.',
+  ],
+  'This usually fixes itself.': [
+    'Das behebt sich meist von selbst.',
+    'معمولاً خودبه‌خود درست می‌شود.',
+  ],
+  'If it lasts although you all open DeMes, an admin can remove them.': [
+    'Bleibt es so, obwohl ihr alle DeMes öffnet, kann ein Admin betroffene Mitglieder entfernen.',
+    'اگر با وجود اینکه همه DeMes را باز می‌کنید ادامه یافت، یک مدیر می‌تواند ایشان را حذف کند.',
+  ],
+  'The members had this chat in two different orders. This device has taken the other one.': [
+    'Die Mitglieder hatten diesen Chat in zwei Reihenfolgen. Dieses Gerät hat die andere übernommen.',
+    'اعضا این گفتگو را با دو ترتیب متفاوت داشتند. این دستگاه ترتیب دیگر را پذیرفت.',
+  ],
+  '{name} sent the members different versions of this chat. The chat continues without that device.': [
+    '{name} hat den Mitgliedern verschiedene Fassungen dieses Chats gesendet. Der Chat geht ohne jenes Gerät weiter.',
+    '{name} نسخه‌های متفاوتی از این گفتگو را برای اعضا فرستاد. گفتگو بدون آن دستگاه ادامه می‌یابد.',
+  ],
 } satisfies Record<string, Translations>

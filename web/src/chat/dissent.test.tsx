@@ -1,0 +1,38 @@
+import { cleanup, fireEvent, screen } from '@testing-library/react'
+import { afterEach, expect, it } from 'vitest'
+import type { Action } from '../state/state'
+import { draw } from '../testing/draw'
+import { chat, node, who } from '../testing/samples'
+import { setLanguage } from '../words/words'
+import { Banners } from './Banners'
+
+afterEach(() => {
+  cleanup()
+  setLanguage('en')
+})
+
+const shown = () => screen.getByRole('status').textContent
+const opened: Action = { type: 'opened', node, chats: [chat()], asOf: 0, at: 0 }
+const hostEvent = (seq: number, text: string): Action => (
+  { type: 'live', at: 0, event: { type: 'host', run: 'r', seq, chat: 'c1', detail: chat(), text } }
+)
+
+it('names the dissenters while there are any', () => {
+  const drawn = draw(<Banners chat={chat({ dissenters: [who('bob')] })} />)
+  expect(shown()).toContain('bob has this chat in a different order.')
+  drawn.draw(<Banners chat={chat({ dissenters: [who('bob'), who('zoe')] })} />)
+  expect(shown()).toContain('bob and zoe have this chat in a different order.')
+  drawn.draw(<Banners chat={chat()} />)
+  expect(shown()).toBe('')
+})
+
+it.each([
+  ['The members had this chat in two different orders. This device has taken the other one', 'zwei Reihenfolgen'],
+  ['Dr. Bo sent the members different versions of this chat. The chat continues without it', 'Dr. Bo hat den'],
+])('translates "%s", and shows it until it is dismissed', (text, german) => {
+  setLanguage('de')
+  draw(<Banners chat={chat()} />, opened, hostEvent(1, text), hostEvent(2, 'zoe hosts now'))
+  expect(shown()).toContain(german)
+  fireEvent.click(screen.getByRole('button'))
+  expect(shown()).toBe('')
+})
