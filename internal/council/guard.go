@@ -88,6 +88,9 @@ func (g *guard) admit(from demes.DeviceID, m *wire.Raft) (*pb.Message, error) {
 	if message.GetTerm() >= g.replica.view.term && !g.replica.mayVote(raftID(from)) && !g.admitsNonVoter(message) {
 		return nil, refuse("%s has no vote", from.Short())
 	}
+	if term := message.GetTerm(); term > g.replica.view.term+maxTermJump {
+		return nil, refuse("term %d, here it is %d", term, g.replica.view.term)
+	}
 	if err := g.validate(from, message, m.GetNote()); err != nil {
 		return nil, err
 	}
@@ -117,7 +120,7 @@ func (g *guard) validate(from demes.DeviceID, message *pb.Message, note *wire.Ha
 		return refuse("message from %d to %d, sent by %d to %d", message.GetFrom(), message.GetTo(), id, g.self)
 	}
 	term := message.GetTerm()
-	if term == 0 || term >= maxTerm || term > g.replica.view.term+maxTermJump {
+	if term == 0 || term >= maxTerm {
 		return refuse("term %d, here it is %d", term, g.replica.view.term)
 	}
 	indexTooLarge := max(message.GetIndex(), message.GetCommit(), message.GetRejectHint()) >= maxIndex

@@ -94,7 +94,9 @@ func (m *Mail) State() *wire.VoterState {
 // Observe replaces the known states of the other members. It hears them all, because devices can disagree on who votes.
 // Impossible terms are ignored. A device that is not eligible still votes and acknowledges, but its own terms count
 // for nothing. Observe may modify the states.
-func (m *Mail) Observe(posted iter.Seq2[demes.DeviceID, *wire.VoterState], eligible func(demes.DeviceID) bool) {
+func (m *Mail) Observe(
+	now demes.Now, posted iter.Seq2[demes.DeviceID, *wire.VoterState], eligible func(demes.DeviceID) bool,
+) {
 	r := m.replica
 	m.states, m.eligible = map[uint64]*wire.VoterState{}, eligible
 	for device, s := range posted {
@@ -102,7 +104,7 @@ func (m *Mail) Observe(posted iter.Seq2[demes.DeviceID, *wire.VoterState], eligi
 		if s.GetTerm() == 0 || m.peers.member(device) == nil || isUnheard {
 			continue
 		}
-		limit := min(r.view.term+maxTermJump, maxTerm-1)
+		limit := m.termLimit(now)
 		if !eligible(device) {
 			s.Role, limit = wire.VoterState_FOLLOWER, r.view.term
 		}
@@ -114,6 +116,15 @@ func (m *Mail) Observe(posted iter.Seq2[demes.DeviceID, *wire.VoterState], eligi
 		}
 	}
 }
+
+// termLimit returns the highest term that a letter can name: the Unix time in seconds, or a little above this device's.
+// With a limit that depends only on the latter, a liar could lead one voter out of the others' reach for good.
+func (m *Mail) termLimit(now demes.Now) uint64 {
+	const slack = 1_000
+	return min(max(uint64(max(now.Wall, 0))/1000, m.replica.view.term+slack), maxTerm-1)
+}
+
+func (m *Mail) isEligible(id uint64) bool { return m.eligible(m.peers.device(id)) }
 
 // participants returns the Raft ids of this device and of those whose states are known, sorted.
 func (m *Mail) participants() []uint64 {

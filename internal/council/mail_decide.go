@@ -16,6 +16,9 @@ type Agenda interface {
 	// Settled returns the author and the term of the last settled host record, and the Raft index of the last settled
 	// entry.
 	Settled() (host demes.DeviceID, term, slot uint64)
+	// ProvenUpTo lowers an index of the leader's log to before the first entry that would settle without a proof. The
+	// leader counts as a signer.
+	ProvenUpTo(index uint64) uint64
 	// Follow passes the next usable part of a leader's letters to StepLetter, and reports whether there was one.
 	Follow(leader demes.DeviceID, term uint64) bool
 	// MayCampaign reports whether something needs the order, and no delay holds a campaign back.
@@ -35,7 +38,7 @@ type Outcome int
 const (
 	Unchanged   Outcome = iota
 	Changed             // persist the next Ready, and call Decide again
-	NeedsRepost         // a voter has missed entries that this leader has posted
+	NeedsRepost         // a voter has missed entries of this leader, or has not signed them
 )
 
 // Decide makes this device's next move, if it has one: it votes, leads, follows or campaigns.
@@ -45,7 +48,7 @@ func (m *Mail) Decide(a Agenda) Outcome {
 		return Unchanged
 	case m.vote():
 		return Changed
-	case m.Leads() && m.eligible(m.peers.device(m.replica.self)):
+	case m.Leads() && m.isEligible(m.replica.self):
 		return m.lead(a)
 	}
 	leader, term, isKnown := m.leader()
@@ -68,10 +71,10 @@ func (m *Mail) lead(a Agenda) Outcome {
 		m.resign()
 	case own.LastTerm != own.Term:
 		m.propose(a.RecordEntry(slices.Clone(a.Council())))
-	case m.commit():
+	case m.commit(a):
 	case m.isSettled() && m.leaveJoint():
 	case !a.PassesVote() && m.appendNext(a):
-	case !m.isSettled() && m.hasStraggler():
+	case !m.isSettled() && (m.hasStraggler() || m.Acknowledged() > own.Applied):
 		return NeedsRepost
 	default:
 		return Unchanged
@@ -85,7 +88,7 @@ func (m *Mail) isBypassed(a Agenda) bool {
 	own := m.State()
 	host, term, slot := a.Settled()
 	isForeign := raftID(host) != m.replica.self || slot > own.LastIndex
-	isAhead := func(id uint64) bool { return m.acknowledged(id) > own.LastIndex }
+	isAhead := func(id uint64) bool { return m.acknowledged(id) > own.LastIndex && m.isEligible(id) }
 	return term == own.Term && isForeign || slices.ContainsFunc(m.participants(), isAhead)
 }
 

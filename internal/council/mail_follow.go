@@ -14,8 +14,8 @@ import (
 type Checks interface {
 	// HasSettled reports whether the settled log contains the head that a snapshot names.
 	HasSettled(snapshot []byte) bool
-	// IsTakeover reports whether the voters would let one person decide alone, where none can now.
-	IsTakeover(voters []demes.DeviceID) bool
+	// Councils returns the settled council, and the earlier ones that Raft may still have.
+	Councils() [][]demes.DeviceID
 }
 
 // leader returns the other voter that says that it leads the newest term by mail, and that term. As over links, a
@@ -72,7 +72,11 @@ func (m *Mail) stepSnapshot(leader demes.DeviceID, message *pb.Message, c Checks
 	if isInstalled || meta.GetIndex() <= 1 || !c.HasSettled(message.GetSnapshot().GetData()) {
 		return false
 	}
-	if c.IsTakeover(m.peers.devices(meta.GetConfState().GetVoters())) || m.admit(raftID(leader), message) != nil {
+	conf := meta.GetConfState()
+	knowsOutgoing := m.isNamed(conf.GetVotersOutgoing(), c) || !r.hasConfiguration() // a guest may have missed them
+	isOnlyCommit := meta.GetIndex() > r.view.commit && m.hasEntry(meta.GetIndex(), meta.GetTerm())
+	isAcceptable := isOnlyCommit || m.isNamed(conf.GetVoters(), c) && knowsOutgoing
+	if !isAcceptable || m.admit(raftID(leader), message) != nil {
 		return false
 	}
 	if meta.GetIndex() <= r.view.commit {
@@ -104,17 +108,29 @@ func (m *Mail) stepAppend(leader demes.DeviceID, message *pb.Message, c Checks) 
 		message.Index, message.LogTerm, message.Entries = new(last.GetIndex()), new(last.GetTerm()), message.Entries[known:]
 	}
 	fits := m.hasEntry(message.GetIndex(), message.GetLogTerm())
-	return fits && !m.hasTakeover(message, c) && m.follow(leader, message)
+	return fits && !m.hasUnnamedVoters(message, c) && m.follow(leader, message)
 }
 
-// hasTakeover reports whether an append changes the configuration so that one person decides alone.
-func (m *Mail) hasTakeover(message *pb.Message, c Checks) bool {
+// hasUnnamedVoters reports whether an append changes to voters that no settled record has named.
+func (m *Mail) hasUnnamedVoters(message *pb.Message, c Checks) bool {
 	return slices.ContainsFunc(message.GetEntries(), func(e *pb.Entry) bool {
 		if e.GetType() != pb.EntryConfChangeV2 {
 			return false
 		}
 		voters, _ := decodeChange(e.GetData()) // the guard refuses a malformed one
-		return c.IsTakeover(m.peers.devices(voters))
+		return !m.isNamed(voters, c)
+	})
+}
+
+// isNamed reports whether a set of voters is empty, is this device's configuration, or is a council of the settled log.
+func (m *Mail) isNamed(voters []uint64, c Checks) bool {
+	isSame := func(other []uint64) bool {
+		return slices.Equal(slices.Sorted(slices.Values(voters)), slices.Sorted(slices.Values(other)))
+	}
+	conf := m.replica.log.conf
+	isOwn := m.replica.hasConfiguration() && (isSame(conf.GetVoters()) || isSame(conf.GetVotersOutgoing()))
+	return len(voters) == 0 || isOwn || slices.ContainsFunc(c.Councils(), func(named []demes.DeviceID) bool {
+		return isSame(m.peers.ids(named))
 	})
 }
 

@@ -58,17 +58,26 @@ func (m *Mail) acknowledged(id uint64) uint64 {
 	return s.GetLastIndex()
 }
 
-// commit commits the entries that a quorum has acknowledged, and reports whether there were any. Only the leader
-// may call it.
-func (m *Mail) commit() bool {
-	commit := m.replica.view.commit
+// Acknowledged returns the index up to which a quorum has the leader's log.
+func (m *Mail) Acknowledged() uint64 {
+	upTo := m.replica.view.commit
 	for _, voter := range m.replica.voterIDs() {
 		index := min(m.acknowledged(voter), m.replica.log.last())
-		if index > commit && m.isQuorum(func(id uint64) bool { return m.acknowledged(id) >= index }) {
-			commit = index
+		if index > upTo && m.isQuorum(func(id uint64) bool { return m.acknowledged(id) >= index }) {
+			upTo = index
 		}
 	}
-	if commit == m.replica.view.commit {
+	return upTo
+}
+
+// commit commits the entries that a quorum has acknowledged, as far as they are proven, and reports whether there were
+// any. Only the leader may call it.
+func (m *Mail) commit(a Agenda) bool {
+	commit := m.Acknowledged()
+	if commit > m.replica.view.commit && !m.planted.Has(planted.Unsigned) {
+		commit = a.ProvenUpTo(commit)
+	}
+	if commit <= m.replica.view.commit {
 		return false
 	}
 	m.appendOwn(nil, commit)

@@ -28,6 +28,7 @@ func TestPlantedBugsOfElectionsAreCaught(t *testing.T) {
 		"torn":       {planted.Torn, threeLie, stall},
 		"unbending":  {planted.Unbending, threeLie, stall},
 		"gullible":   {planted.Gullible, fiveLie.safeTo(4), unsigned},
+		"unsigned":   {planted.Unsigned, threeLie, unsigned},
 		"meek":       {planted.Meek, threeLie, takeover},
 		"proud":      {planted.Proud, threeLie, stall},
 	} {

@@ -174,7 +174,7 @@ func (v *visitor) decide(states [maxDevices]*wire.VoterState) {
 	}
 	for range maxMoves {
 		v.host() // an only voter needs no mail
-		v.group.Mail().Observe(posted, v.isEligible)
+		v.group.Mail().Observe(at(1), posted, v.isEligible)
 		v.signLog()
 		if v.group.Mail().Decide(v) != Changed {
 			return

@@ -67,6 +67,7 @@ func (s *search) liesTo(victim *visitor, post func(what string, state *wire.Vote
 
 	has.Role, has.Vote, has.Rounds = wire.VoterState_FOLLOWER, raftID(deviceNamed(victim.name)), busyRounds
 	post("votes and acknowledges", has, appended, letter{})
+	post("acknowledges without a signature", has, nil, letter{})
 }
 
 // checkLiar checks that the liar has settled nothing without a majority, and has not taken the council.
@@ -76,6 +77,10 @@ func (s *search) checkLiar(at situation) (fault string) {
 		v := &visitor{profile: s.profiles.all[at.profiles[i]], scope: s.scope}
 		if len(v.Council()) == 1 {
 			return takeover
+		}
+		isAlone := !slices.ContainsFunc(slices.Delete(slices.Clone(v.acks[:]), i, i+1), func(a signature) bool { return len(a.log) >= len(v.settled) })
+		if isAlone {
+			return unsigned
 		}
 		if v.signedLie {
 			signers++

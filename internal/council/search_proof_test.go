@@ -171,16 +171,44 @@ func (v *visitor) signOrder(leader demes.DeviceID, l letter) bool {
 
 func (v *visitor) acceptsEntry(_ uint64, data []byte) bool {
 	names, isRecord := strings.CutPrefix(string(data), recordMark)
-	return !isRecord || !v.IsTakeover(devicesNamed(names[1:]))
+	return !isRecord || !v.isTakeover(devicesNamed(names[1:]))
 }
 
 func (v *visitor) HasSettled(snapshot []byte) bool {
 	return strings.HasPrefix(keyOf(v.settled), string(snapshot))
 }
 
-func (v *visitor) IsTakeover(voters []demes.DeviceID) bool {
+func (v *visitor) isTakeover(voters []demes.DeviceID) bool {
 	checks := v.scope.proofs && !v.scope.bugs.Has(planted.Meek)
 	return checks && IsTakeover(v.Council(), voters, len(v.scope.devices))
+}
+
+func (v *visitor) Councils() (all [][]demes.DeviceID) {
+	for length := range len(v.settled) + 1 {
+		all = append(all, v.councilAfter(v.settled[:length]))
+	}
+	return all
+}
+
+// proposal returns the leader's log up to a Raft index, as a signature.
+func (v *visitor) proposal(index uint64) signature {
+	log := v.prospect()
+	for len(log) > len(v.settled) && lastOf(log).Index > index {
+		log = log[:len(log)-1]
+	}
+	return signature{log, v.term, len(log)}
+}
+
+func (v *visitor) ProvenUpTo(index uint64) uint64 {
+	if !v.scope.proofs {
+		return index
+	}
+	signer, own := *v, v.proposal(index)
+	signer.acks[v.name-'A'] = own
+	if length := signer.provenLength(own.log, len(v.settled)); length < len(own.log) {
+		return own.log[length].Index - 1
+	}
+	return index
 }
 
 // allAgree reports whether all devices but the lost one have the settled log of the given one.

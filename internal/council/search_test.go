@@ -251,6 +251,10 @@ func (s *search) runVisit(in visitInput) visitOutput {
 	v.keepAcks()
 	l.acks = v.acks
 	l.state, l.settled = s.states.intern(string(wire.Marshal(state)), state), v.settled
+	if s.proofs && state.Role == wire.VoterState_LEADER {
+		own := v.proposal(v.group.Mail().Acknowledged())
+		l.settled, l.acks[v.name-'A'] = own.log, own
+	}
 	return visitOutput{s.profiles.intern(v.key(), v.profile), s.letters.intern(l.key(), l)}
 }
 

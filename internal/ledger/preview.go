@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/council"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // A voter works out what entries would do before it signs them (spec/log.md#proofs).
@@ -28,6 +29,12 @@ func cloneValues[K comparable, V any](m map[K]*V) map[K]*V {
 // IsTakeover reports whether a council of these voters would let one person decide alone, where none can now.
 func (s *State) IsTakeover(voters []demes.DeviceID) bool {
 	return len(voters) > 0 && council.IsTakeover(s.ownersOf(s.Council), s.ownersOf(voters), len(s.People()))
+}
+
+// Admits reports whether a voter that knows the given rules may append or sign a record. record may be nil.
+func (s *State) Admits(record *wire.Record, rules uint32) bool {
+	_, voters := wire.HostRecordIn(record)
+	return wire.RulesIn(record) <= rules && !s.IsTakeover(voters) && !wire.IsResigned(record)
 }
 
 // ownersOf returns the account of each distinct member among the devices.

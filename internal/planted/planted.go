@@ -84,6 +84,7 @@ const (
 	Torn                             // L8: a voter does not campaign when two claim to lead its term
 	Unbending                        // L8: a voter keeps a commit of a liar that its leader's log contradicts
 	Gullible                         // B7: a follower settles what its leader says is committed
+	Unsigned                         // B1: a leader settles what a voter has acknowledged and not signed
 	Meek                             // B7: a voter signs a takeover
 	Proud                            // B1: a device keeps its order although another outranks it
 )

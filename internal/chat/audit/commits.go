@@ -13,11 +13,10 @@ func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 	if wire.Unmarshal(data, entry) != nil {
 		return true
 	}
-	if wire.RulesIn(entry.GetRecord()) > a.facts.Config().Rules { // so rules that most voters do not know never settle
-		return index <= a.facts.State().Slot
-	}
 	if entry.GetEvent() == nil {
-		return a.acceptsRecord(index, entry.GetRecord())
+		_, isHosted := a.hosts.CurrentHost()
+		isReplayed := isHosted && index <= a.facts.State().Slot // only a host sends entries that settled long ago
+		return isReplayed || a.facts.State().Admits(entry.GetRecord(), a.facts.Config().Rules)
 	}
 	e := a.verifier.Known(entry.GetEvent())
 	if e == nil {
@@ -29,16 +28,6 @@ func (a *Audit) AcceptsEntry(index uint64, data []byte) bool {
 	author := a.facts.State().Members[e.ID.Device]
 	// An honest leader checks MLS commits with the voters before it appends them.
 	return author == nil || e.ID.Seq <= author.LastSeq || a.Accepts(e, index == a.hosts.Raft().Group().Applied()+1)
-}
-
-// acceptsRecord reports whether this voter accepts a record at a Raft index. record may be nil.
-func (a *Audit) acceptsRecord(index uint64, record *wire.Record) bool {
-	state := a.facts.State()
-	term, voters := wire.HostRecordIn(record)
-	if isSettled := index <= state.Slot && term <= state.Term; isSettled {
-		return true
-	}
-	return !state.IsTakeover(voters) && !wire.IsResigned(record)
 }
 
 // Accepts reports whether this voter accepts event e into the Raft log. Unlike in standard Raft, voters do not

@@ -21,6 +21,8 @@ func (a agenda) Settled() (host demes.DeviceID, term, slot uint64) {
 	return state.Host, state.Term, state.Slot
 }
 
+func (a agenda) ProvenUpTo(index uint64) uint64 { return a.raft.proofs.ProvenUpTo(index) }
+
 func (a agenda) Follow(leader demes.DeviceID, term uint64) bool { return a.raft.follow(leader, term) }
 
 func (a agenda) MayCampaign() bool { return a.raft.waiting && !a.raft.delayCampaign() }
@@ -45,6 +47,4 @@ func (c checks) HasSettled(snapshot []byte) bool {
 	return raw.GetIndex() < log.First() || c.raft.proofs.HasSettled(wire.GetHead(raw))
 }
 
-func (c checks) IsTakeover(voters []demes.DeviceID) bool {
-	return c.raft.facts.State().IsTakeover(voters)
-}
+func (c checks) Councils() [][]demes.DeviceID { return c.raft.proofs.Councils() }

@@ -178,7 +178,7 @@ func (r *Raft) Compose(unproven func() *wire.Settled) *wire.CouncilLetter {
 	}
 	l.Snapshot = r.mail().Snapshot(wire.Marshal(wire.PutHead(r.facts.State().Head)))
 	l.Append = r.mail().Append(r.postedUpTo(l.State))
-	l.Settled = unproven()
+	l.Settled = r.proofs.AddUnsigned(unproven(), r.mail().Acknowledged())
 	return l
 }
 

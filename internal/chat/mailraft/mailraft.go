@@ -166,7 +166,7 @@ func (r *Raft) Review(isActive, isOnline func(demes.DeviceID) bool) {
 		return
 	}
 	mail := r.mail()
-	mail.Observe(r.states, r.isEligible)
+	mail.Observe(r.facts.Now(), r.states, r.isEligible)
 	r.recordLinkTerm()
 	r.proofs.SetLeader(mail.Followed())
 	r.proofs.SignLog()

@@ -160,7 +160,7 @@ func (p *Proofs) advanceProven() {
 	for _, a := range p.matching(k.Proven+1, state.Head.Index) {
 		voters := state.Council
 		if a.Index <= k.ChangedAt {
-			voters = k.Previous
+			voters = k.previous()
 		}
 		evidence := Evidence{acks: p.matching(a.Index, a.Index), lineage: lineage{host: state.Host}}
 		if p.isSigned(voters, evidence, a.Index) || p.isPresumed(voters, evidence, a.Index) {

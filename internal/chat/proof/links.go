@@ -63,7 +63,7 @@ func (p *Proofs) reviewLinks() {
 func (p *Proofs) headToSign() (head demes.Head, isDue bool) {
 	k, self := &p.stored, p.facts.Self()
 	votes := p.facts.State().Votes(self)
-	if !votes && !slices.Contains(k.Previous, self) {
+	if !votes && !slices.Contains(k.previous(), self) {
 		return head, false
 	}
 	for _, a := range p.acks {

@@ -37,6 +37,8 @@ const (
 	letterTTL = 14 * day
 	// maxFormer bounds the former voters whose acks are kept.
 	maxFormer = 48
+	// maxCouncils bounds the earlier councils that are kept.
+	maxCouncils = 8
 )
 
 // Proofs holds the acks of one chat.
@@ -69,14 +71,22 @@ type storedState struct {
 	EventAt uint64 `json:",omitempty"` // the index of the last event
 	HostAt  uint64 `json:",omitempty"` // and of the record with which the host has taken over
 
-	ChangedAt uint64           `json:",omitempty"` // the index of the last change of the council
-	Previous  []demes.DeviceID `json:",omitempty"` // the council before it
-	Former    []demes.DeviceID `json:",omitempty"` // all earlier voters, the latest first
+	ChangedAt uint64             `json:",omitempty"` // the index of the last change of the council
+	Councils  [][]demes.DeviceID `json:",omitempty"` // those before it, the latest first
+	Former    []demes.DeviceID   `json:",omitempty"` // all earlier voters, the latest first
 
 	Sole   soleVoter                 `json:",omitzero"`
 	Stall  stall                     `json:",omitzero"`
 	Posted posted                    `json:",omitzero"`
 	Claims map[demes.DeviceID]*claim `json:",omitempty"`
+}
+
+// previous returns the council before the last change, or nil.
+func (k *storedState) previous() []demes.DeviceID {
+	if k.ChangedAt == 0 {
+		return nil
+	}
+	return k.Councils[0]
 }
 
 // Version changes whenever an order that had to wait is worth a retry.
@@ -137,9 +147,18 @@ func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, host deme
 	if !slices.Equal(council, state.Council) {
 		k.Former = slices.DeleteFunc(k.Former, func(d demes.DeviceID) bool { return slices.Contains(council, d) })
 		k.Former = slices.Concat(council, k.Former[:min(len(k.Former), maxFormer)])
-		k.ChangedAt, k.Previous, p.changed = state.Head.Index, council, true
+		k.Councils = slices.Insert(k.Councils[:min(len(k.Councils), maxCouncils-1)], 0, council)
+		k.ChangedAt, p.changed = state.Head.Index, true
 	}
 	p.trackSoleVoter(council)
+}
+
+// Councils returns the settled council, and the earlier ones that Raft may still have.
+func (p *Proofs) Councils() [][]demes.DeviceID {
+	earlier := slices.DeleteFunc(slices.Clone(p.stored.Councils), func(voters []demes.DeviceID) bool {
+		return len(voters) == 1 && voters[0] != p.stored.Sole.Device
+	})
+	return append(earlier, p.facts.State().Council)
 }
 
 // Unsettle handles a rollback of the log to an index.
@@ -147,7 +166,7 @@ func (p *Proofs) Unsettle(to uint64) {
 	k := &p.stored
 	k.Proven, k.EventAt, k.HostAt = 0, min(k.EventAt, to), min(k.HostAt, to)
 	if k.ChangedAt > to {
-		k.ChangedAt, k.Previous, k.Sole = 0, nil, soleVoter{}
+		k.ChangedAt, k.Sole = 0, soleVoter{}
 	}
 	p.acks = slices.DeleteFunc(p.acks, func(a ack) bool { return a.Index > to })
 	p.rival, p.changed = nil, true

@@ -108,27 +108,29 @@ func (p *Proofs) findFork(m *wire.Settled) (fork demes.Head, differs bool) {
 
 // isOutrankedBy reports whether this device has to leave its order for another.
 func (p *Proofs) isOutrankedBy(other *branch) bool {
-	if !p.hasRecentSigners(other) {
+	var signers []demes.DeviceID
+	for _, a := range other.evidence.acks {
+		signers = append(signers, a.Signer)
+	}
+	if !p.areTwoPeople(signers) {
 		return false
 	}
 	atFork, err := p.stateAt(other.fork.Index)
-	if err != nil { // this device has joined since
+	if err != nil || !p.stillCounts(atFork.Council, signers) { // the error: this device has joined since
 		return false
 	}
 	own, isWhole := p.ownBranch(other.fork)
 	return isWhole && p.provenPart(other, atFork).Outranks(p.provenPart(own, atFork))
 }
 
-// hasRecentSigners reports whether two people, and a majority of this council or the one before, have signed a branch.
-// So neither one member nor the voters of long ago can cause a rollback.
-func (p *Proofs) hasRecentSigners(b *branch) bool {
-	var signers []demes.DeviceID
-	for _, a := range b.evidence.acks {
-		signers = append(signers, a.Signer)
+// stillCounts reports whether the signers of a branch can speak for the council at its fork. Former members cannot,
+// nor can a former only voter: every founder is one.
+func (p *Proofs) stillCounts(voters, signers []demes.DeviceID) bool {
+	state := p.facts.State()
+	if len(voters) == 1 {
+		return slices.Equal(voters, state.Council)
 	}
-	acks, first, previous := p.signatures(b.evidence), b.fork.Index+1, p.stored.Previous
-	isByPrevious := len(previous) > 1 && council.Proves(previous, acks, first)
-	return p.areTwoPeople(signers) && (isByPrevious || council.Proves(p.facts.State().Council, acks, first))
+	return slices.ContainsFunc(signers, func(d demes.DeviceID) bool { return state.IsMember(d) && slices.Contains(voters, d) })
 }
 
 // ownBranch returns the settled log after a fork. isWhole is false if that is too long to compare.

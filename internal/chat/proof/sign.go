@@ -8,13 +8,6 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// prospect caches the heads that would settle if Raft committed this device's whole log.
-type prospect struct {
-	base                demes.Head
-	lastIndex, lastTerm uint64
-	heads               []demes.Head
-}
-
 // maySign reports whether this device has or has had a vote.
 func (p *Proofs) maySign() bool {
 	self := p.facts.Self()
@@ -73,8 +66,8 @@ func (p *Proofs) canSign(head demes.Head) bool {
 }
 
 // signableHeads returns the unsettled heads that this device acknowledges by mail. As in Raft, its log has to end
-// in its term. A leader signs only what it has committed, so that no follower can settle it sooner.
-func (p *Proofs) signableHeads() []demes.Head {
+// in its term. A leader signs only what a quorum has, so that no follower can settle it sooner.
+func (p *Proofs) signableHeads() (heads []demes.Head) {
 	g := p.hosts.Raft().Group()
 	_, isHosted := p.hosts.CurrentHost()
 	if g == nil || isHosted || !p.facts.Checked() {
@@ -84,30 +77,10 @@ func (p *Proofs) signableHeads() []demes.Head {
 	if own.LastTerm != g.Term() || own.Role == wire.VoterState_LEADER {
 		return nil
 	}
-	return p.appendedHeads()
-}
-
-// appendedHeads returns the heads of the entries in the Raft log that would settle.
-func (p *Proofs) appendedHeads() []demes.Head {
-	logged, cache := p.hosts.Raft().Logged(), &p.prospect
-	if len(logged) == 0 {
-		return nil
+	for _, e := range p.currentProspect().entries {
+		heads = append(heads, e.head)
 	}
-	last, base := logged[len(logged)-1], p.facts.State().Head
-	if cache.base == base && cache.lastIndex == last.Index && cache.lastTerm == last.Term {
-		return cache.heads
-	}
-	*cache = prospect{base: base, lastIndex: last.Index, lastTerm: last.Term}
-	future := p.facts.State().Clone()
-	for _, in := range logged {
-		if in.IsCoveredBy(future) {
-			continue
-		}
-		if outcome, _ := future.Apply(in.AsEntry(base.Line)); outcome == ledger.Consumed {
-			cache.heads = append(cache.heads, future.Head)
-		}
-	}
-	return cache.heads
+	return heads
 }
 
 // SetLeader names the leader by mail whose term this device has entered, or the zero id.
@@ -123,8 +96,7 @@ func (p *Proofs) Follows(d demes.DeviceID) bool {
 func (p *Proofs) SignOrder(evidence *Evidence, entries []ledger.Entry) {
 	future, term := p.facts.State().Clone(), p.hosts.Raft().Group().Term()
 	for _, entry := range entries {
-		_, voters := wire.HostRecordIn(entry.Record)
-		if entry.Term > term || future.IsTakeover(voters) || wire.IsResigned(entry.Record) {
+		if entry.Term > term || !future.Admits(entry.Record, p.facts.Config().Rules) {
 			break
 		}
 		if outcome, _ := future.Apply(entry); outcome != ledger.Consumed {

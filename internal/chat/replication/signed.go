@@ -127,11 +127,11 @@ func (u *catchUp) applyProven(from demes.DeviceID, entries []*wire.SettledEntry,
 	return err
 }
 
-// acceptable decodes the next entries, up to the first that this voter would refuse in an append.
+// acceptable decodes the next entries, up to the first with a commit that this voter cannot process yet.
 func (u *catchUp) acceptable(entries []*wire.SettledEntry) (out []ledger.Entry) {
 	for i, opened := range u.verifier.OpenEntries(entries) {
 		s, err := u.decodeEntry(entries[i], opened)
-		if err != nil || wire.RulesIn(s.Record) > u.facts.Config().Rules {
+		if err != nil {
 			break
 		}
 		if s.Event != nil && !u.audit.Accepts(s.Event, i == 0) {
