@@ -58,6 +58,7 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 		c.recovery.Inherit(known)
 	}
 	keep := min(c.facts.Lines().SharedUpTo(before.GetLine(), c.facts.State().Head.Line), c.facts.State().Head.Index)
+	keep = c.beforeOtherOrder(keep, min(keep, before.GetIndex()))
 	b.Unsettle = &keep
 	c.changes.Inherit(saved.Values, keep)
 	c.servers.Restore(saved.Values)
@@ -206,6 +207,21 @@ func (c *Chat) settledAbove(index uint64) (events []journal.Entry) {
 			}
 		}
 	}
+}
+
+// maxOtherOrder bounds how far back beforeOtherOrder looks, in entries.
+const maxOtherOrder = 1024
+
+// beforeOtherOrder lowers an index of the stored log to before the first event that the new state has not settled. That
+// event is of a false order, and would settle twice. The search begins some way before the index near.
+func (c *Chat) beforeOtherOrder(keep, near uint64) uint64 {
+	for _, entry := range c.settledAbove(near - min(near, maxOtherOrder)) {
+		author := c.facts.State().Members[entry.Event.ID.Device]
+		if author != nil && entry.Index > author.SinceIndex && entry.Event.ID.Seq > author.LastSeq {
+			return min(keep, entry.Index-1)
+		}
+	}
+	return keep
 }
 
 // endOfLog returns the position and hash of the last stored log entry in the index range [from, to], or zero if

@@ -184,7 +184,8 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 func (c *Chat) checkForOldCopy(from demes.DeviceID, m *wire.Have) {
 	c.peers.Peer(from).MarkAnswered()
 	seq, _ := c.facts.Pending().End(c.facts.State(), c.facts.Self())
-	if !c.facts.Checked() && c.voting.ForgotVote(wire.GetHead(m.GetRememberedHead())) {
+	remembered := wire.GetHead(m.GetRememberedHead())
+	if !c.facts.Checked() && c.voting.ForgotVote(remembered) && !c.proofs.MayHaveAbandoned(remembered) {
 		c.voting.GiveUpVote() // it has lost entries that it voted for, and perhaps events that it wrote
 	}
 	// The check passes unless the member has an event that this device signed and then forgot. In that case the device

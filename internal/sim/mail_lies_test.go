@@ -44,8 +44,8 @@ func leading(term, last uint64) *wire.LetterBody {
 	return withState(&wire.VoterState{Role: wire.VoterState_LEADER, Term: term, LastTerm: term, LastIndex: last, Applied: last})
 }
 
-// agreeWith has a voter write a text and renew its keys, and the liar agree to all that it does. The relay then loses
-// their letters. It returns the voter's state.
+// agreeWith has a voter write a text and renew its keys, and the liar agree to all that it does. It returns
+// the voter's state.
 func (d *deceived) agreeWith(n *Node, signs bool) *ledger.State {
 	d.visit(n, func() {
 		_ = n.Say("hello")
@@ -61,7 +61,6 @@ func (d *deceived) agreeWith(n *Node, signs bool) *ledger.State {
 		d.post(echo)
 		d.visit(n)
 	}
-	defer d.relay.forget()
 	return d.settledState(n)
 }
 
@@ -71,24 +70,31 @@ func TestALeaderSettlesNothingThatIsOnlyAcknowledged(t *testing.T) {
 		if d.agreeWith(n, false).Head != d.start.Head {
 			t.Fatalf("%s has settled without a second signature", n.Name)
 		}
+		d.relay.forget()
 	}
 	d.decides(12, d.honest()...)
 }
 
 func TestTwoSignedOrdersWithCommitsBecomeOne(t *testing.T) {
-	for _, how := range []string{"by mail", "at a meeting", "at a meeting without the relay"} {
+	for i, how := range slices.Repeat([]string{"by mail", "at a meeting", "at a meeting without the relay"}, 2) {
 		t.Run(how, func(t *testing.T) {
 			d := deceivedChat(t)
 			d.check.lied = true
-			for _, n := range []*Node{d.ann, d.bo} {
+			for side, n := range []*Node{d.ann, d.bo} {
 				if d.agreeWith(n, true).Epoch == d.start.Epoch {
 					t.Fatal("the scene needs two orders with a commit each")
 				}
+				if side == i%2 {
+					d.visit(d.idle)
+				}
+				d.relay.forget()
 			}
 			if how != "by mail" {
 				d.relay.setDown(how != "at a meeting")
-				startAll(t, d.honest())
-				d.Run(120_000)
+				d.lost[d.liar] = true
+				if err := d.recover(func(string) {}); err != nil { // a user may have to confirm
+					t.Fatal(err)
+				}
 				allGo(t, d.World)
 				d.relay.setDown(false)
 			}

@@ -43,7 +43,8 @@ func (m *Mailbox) checkOwnLetter(l *letter) {
 		return
 	}
 	// Letters are posted only after a disk sync, so a letter that is ahead of the local state proves a loss.
-	if !facts.Checked() && m.voting.ForgotVote(wire.GetHead(l.GetHave().GetHead())) {
+	head := wire.GetHead(l.GetHave().GetHead())
+	if !facts.Checked() && m.voting.ForgotVote(head) && !m.proofs.MayHaveAbandoned(head) {
 		m.voting.GiveUpVote()
 	}
 	if own := markOf(l, facts.Self()); own.Seq > m.lastSeqOf(own.Device) || m.conflictingEvent(own) != nil {

@@ -95,7 +95,7 @@ func (p *Proofs) reportDispute(d demes.DeviceID, c *claim) {
 	c.IsAnswered, p.changed = false, true
 	notice := session.Notice{Kind: session.NoticeHost}
 	if c.Differs != 0 {
-		notice.Peer, notice.Text = d, p.roster.Name(d)+" has this chat in a different order"
+		notice.Text = p.roster.Name(d) + " has this chat in a different order"
 	}
 	p.out.Notify(notice)
 }

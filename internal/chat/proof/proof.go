@@ -75,6 +75,8 @@ type storedState struct {
 	Councils  [][]demes.DeviceID `json:",omitempty"` // those before it, the latest first
 	Former    []demes.DeviceID   `json:",omitempty"` // all earlier voters, the latest first
 
+	Abandoned uint64 `json:",omitempty"` // the highest index of an outranked order that this device has had
+
 	Sole   soleVoter                 `json:",omitzero"`
 	Stall  stall                     `json:",omitzero"`
 	Posted posted                    `json:",omitzero"`

@@ -81,6 +81,9 @@ func (p *Proofs) Compare(from demes.DeviceID, m *wire.Settled, signed demes.Head
 	}
 	r.extend(p.Offer(m.GetSigned()), m.GetEntries()[r.end().Index+1-m.GetFrom():]...)
 	r.hasWon, p.rival = p.isOutrankedBy(&r.branch), r
+	if r.hasWon {
+		p.stored.Abandoned = max(p.stored.Abandoned, p.facts.State().Head.Index)
+	}
 	if r.hasWon || r.end().Index < signed.Index {
 		return Doubted
 	}
@@ -172,3 +175,7 @@ func (p *Proofs) Rollback() (to uint64, isDue bool) {
 	}
 	return p.rival.fork.Index, true
 }
+
+// MayHaveAbandoned reports whether a head that this device has once named may be of an order that it has left on
+// purpose. Such a head is no sign of an old copy.
+func (p *Proofs) MayHaveAbandoned(head demes.Head) bool { return head.Index <= p.stored.Abandoned }
