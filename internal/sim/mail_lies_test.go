@@ -100,8 +100,8 @@ func TestTwoSignedOrdersWithCommitsBecomeOne(t *testing.T) {
 			}
 			d.decides(12, d.honest()...)
 			d.visitUntilAll(12, d.honest(), func(n *Node) bool {
-				isUnreadable := func(m demes.MessageView) bool { return m.Text != "hello" }
-				return !n.chat.Keys().NeedsKeys() && len(n.listed()) == 2 && !slices.ContainsFunc(n.listed(), isUnreadable)
+				readable := slices.DeleteFunc(n.listed(), func(m demes.MessageView) bool { return m.Text != "hello" })
+				return !n.chat.Keys().NeedsKeys() && len(readable) == 2
 			})
 		})
 	}
