@@ -5,6 +5,7 @@
 //
 //	acks.go      which acks this device keeps, and how far they prove its log
 //	sign.go      what it signs
+//	prospect.go  what its Raft log would settle
 //	evidence.go  whether an entry of another device's order may settle
 //	releases.go  what only earlier releases need
 //	links.go     the exchange over links
@@ -101,11 +102,14 @@ type Version struct {
 
 // New returns the component that collects a chat's proofs. stateAt rebuilds the state at an index.
 // hasMailbox reports whether the chat has ever had a mailbox.
-func New(s *session.Session, stateAt func(uint64) (*ledger.State, error), hasMailbox func() bool) *Proofs {
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, out *session.Turn,
+	stateAt func(uint64) (*ledger.State, error), hasMailbox func() bool,
+) *Proofs {
 	return &Proofs{
-		facts: s.Facts, roster: s.Roster, peers: s.Peers, hosts: s.Hosts, out: s.Turn,
+		facts: facts, roster: roster, peers: peers, hosts: hosts, out: out,
 		stateAt: stateAt, hasMailbox: hasMailbox,
-		links: links{sent: session.NewPerPeer[sent](s.Peers)},
+		links: links{sent: session.NewPerPeer[sent](peers)},
 	}
 }
 

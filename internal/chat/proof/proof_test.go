@@ -26,7 +26,7 @@ func newReader(t *testing.T, council string) *reader {
 	r := &reader{t: t, log: sessiontest.Chat(t, 5)}
 	r.record('a', council)
 	r.Device = sessiontest.As(r.log, r.log.A[4])
-	r.proofs = proof.New(r.Session, nil, func() bool { return true })
+	r.proofs = proof.New(r.Facts, r.Roster, r.Peers, r.Hosts, r.Session.Turn, nil, func() bool { return true })
 	r.proofs.Begin(&wire.Signers{})
 	return r
 }
@@ -84,7 +84,7 @@ func (r *reader) settles(want int, signed *wire.SignedHead) {
 func (r *reader) restart() {
 	r.proofs.Review()
 	r.Turn()
-	r.proofs = proof.New(r.Session, nil, func() bool { return true })
+	r.proofs = proof.New(r.Facts, r.Roster, r.Peers, r.Hosts, r.Session.Turn, nil, func() bool { return true })
 	if err := r.proofs.Restore(r.Saved().Values); err != nil {
 		r.t.Fatal(err)
 	}

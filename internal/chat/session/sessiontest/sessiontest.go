@@ -115,7 +115,7 @@ func (d *Device) NewVoting() *voting.Voting {
 
 // NewProofs returns the device's proofs, for a chat without a mailbox.
 func (d *Device) NewProofs() *proof.Proofs {
-	return proof.New(d.Session, nil, func() bool { return false })
+	return proof.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, nil, func() bool { return false })
 }
 
 // NewKeys returns a key-management component for the device, with no keys loaded.
