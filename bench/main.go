@@ -95,11 +95,13 @@ var measurements = []measurement{
 
 // bench is one run: the group's Reporter, and where its data goes.
 type bench struct {
-	name    string // of the measurement
-	binary  string
-	dir     string
-	groups  []*group.Group
-	figures []figure // what it has found, for comparisons
+	name   string // of the measurement
+	binary string
+	dir    string
+	groups []*group.Group
+
+	cleanups []func()
+	figures  []figure // what it has found, for comparisons
 }
 
 func main() {
@@ -118,6 +120,7 @@ func main() {
 	list := flag.Bool("list", false, "list the names")
 	verbose := flag.Bool("v", false, "print every single time")
 	flag.StringVar(&profiles, "profile", "", "write processor profiles of all nodes into this folder")
+	flag.BoolVar(&withMailbox, "mailbox", false, "give the chats a mailbox, so that their voters sign the log")
 	against := flag.String("against", "", "compare with the programs of these commits, separated by commas")
 	rounds := flag.Int("rounds", 3, "how often -against measures each program")
 	flag.Parse()
@@ -207,6 +210,10 @@ func (b *bench) measure(m measurement) (result string, err error) {
 		for _, g := range b.groups {
 			g.Close()
 		}
+		for _, cleanup := range b.cleanups {
+			cleanup()
+		}
+		b.cleanups = nil
 		if fault, failed := recover().(failure); failed {
 			err = fault
 		}
@@ -219,6 +226,9 @@ func (b *bench) live(n int) *group.Group {
 	g := b.group()
 	g.Open(n)
 	g.Start()
+	if withMailbox {
+		b.openMailbox(g)
+	}
 	return g
 }
 
