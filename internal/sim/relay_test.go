@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	pb "go.etcd.io/raft/v3/raftpb"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/mailbox"
@@ -233,13 +235,26 @@ func voterOf(body *wire.LetterBody) string {
 // Planted bugs write none, so a minute with a host stands for that.
 func (r *relay) keepsOut(n *Node, secret demes.Hash, body *wire.LetterBody) {
 	for _, removal := range r.check.removals {
-		for _, raw := range body.GetEvents() {
+		for _, raw := range slices.Concat(body.GetEvents(), appendedEvents(body)) {
 			e, _ := wire.ReadEvent(raw)
 			if slices.Contains(r.check.texts[e.ID], longAfterRemoval) && r.known[removal.of][secret] {
 				r.check.broke(C4, "%s posts %s/%d under a secret that %s knows", n.Name, r.node(e.ID.Device).Name, e.ID.Seq, removal.of.Name)
 			}
 		}
 	}
+}
+
+// appendedEvents returns the events in a leader's append.
+func appendedEvents(body *wire.LetterBody) (events []*wire.Event) {
+	message := &pb.Message{}
+	_ = wire.Unmarshal(body.GetCouncil().GetAppend(), message)
+	for _, e := range message.GetEntries() {
+		entry := &wire.Entry{}
+		if e.GetType() == pb.EntryNormal && wire.Unmarshal(e.GetData(), entry) == nil && entry.GetEvent() != nil {
+			events = append(events, entry.GetEvent())
+		}
+	}
+	return events
 }
 
 const longAfterRemoval = "long after the removal"

@@ -228,6 +228,9 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	body.Accepted = m.joinBoxes.Accepted()
 	body.Lacks = m.reads.OwnLacks().Wire()
 	body.Council, body.Proof = m.composeCouncil(), m.proofs.Compose()
+	if isSuperseded := p.isOld || p.isClosed || earlier != nil; isSuperseded && p.box.isStale(facts.State()) {
+		body.Council.Append, body.Council.Settled = nil, nil // a former member may read along
+	}
 	m.waking.Compose(body)
 	for _, e := range m.copyCheck.proofs {
 		body.Events = append(body.Events, wire.PutEvent(e))
