@@ -94,7 +94,7 @@ func TestWhatAKeeperMaySend(t *testing.T) {
 }
 
 // TestAKeeperCannotMakeUpAnOrder has a keeper tell a member without a host that somebody
-// became host. That counts only if a voter has signed it: a voter could tell it by itself.
+// became host. That counts only if a majority of the voters has signed it.
 func TestAKeeperCannotMakeUpAnOrder(t *testing.T) {
 	longtest.Only(t)
 	for _, c := range []struct {
@@ -104,7 +104,8 @@ func TestAKeeperCannotMakeUpAnOrder(t *testing.T) {
 	}{
 		{"a keeper", func(_ *room, keeper *guest) *guest { return keeper }, false},
 		{"a member without a vote", func(r *room, _ *guest) *guest { return r.voter(false) }, false},
-		{"a voter", func(r *room, _ *guest) *guest { return r.voter(true) }, true},
+		{"a voter", func(r *room, _ *guest) *guest { return r.voter(true) }, false},
+		{"two voters", func(r *room, _ *guest) *guest { return r.voter(true) }, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := newRoom(t, 4)
@@ -115,7 +116,11 @@ func TestAKeeperCannotMakeUpAnOrder(t *testing.T) {
 			r.run(3_000) // it may take a host a little over two seconds to see that it is alone
 			victim.chat.links.Connected(r.clock(), keeper.ID)
 			before := victim.chat.facts.State().Head
-			_ = victim.chat.Step(r.clock(), keeper.ID, madeUp(victim.chat.facts.State(), signer))
+			frame := madeUp(victim.chat.facts.State(), signer)
+			if order := frame.GetSettled(); c.takes {
+				order.Signed.Acks = append(order.Signed.Acks, wire.SealHead(victim.Key, victim.chat.facts.ChatID(), wire.GetHead(order.Head)))
+			}
+			_ = victim.chat.Step(r.clock(), keeper.ID, frame)
 			if took := victim.chat.facts.State().Head != before; took != c.takes {
 				t.Errorf("an order signed by %s is taken: %v", c.name, took)
 			}

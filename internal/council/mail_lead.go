@@ -74,7 +74,8 @@ func (m *Mail) Acknowledged() uint64 {
 // any. Only the leader may call it.
 func (m *Mail) commit(a Agenda) bool {
 	commit := m.Acknowledged()
-	if commit > m.replica.view.commit && !m.planted.Has(planted.Unsigned) {
+	skipsProof := m.planted.Has(planted.Unsigned) || m.planted.Has(planted.Hasty)
+	if commit > m.replica.view.commit && !skipsProof {
 		commit = a.ProvenUpTo(commit)
 	}
 	if commit <= m.replica.view.commit {

@@ -259,8 +259,9 @@ func (v *visitor) RecordEntry(voters []demes.DeviceID) []byte {
 }
 
 func (v *visitor) NextEntries(int) (entries [][]byte) {
+	unapplied := slices.DeleteFunc(slices.Clone(v.saved.Entries), func(e Entry) bool { return e.Index <= v.saved.Applied })
 	add := func(data string) {
-		if !contains(v.prospect(), data) {
+		if !contains(unapplied, data) && !contains(v.settled, data) {
 			entries = append(entries, []byte(data))
 		}
 	}

@@ -50,6 +50,7 @@ func (s *search) liesTo(victim *visitor, post func(what string, state *wire.Vote
 			{Index: has.LastIndex + 2, Term: term, Data: []byte{victim.name}},
 		}
 		order := slices.Concat(victim.settled, entries)
+		order[len(order)-1].Index += 100 // a false slot
 		post("orders the council "+council, &wire.VoterState{}, order, letter{settled: order})
 		post("leads and orders the council "+council, leads(term), order, letter{settled: order})
 

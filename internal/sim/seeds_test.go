@@ -76,14 +76,16 @@ var openSeeds = map[string][]uint64{
 	// A user has to act twice. In 101054 and 930084, two members both continue, and then one has to trust or
 	// invite the other. In 100230, one user is asked about two devices. These pass today, by chance. 1500034
 	// fails: one user has to continue, and then to invite another. So does 1590235: a user opens the link of a
-	// device that a removed person has let in, and has to confirm that.
-	"together, but slowly": {100230, 101054, 101897, 930084, 1500034, 1590235},
+	// device that a removed person has let in, and has to confirm that. In 4100106, one continues, opens a link and confirms.
+	"together, but slowly": {100230, 101054, 101897, 930084, 1500034, 1590235, 4100106},
 	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
 	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
 	"Removed, but still listed": {1510054},
 	// A member leaves in a line whose only other member is lost. The others still list it, and visit its device until
 	// one of them removes it.
 	"the chat never rests": {2280591},
+	// After a liar's two orders, a device enters again at an early state. One pin is missing while it catches up.
+	"shows the board": {4100342},
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.
