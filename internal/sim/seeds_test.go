@@ -80,10 +80,11 @@ var openSeeds = map[string][]uint64{
 	"together, but slowly": {100230, 101054, 101897, 930084, 1500034, 1590235, 4100106},
 	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
 	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
-	"Removed, but still listed": {1510054},
+	// In 4100787, one member keeps that warning about a device that was lost.
+	"Removed, but still listed": {1510054, 4100787},
 	// A member leaves in a line whose only other member is lost. The others still list it, and visit its device until
 	// one of them removes it.
-	"the chat never rests": {2280591},
+	"the chat never rests": {2280591, 4100974},
 	// After a liar's two orders, a device enters again at an early state. One pin is missing while it catches up.
 	"shows the board": {4100342},
 }
