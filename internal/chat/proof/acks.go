@@ -141,7 +141,8 @@ func (p *Proofs) pruneAcks() {
 
 func (p *Proofs) hasVoted(d demes.DeviceID) bool {
 	state := p.facts.State()
-	return d == p.facts.Self() || d == state.Host || state.Votes(d) || slices.Contains(p.stored.Former, d)
+	votesNow := d == state.Host || state.Votes(d)
+	return d == p.facts.Self() || votesNow || slices.Contains(p.stored.Former, d)
 }
 
 // matching returns the acks of the settled log's heads in a range of indices, the best first.

@@ -133,7 +133,9 @@ func (p *Proofs) trackSoleVoter(before []demes.DeviceID) {
 func (p *Proofs) reviewSoleVoter() {
 	sole := p.stored.Sole
 	confirms := func(a ack) bool {
-		return a.matches && a.seated && a.Index >= sole.Index && a.Signer != sole.Device && p.hasVoted(a.Signer)
+		coversRecord := a.matches && a.Index >= sole.Index
+		isOfOtherVoter := a.Signer != sole.Device && p.hasVoted(a.Signer)
+		return a.seated && coversRecord && isOfOtherVoter
 	}
 	if sole.Index != 0 && slices.ContainsFunc(p.acks, confirms) {
 		p.stored.Sole, p.changed = soleVoter{}, true

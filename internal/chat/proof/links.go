@@ -67,7 +67,8 @@ func (p *Proofs) headToSign() (head demes.Head, isDue bool) {
 		return head, false
 	}
 	for _, a := range p.acks {
-		if a.matches && a.Index >= k.ChangedAt && (votes || a.Signer == self) {
+		coversChange := a.matches && a.Index >= k.ChangedAt
+		if coversChange && (votes || a.Signer == self) {
 			return a.head, true
 		}
 	}
@@ -80,13 +81,16 @@ func (p *Proofs) sendAcks(now news, own ack) {
 	if now.isHost {
 		signed = p.Newest()
 	}
+	if signed == nil {
+		return
+	}
 	for _, d := range p.peers.ConnectedPeers() {
 		s := p.links.sent.Of(d)
 		isWanted := state.Votes(d) || d == state.Host || state.Keepers[d] != nil
 		if now.isHost { // an only voter's letters prove themselves
 			isWanted = len(state.Council) > 1 || s.head.Index <= p.stored.ChangedAt
 		}
-		if !isWanted || signed == nil || s.news == now || !p.peers.SameLine(d) {
+		if !isWanted || s.news == now || !p.peers.SameLine(d) {
 			continue
 		}
 		frame := &wire.Frame_Head{Head: signed}

@@ -86,7 +86,8 @@ func (a Absent) String() string {
 func (hs *Hosts) ActingVoters() []demes.DeviceID {
 	g := hs.Raft().Group()
 	_, isHosted := hs.CurrentHost()
-	if isHosted || g == nil || !hs.facts.mail.Open && !g.Mail().HasIncumbent() {
+	votesByMail := g != nil && (hs.facts.mail.Open || g.Mail().HasIncumbent())
+	if isHosted || !votesByMail {
 		return hs.facts.state.Council
 	}
 	isCurrent := g.Applied() >= hs.facts.state.Slot
