@@ -55,8 +55,7 @@ const (
 	// absenceTimeout is how long a device may owe an answer and still have letters reposted for it without a request, in
 	// ms.
 	absenceTimeout = 30 * day
-	// letterTTL is how long relays are asked to store a letter, in ms.
-	letterTTL = 14 * day
+	letterTTL      = session.LetterTTL
 	// onlineWindow is the age up to which a letter suggests that its sender is online, in ms.
 	onlineWindow = 60_000
 )

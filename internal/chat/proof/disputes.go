@@ -76,7 +76,7 @@ func (p *Proofs) isCurrent(d demes.DeviceID, c *claim) bool {
 		}
 	}
 	state := p.facts.State()
-	return state.IsMember(d) && c.Head.Line == state.Head.Line && p.facts.Now().Wall-c.At < letterTTL
+	return state.IsMember(d) && c.Head.Line == state.Head.Line && p.facts.Now().Wall-c.At < session.LetterTTL
 }
 
 func (p *Proofs) compareClaim(c *claim) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -164,7 +165,7 @@ func (p *Proofs) RecordStall(wanted demes.Head) {
 
 // IsStalled reports whether this device still asks for the proof of an order.
 func (p *Proofs) IsStalled() bool {
-	return p.stored.Stall.At == p.facts.State().Head.Index && p.facts.Now().Wall-p.stored.Stall.Since < letterTTL
+	return p.stored.Stall.At == p.facts.State().Head.Index && p.facts.Now().Wall-p.stored.Stall.Since < session.LetterTTL
 }
 
 // isWitnessed reports whether this device has waited long for a proof, and a voter and another person have settled the

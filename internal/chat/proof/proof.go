@@ -34,8 +34,6 @@ var valueProofs = storekey.NewChat("proofs", storekey.NotInBackup, storekey.Dele
 
 const (
 	day = 24 * 60 * 60 * 1000
-	// letterTTL is how long a letter counts, in ms.
-	letterTTL = 14 * day
 	// maxFormer bounds the former voters whose acks are kept.
 	maxFormer = 48
 	// maxCouncils bounds the earlier councils that are kept.

@@ -39,6 +39,9 @@ func EntryOf(state *ledger.State, entry ledger.Entry, void string) journal.Entry
 	return out
 }
 
+// LetterTTL is how long relays are asked to store a letter, in ms.
+const LetterTTL = 14 * dayMs
+
 // CheckpointInterval is the number of entries by which the Raft log grows before its applied entries may be
 // compacted.
 const CheckpointInterval = 512
