@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/council"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -28,7 +29,10 @@ func cloneValues[K comparable, V any](m map[K]*V) map[K]*V {
 
 // IsTakeover reports whether a council of these voters would let one person decide alone, where none can now.
 func (s *State) IsTakeover(voters []demes.DeviceID) bool {
-	return len(voters) > 0 && council.IsTakeover(s.ownersOf(s.Council), s.ownersOf(voters), len(s.People()))
+	if len(voters) == 0 || s.Planted.Has(planted.Meek) {
+		return false
+	}
+	return council.IsTakeover(s.ownersOf(s.Council), s.ownersOf(voters), len(s.People()))
 }
 
 // Admits reports whether a voter that knows the given rules may append or sign a record. record may be nil.

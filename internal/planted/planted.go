@@ -83,7 +83,7 @@ const (
 	Clinging                         // L8: a leader keeps a term in which a liar has settled entries
 	Torn                             // L8: a voter does not campaign when two claim to lead its term
 	Unbending                        // L8: a voter keeps a commit of a liar that its leader's log contradicts
-	Gullible                         // B7: a follower settles what its leader says is committed
+	Gullible                         // B7: an entry settles on its sender's word
 	Unsigned                         // B1: a leader settles what a voter has acknowledged and not signed
 	Meek                             // B7: a voter signs a takeover
 	Proud                            // B1: a device keeps its order although another outranks it

@@ -94,6 +94,7 @@ func TestPlantedBugsAreCaught(t *testing.T) {
 			t.Fatalf("the check of %s did not catch it in %d worlds", c.breaks, trialSeeds)
 		})
 	}
+	t.Run("proofs that are not checked", bugsOfProofsLetALiarWin)
 	for bug := range planted.Count {
 		if !tried[planted.Only(bug)] {
 			t.Errorf("bug %d of package planted is in no trial", bug)

@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -64,7 +65,7 @@ func (p *Proofs) Accepts(e Evidence, record *wire.Record) bool {
 	if wire.IsResigned(record) {
 		return false
 	}
-	if p.isSigned(state.Council, e, index) {
+	if p.isSigned(state.Council, e, index) || p.facts.Config().Planted.Has(planted.Gullible) {
 		return true
 	}
 	if _, voters := wire.HostRecordIn(record); state.IsTakeover(voters) {

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -115,7 +116,7 @@ func (p *Proofs) isOutrankedBy(other *branch) bool {
 	for _, a := range other.evidence.acks {
 		signers = append(signers, a.Signer)
 	}
-	if !p.areTwoPeople(signers) {
+	if !p.areTwoPeople(signers) || p.facts.Config().Planted.Has(planted.Proud) {
 		return false
 	}
 	atFork, err := p.stateAt(other.fork.Index)
