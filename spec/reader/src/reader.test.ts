@@ -152,7 +152,7 @@ describe("objects.json", () => {
       assert.equal(decode("MessageContent", content).text, "hello, Grüße 👋")
     },
     "content-amend": (data) => assert.equal(decode("MessageContent", decode("Message", data).content).amend?.react, "👋"),
-    "record-host": (data) => assert.deepEqual(decode("RecordBody", signed("Record", "record", data)), { chat, line: 2n, term: 7n, host: { council: [], cause: 0, wall_ms: 0n } }),
+    "record-host": (data) => assert.deepEqual(decode("RecordBody", signed("Record", "record", data)), { chat, line: 2n, term: 7n, host: { council: [], cause: 0, wall_ms: 0n, author: "" } }),
     "record-plan": (data) => assert.deepEqual(decode("RecordBody", signed("Record", "record", data)).plan?.ranks, [{ device, score_us: -1n }]),
     "join-by-invite": (data) => assert.equal(checkRequest(decode("JoinRequest", data), ZERO).invite_key, inviteKey),
     "join-knock": (data) => assert.equal(checkRequest(decode("JoinRequest", data), ZERO).invite_key, ""),
