@@ -38,6 +38,8 @@ type device struct {
 	refusesMail  atomic.Bool // its user has turned mailboxes off
 	server       node.Server // nil: it is a member
 	agreesAnyway atomic.Bool // to public relays, although the group has a server
+	lid          lid
+	traffic      traffic // with relays
 	lost         bool
 	hasWords     bool // it can make backups, and link devices
 
@@ -92,10 +94,10 @@ func (d *device) open() error {
 	if err != nil {
 		return errors.Join(err, profile.Close())
 	}
-	clock := node.Clock(0)
+	clock := d.lid.clock(node.Clock(0))
 	n, err := node.New(node.Config{
 		Store: profile, Files: files, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
-		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: mailPartBytes, Server: d.server, Keeper: d.server != nil,
+		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: d.world.partBytes, Server: d.server, Keeper: d.server != nil,
 		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits},
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {
@@ -127,7 +129,7 @@ func (d *device) openTransport(key ed25519.PrivateKey, handler node.Handler) (no
 	endpoint := d.world.network.Open(key, handler)
 	d.endpoint.Store(endpoint)
 	d.setOffline(d.offline.Load())
-	return slowStreams{endpoint}, nil
+	return suspendable{slowStreams{endpoint}, &d.lid}, nil
 }
 
 // slowStreams makes opening a stream take a round trip. Otherwise a node that retries without a pause would stop
@@ -165,6 +167,7 @@ func (d *device) dropConnections() {
 }
 
 func (d *device) dialRelay(ctx context.Context, network, address string) (net.Conn, error) {
+	d.lid.wait()
 	if d.offline.Load() || d.disk.isKilled() {
 		return nil, errors.New("the network is down")
 	}
@@ -175,10 +178,11 @@ func (d *device) dialRelay(ctx context.Context, network, address string) (net.Co
 		d.world.t.Errorf("%s contacts %s without its user's consent", d.name, address)
 	}
 	conn, err := dial(ctx, network, address)
-	if err == nil {
-		d.relayConns.Store(conn, true)
+	if err != nil {
+		return nil, err
 	}
-	return conn, err
+	d.relayConns.Store(conn, true)
+	return countedConn{conn, &d.traffic}, nil
 }
 
 // stop closes the node in an orderly way. A planned kill may cut that short.
@@ -195,6 +199,7 @@ func (d *device) stop() {
 
 func (d *device) kill() {
 	d.disk.kill()
+	d.lid.open()
 	d.reap()
 }
 

@@ -3,6 +3,7 @@ package modeltest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -42,16 +43,22 @@ type mailWorld struct {
 
 // mailSetup says how a mail world begins.
 type mailSetup struct {
-	meets     bool   // all join while they are online together, which gives the group three voters
-	browser   string // the name of the device that is a browser's node
-	hasServer bool   // installed devices connect to it
+	meets         bool   // all join while they are online together, which gives the group three voters
+	browser       string // the names of the devices that are browsers' nodes, with spaces between
+	hasServer     bool   // installed devices connect to it
+	linksBrowsers bool   // browsers connect too, as they do through a server
 }
 
-func (d *device) isBrowser() bool { return d.world.mail != nil && d.world.mail.browser == d.name }
+func (d *device) isBrowser() bool {
+	return d.world.mail != nil && slices.Contains(strings.Fields(d.world.mail.browser), d.name)
+}
 
 func (d *device) canConnect() bool {
 	w := d.world.mail
-	return w == nil || (w.isMeeting || w.hasServer) && !d.isBrowser()
+	if d.isBrowser() {
+		return w.linksBrowsers
+	}
+	return w == nil || w.isMeeting || w.hasServer
 }
 
 // allowsPublicRelays reports whether the user has agreed to them.

@@ -43,6 +43,7 @@ type world struct {
 	relays     *relaytest.Network
 	suggested  []string // the relays of a new mailbox
 	fileLimits mailbox.FileLimits
+	partBytes  int        // see node.Config.MailPartBytes
 	mail       *mailWorld // nil: devices that are online together connect
 	began      time.Time
 	trace      strings.Builder
@@ -77,7 +78,7 @@ func newEmptyWorld(t *testing.T, seed uint64) *world {
 	}
 	w := &world{
 		Rand: rand.New(rand.NewPCG(seed, 0)), t: t, log: slog.New(slog.DiscardHandler), dir: dir, began: time.Now(),
-		network: transporttest.NewNetwork(), relays: relaytest.NewNetwork(), byWord: map[string]*message{},
+		network: transporttest.NewNetwork(), relays: relaytest.NewNetwork(), byWord: map[string]*message{}, partBytes: mailPartBytes,
 		ana: &person{name: "Ana"}, ben: &person{name: "Ben"}, cy: &person{name: "Cy"},
 	}
 	w.linksShareHistory = (seed+seed/uint64(len(themes)))%2 == 1 // so that each theme has both

@@ -22,6 +22,7 @@ type Faults struct {
 	Drop      bool          // responds OK, but stores nothing
 	DropEvery int           // does so with every nth event
 	Delay     time.Duration // between the arrival of a message and its handling
+	Idle      time.Duration // closes a connection without traffic for this long, like a reverse proxy
 	Repeat    bool          // sends each event three times
 	Forge     bool          // sends altered copies before each event
 	Alter     bool          // sends only the altered copies
@@ -233,6 +234,7 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 	defer socket.CloseNow()
 	r.mu.Lock()
 	r.sessions[s] = true
+	s.resetIdleTimer()
 	if r.down {
 		s.end()
 	}

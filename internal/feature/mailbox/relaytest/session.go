@@ -30,6 +30,7 @@ type session struct {
 	out     [][]any // messages to send
 	endless []any   // a message to send whenever there is no other
 	queued  chan struct{}
+	idle    *time.Timer // see Faults.Idle; may be nil
 
 	challenge string // "" until it was sent
 	signer    string // the key that the client has authenticated with, or ""
@@ -63,6 +64,7 @@ func (s *session) run(socket *websocket.Conn) {
 			return
 		}
 		s.relay.mu.Lock()
+		s.resetIdleTimer()
 		due := time.Now().Add(s.relay.faults.Delay)
 		s.relay.mu.Unlock()
 		in <- delayed{nip01.Decode(data), due}
@@ -92,10 +94,21 @@ func (s *session) write(socket *websocket.Conn) {
 	}
 }
 
+// resetIdleTimer records traffic in either direction.
+func (s *session) resetIdleTimer() {
+	if s.idle != nil {
+		s.idle.Stop()
+	}
+	if timeout := s.relay.faults.Idle; timeout > 0 {
+		s.idle = time.AfterFunc(timeout, s.end)
+	}
+}
+
 func (s *session) onPing(context.Context, []byte) (answer bool) {
 	s.relay.mu.Lock()
 	defer s.relay.mu.Unlock()
 	s.relay.stats.Pings++
+	s.resetIdleTimer()
 	return !s.relay.faults.Silent
 }
 
@@ -103,6 +116,7 @@ func (s *session) send(message ...any) {
 	if s.relay.faults.Silent {
 		return
 	}
+	s.resetIdleTimer()
 	s.out = append(s.out, message)
 	select {
 	case s.queued <- struct{}{}:
