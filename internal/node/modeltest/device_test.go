@@ -94,9 +94,14 @@ func (d *device) open() error {
 	if err != nil {
 		return errors.Join(err, profile.Close())
 	}
+	drive := files
+	if d.world.hasNoFiles {
+		drive = nil
+		d.world.must(files.Close())
+	}
 	clock := d.lid.clock(node.Clock(0))
 	n, err := node.New(node.Config{
-		Store: profile, Files: files, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
+		Store: profile, Files: drive, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
 		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: d.world.partBytes, Server: d.server, Keeper: d.server != nil,
 		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits},
 		Now: func() demes.Now {
@@ -129,7 +134,22 @@ func (d *device) openTransport(key ed25519.PrivateKey, handler node.Handler) (no
 	endpoint := d.world.network.Open(key, handler)
 	d.endpoint.Store(endpoint)
 	d.setOffline(d.offline.Load())
-	return suspendable{slowStreams{endpoint}, &d.lid}, nil
+	return deviceTransport{slowStreams{endpoint}, d}, nil
+}
+
+// deviceTransport parks the loop that polls a suspended device's addresses, and gives a server one for browsers.
+type deviceTransport struct {
+	slowStreams
+	device *device
+}
+
+func (t deviceTransport) Addresses() []string {
+	t.device.lid.wait()
+	addresses := t.slowStreams.Addresses()
+	if t.device.server != nil && t.device.world.mail.linksBrowsers {
+		return append(addresses, "/dns/"+serverName+"/tcp/443/wss")
+	}
+	return addresses
 }
 
 // slowStreams makes opening a stream take a round trip. Otherwise a node that retries without a pause would stop
@@ -167,7 +187,6 @@ func (d *device) dropConnections() {
 }
 
 func (d *device) dialRelay(ctx context.Context, network, address string) (net.Conn, error) {
-	d.lid.wait()
 	if d.offline.Load() || d.disk.isKilled() {
 		return nil, errors.New("the network is down")
 	}

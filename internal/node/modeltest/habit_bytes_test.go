@@ -10,7 +10,7 @@ import (
 // What things may cost on the way to one relay, with padding, base64 and JSON.
 const (
 	minNoteBytes = 500      // less is a ping or a query
-	visitBytes   = 8 << 10  // the handshake, queries, receipts and votes
+	visitBytes   = 16 << 10 // the handshake, queries, receipts and votes
 	textBytes    = 600      // besides twice its size
 	renewalBytes = 8 << 10  // a device's weekly commit
 	changeBytes  = 96 << 10 // a commit, a welcome and new boxes

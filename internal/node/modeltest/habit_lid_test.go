@@ -9,8 +9,8 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// lid suspends a node for weeks at little cost. Virtual time cannot stop the timers of one node, so its loops are
-// parked where they call the test: in the clock, the transport and the dialer.
+// lid suspends a node for days. Virtual time cannot stop the timers of one node, so its loops are parked where they
+// call the test: in the clock and the transport. The announcer calls neither, and idles on.
 type lid struct {
 	closed  atomic.Pointer[suspension] // nil: it is open
 	sleptMs atomic.Int64
@@ -65,15 +65,4 @@ func isCalledByChatLoop() bool {
 			return strings.HasSuffix(frame.Function, "(*runner).nextWakeup")
 		}
 	}
-}
-
-// suspendable parks the loop that polls a transport.
-type suspendable struct {
-	slowStreams
-	lid *lid
-}
-
-func (s suspendable) Addresses() []string {
-	s.lid.wait()
-	return s.slowStreams.Addresses()
 }

@@ -68,8 +68,8 @@ func TestHabitVisitorsLeaveTheRegularsTheirMajority(t *testing.T) {
 }
 
 func TestHabitClosedBrowsersHoldUpNoJoin(t *testing.T) {
-	setup := mailSetup{hasServer: true, linksBrowsers: true, browser: "Ana1 Cy1 Di1"}
-	habitScene(t, setup, []habit{daily, once, once}, func(w *habitWorld, people []*resident) { w.inviteAndGoOn(people[0]) })
+	setup := mailSetup{hasServer: true, linksBrowsers: true, browser: "Ana1 Cy1 Di1 Ed1"}
+	habitScene(t, setup, []habit{daily, once, once, once}, func(w *habitWorld, people []*resident) { w.inviteAndGoOn(people[0]) })
 }
 
 func TestHabitSeldomReaderIsAnsweredAndTold(t *testing.T) {

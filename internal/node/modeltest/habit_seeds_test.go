@@ -25,6 +25,9 @@ const (
 	once     habit = "once"
 )
 
+// A suspended day costs as much as two visits, so most visits end with quitting.
+const suspendEvery, maxSuspendedDays = 12, 21
+
 var allHabits = []habit{daily, weekly, weekly, seldom, seldom, holidays, holidays, once, once}
 
 // drawPause returns the days until a person's next visit.
@@ -64,8 +67,8 @@ func drawHabitWorld(t *testing.T, seed uint64, regulars habit) *habitWorld {
 }
 
 func (w *habitWorld) drawRoutine(r *resident, today int) {
-	r.suspends, r.nextDay = r.habit != once && w.oneIn(2), today+w.drawPause(r.habit)
-	w.tracef("%s: %s, suspends: %v, browser: %v", r.name, r.habit, r.suspends, r.isBrowser())
+	r.nextDay = today + w.drawPause(r.habit)
+	w.tracef("%s: %s, browser: %v", r.name, r.habit, r.isBrowser())
 }
 
 // live has everybody keep their habit for a year, or for DEMES_DAYS.
@@ -74,7 +77,7 @@ func (w *habitWorld) live() {
 	w.must(err)
 	for today := 1; today <= days; today++ {
 		w.pass(time.Until(w.began.Add(time.Duration(today) * day)))
-		due := slices.DeleteFunc(slices.Clone(w.residents), func(r *resident) bool { return r.nextDay != today || r.isRemoved })
+		due := slices.DeleteFunc(slices.Clone(w.residents), func(r *resident) bool { return r.nextDay != today })
 		w.Shuffle(len(due), func(i, j int) { due[i], due[j] = due[j], due[i] })
 		for len(due) > 0 {
 			count := 1
@@ -98,6 +101,10 @@ func (w *habitWorld) drawVisit(today int, present []*resident) {
 	for _, r := range present {
 		pause := w.drawPause(r.habit)
 		r.nextDay = today + pause
+		r.suspends = pause <= maxSuspendedDays && w.oneIn(suspendEvery)
+		if r.isRemoved {
+			r.nextDay, r.suspends = 0, false // this is the last visit
+		}
 		if r.isRemoved || !r.isMember() {
 			continue
 		}

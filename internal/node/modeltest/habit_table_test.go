@@ -118,7 +118,7 @@ func measureAbsence(t *testing.T) string {
 
 func measureNewText(t *testing.T) string {
 	besideTexts := measureIn(t, 2, func(w *habitWorld) time.Duration {
-		w.visitAndWrite(w.residents[0], 500, 4000)
+		w.visitAndWrite(w.residents[0], 500, 10_000)
 		return w.timeTextAfterHoliday(w.residents[0], w.chat)
 	})
 	besideChats := measureIn(t, 2, func(w *habitWorld) time.Duration {
@@ -137,7 +137,7 @@ func measureNewText(t *testing.T) string {
 		w.part(writer, reader)
 		return w.timeTextAfterHoliday(writer, chats[100])
 	})
-	return fmt.Sprintf("%.1f s beside 2 MB of texts; %.1f s beside 200 chats", besideTexts.Seconds(), besideChats.Seconds())
+	return fmt.Sprintf("%.1f s beside 5 MB of texts; %.1f s beside 200 chats", besideTexts.Seconds(), besideChats.Seconds())
 }
 
 // timeTextAfterHoliday returns how long a text takes to a relay whose notes have all expired.
@@ -171,17 +171,20 @@ func (w *habitWorld) timeUntil(what string, holds func() bool) time.Duration {
 func measureSleeper(t *testing.T) string {
 	return measureIn(t, 3, func(w *habitWorld) string {
 		writer, sleeper, relay := w.residents[0], w.residents[1], w.allRelays[0]
+		w.hasNoFiles = false
 		relay.SetFaults(relaytest.Faults{Idle: time.Minute})
 		w.come(writer, sleeper)
 		w.must(sleeper.ChangePower(demes.PowerChange{Mode: demes.PowerAsleep}))
 		w.pass(10 * time.Minute)
 		file := noise(170_000)
-		_, err := writer.SendFile(ctx, w.chat, demes.NewFile{Name: "scan"}, int64(len(file)), bytes.NewReader(file), "")
+		_, err := writer.SendFile(ctx, w.chat, demes.NewFile{Name: "scan", Type: "application/octet-stream"}, int64(len(file)), bytes.NewReader(file), "")
 		w.must(err)
 		w.write(writer, 10, 100)
 		total := func() int64 { return sleeper.traffic.up.Load() + sleeper.traffic.down.Load() }
 		before, dials := total(), relay.Stats().Dials
-		w.pass(day)
-		return fmt.Sprintf("%.2f MB a day, without TLS and TCP (%d connections by both devices)", float64(total()-before)/1e6, relay.Stats().Dials-dials)
+		w.pass(10 * time.Minute)
+		writer.stop()
+		w.pass(day - 10*time.Minute)
+		return fmt.Sprintf("%.2f MB a day, without TLS and TCP (%d connections)", float64(total()-before)/1e6, relay.Stats().Dials-dials)
 	})
 }

@@ -37,7 +37,7 @@ type habitWorld struct {
 type resident struct {
 	*device
 	habit     habit
-	suspends  bool // between visits; otherwise it is quit
+	suspends  bool // after this visit; otherwise it is quit
 	isAdmin   bool
 	isRemoved bool      // an admin has asked for that
 	nextDay   int       // of the next visit in a drawn world
@@ -75,6 +75,7 @@ var residentNames = strings.Fields("Ben Ana Cy Di Ed Flo Gus Hal Ida Jo Kim Lu M
 func newHabitWorld(t *testing.T, seed uint64, setup mailSetup, habits ...habit) *habitWorld {
 	w := &habitWorld{mailWorld: &mailWorld{world: newEmptyWorld(t, seed), mailSetup: setup, isMeeting: setup.meets}, findings: map[rule][]string{}}
 	w.mail, w.partBytes, w.linksShareHistory = w.mailWorld, 0, false
+	w.hasNoFiles = true
 	w.allRelays = append(w.allRelays, w.relays.Add("wss://one.example"))
 	w.suggested = []string{w.allRelays[0].URL}
 	founder := w.addResident(habits[0])
@@ -99,6 +100,7 @@ func newHabitWorld(t *testing.T, seed uint64, setup mailSetup, habits ...habit) 
 		}
 		w.recordVisit(r)
 	}
+	w.tracef("the founder shows %s", describe(founder.device))
 	w.close()
 	w.isMeeting = true
 	w.pass(time.Hour)
@@ -133,6 +135,9 @@ func (w *habitWorld) come(present ...*resident) {
 		w.tracef("day %.1f: %s visits", w.dayOf(time.Now()), r.name)
 		r.setOffline(false)
 		r.lid.open()
+		if r.isRunning() {
+			r.NetworkChanged() // ends a backoff that a stopped process would not have begun
+		}
 		r.start()
 	}
 	w.pass(glance)

@@ -8,6 +8,7 @@ import (
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
 	"TestHabitVisitorsLeaveTheRegularsTheirMajority": "votes go to whoever is connected",
+	"TestHabitClosedBrowsersHoldUpNoJoin":            "a council grows with browsers",
 	"TestHabitSeldomReaderIsAnsweredAndTold":         "an answer expires before its reader returns",
 	"TestHabitAnswersEndAfterHalfAYear":              "a device that is behind does not say so",
 	"TestHabitTextsAreReadableWhileARemovalWaits":    "an event counts as posted without its content",

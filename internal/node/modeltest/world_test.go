@@ -43,6 +43,7 @@ type world struct {
 	relays     *relaytest.Network
 	suggested  []string // the relays of a new mailbox
 	fileLimits mailbox.FileLimits
+	hasNoFiles bool       // nodes start without a drive, whose timers no lid stops
 	partBytes  int        // see node.Config.MailPartBytes
 	mail       *mailWorld // nil: devices that are online together connect
 	began      time.Time
