@@ -139,5 +139,5 @@ func (c *Chat) readValues(values journal.Values) error {
 	c.contents.Features().Restore(values)
 	c.upgrader.final = readFinal(values[valueFinal])
 	return errors.Join(c.owner.Restore(values), c.metadata.RestoreTitle(values), c.metadata.Restore(values), c.membership.Restore(values), c.mailRaft.Restore(values), c.mailbox.Restore(values),
-		c.replication.RestoreCarried(values), c.proofs.Restore(values))
+		c.replication.RestoreCarried(values), c.proofs.Restore(values), c.peers.Attendance().Restore(values), c.recovery.Restore(values))
 }

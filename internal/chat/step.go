@@ -136,6 +136,9 @@ func (c *Chat) onAccepted(e *demes.Event, from demes.DeviceID) {
 		c.out.MakeStrict()
 		c.links.alertCouncil(e)
 	}
+	if e.ID.Device == c.facts.Self() && e.Kind == demes.KindMessage && c.facts.Mail().Open {
+		c.peers.Attendance().RecordSeen(e.ID.Device, c.facts.Now().Wall) // the day is active: whoever comes posts a receipt
+	}
 	c.contents.OpenPending(e)
 	c.keys.ReportCommit(e)
 	c.hosting.Sequencer().Enqueue(e)
@@ -160,6 +163,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	}
 	p := c.peers.Peer(from)
 	c.checkForOldCopy(from, m)
+	c.peers.Attendance().RecordSeen(from, c.facts.Now().Wall)
 	c.membership.HandleRemovalNotes(m.GetRemovals())
 	p.RecordHead(wire.GetHead(m.GetHead()))
 	p.RecordLostVote(m.GetSeatless())

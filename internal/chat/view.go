@@ -33,10 +33,8 @@ func (c *Chat) View() demes.ChatView {
 		v.Problem = session.RevokedProblem().View()
 	}
 	if !c.facts.Gone() && !c.facts.IsOutdated() {
-		v.Apart, v.CanContinue = c.recovery.Apart(), slices.DeleteFunc(c.recovery.CouldContinue(), func(p demes.Peer) bool {
-			d, _ := demes.ParseDeviceID(p.Device)
-			return c.mailbox.WroteRecently(d) && !c.peers.IsConnected(d)
-		})
+		v.Apart = c.recovery.Apart()
+		v.CanContinue, v.OffersContinue = missingVoters(c)
 		for _, d := range c.proofs.Dissenters() {
 			v.Dissenters = append(v.Dissenters, *c.roster.PeerView(d))
 		}
@@ -90,6 +88,18 @@ func (c *Chat) View() demes.ChatView {
 		v.CatchingUp = &demes.Progress{Done: f.Head.Index, Total: ahead}
 	}
 	return v
+}
+
+// missingVoters returns the devices without which the chat could continue, and whether a change has waited for them
+// so long that the user should be asked.
+func missingVoters(c *Chat) (missing []demes.Peer, isOverdue bool) {
+	if overdue := c.recovery.Overdue(); len(overdue) > 0 {
+		return overdue, true
+	}
+	return slices.DeleteFunc(c.recovery.CouldContinue(), func(p demes.Peer) bool {
+		d, _ := demes.ParseDeviceID(p.Device)
+		return c.mailbox.WroteRecently(d) && !c.peers.IsConnected(d)
+	}), false
 }
 
 // titleFromMembers builds the display title of an untitled chat from the other people's names, or returns "" if

@@ -245,7 +245,7 @@ func (v *visitor) WantedVoters() []demes.DeviceID {
 	}
 	for _, council := range v.scope.becomes {
 		if v.knowsChange && strings.IndexByte(council, v.name) >= 0 {
-			return devicesNamed(council)
+			return v.constrain(council)
 		}
 	}
 	if !v.group.IsVoter() {

@@ -22,6 +22,8 @@ type scope struct {
 	first           byte     // the line's first voter; 0: A
 	ahead           string   // the voters that begin with one more entry
 	becomes         []string // once the change is due, a leader wants the first of these councils that has it
+	regulars        string   // the others are visitors, and Seats corrects what a leader wants; empty: it does not
+	browsers        string
 	removes         byte     // the device whose removal is that change; 0: none
 	meetings        []string // the first guest campaigns; one in lower case misses the election
 	proofs          bool     // readers check the proofs of orders; otherwise they believe them, which leaves far fewer states
@@ -279,14 +281,21 @@ func (s *search) check(at situation) (fault string, end situation) {
 	if s.liar != 0 {
 		mayBeLost = string(s.liar)
 	}
-	for _, lost := range mayBeLost {
+	losses := strings.Split(mayBeLost, "")
+	if len(s.voters) == 1 {
+		losses = []string{"-"}
+	}
+	if s.regulars != "" {
+		losses = append(losses, s.dispensable())
+	}
+	for _, lost := range losses {
 		end, settles := s.takeTurns(at, lost)
 		fault := s.checkSafety(end)
 		if !settles {
 			fault = cmp.Or(fault, stall)
 		}
 		if fault != "" {
-			return fmt.Sprintf("%s when %s take turns", fault, strings.ReplaceAll(s.devices, string(lost), "")), end
+			return fmt.Sprintf("%s when %s take turns", fault, namesWithout(s.devices, lost)), end
 		}
 	}
 	return "", at
@@ -313,16 +322,16 @@ func (s *search) checkSafety(at situation) (fault string) {
 // maxTurns is how many visits of each device may pass before an entry settles.
 const maxTurns = 20
 
-// takeTurns has all devices but the lost one visit in turns, and reports whether a new entry settles.
+// takeTurns has all devices but the lost ones visit in turns, and reports whether a new entry settles.
 // With proofs, it has to settle on all of them, in one order.
-func (s *search) takeTurns(at situation, lost rune) (end situation, settles bool) {
+func (s *search) takeTurns(at situation, lost string) (end situation, settles bool) {
 	for range maxTurns {
 		for i, name := range s.devices {
-			if name == lost {
+			if strings.ContainsRune(lost, name) {
 				continue
 			}
 			at = s.visit(at, i, true)
-			if contains(s.profiles.all[at.profiles[i]].settled, probeEntry) && (!s.proofs || s.allAgree(at, i, lost)) {
+			if contains(s.profiles.all[at.profiles[i]].settled, probeEntry) && (!s.proofs || s.allAgree(at, i, rune(lost[0]))) {
 				return at, true
 			}
 		}

@@ -75,10 +75,14 @@ type Member struct {
 	VisibleFrom uint64
 }
 
-// IsPassingVote reports whether a browser has named another device as the only voter, and that device has not begun
-// its term yet.
+// IsPassingVote reports whether a browser or a group's host has named another device as the only voter, and that
+// device has not begun its term yet.
 func (s *State) IsPassingVote() bool {
-	return len(s.Council) == 1 && s.Council[0] != s.Host && s.Members[s.Host].IsBrowser()
+	host := s.Members[s.Host]
+	if len(s.Council) != 1 || s.Council[0] == s.Host || host == nil {
+		return false
+	}
+	return host.IsBrowser() || !host.Leaving && len(s.People()) > 2
 }
 
 // IsBrowser reports whether the device says that it runs in a browser. m may be nil.

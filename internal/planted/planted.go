@@ -87,4 +87,5 @@ const (
 	Unsigned                         // B1: a leader settles what a voter has acknowledged and not signed
 	Meek                             // B7: a voter signs a takeover
 	Proud                            // B1: a device keeps its order although another outranks it
+	Hospitable                       // L8: visitors and browsers get votes like anybody else
 )

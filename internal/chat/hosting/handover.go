@@ -22,7 +22,7 @@ func (h *Hosting) handoverToNext(cause wire.HostRecord_Cause) (busy bool) {
 	if _, moving := h.hosts.Raft().Group().HandingOver(); moving {
 		return true
 	}
-	next, any := h.nextSuccessor()
+	next, any := h.nextSuccessor(cause)
 	if any {
 		h.startHandover(next, cause)
 	}
@@ -31,9 +31,14 @@ func (h *Hosting) handoverToNext(cause wire.HostRecord_Cause) (busy bool) {
 
 // nextSuccessor returns the best candidate to replace this device as Raft leader, and whether there is one. It
 // skips members that are being removed, because they would only hand leadership back.
-func (h *Hosting) nextSuccessor() (next demes.DeviceID, any bool) {
-	for _, d := range h.peers.Succession() {
-		if d != h.facts.Self() && h.voters.mayVote(d, true) && h.roster.PendingRemovalOf(d) == nil {
+func (h *Hosting) nextSuccessor(cause wire.HostRecord_Cause) (next demes.DeviceID, any bool) {
+	self := h.facts.Self()
+	leaves := h.outbox.Leaving() || h.outbox.Left()
+	isOut := leaves || h.voters.isLeaving(self) || h.roster.IsOut(self)
+	for _, d := range h.peers.Attendance().RegularsFirst(h.peers.Succession()) {
+		isAllowed := isOut || cause == wire.HostRecord_REQUESTED || h.mayHandOverUnasked(d)
+		isCandidate := d != self && isAllowed
+		if isCandidate && h.voters.mayVote(d, true) && h.roster.PendingRemovalOf(d) == nil {
 			return d, true
 		}
 	}
@@ -70,7 +75,7 @@ func (h *Hosting) Handover(target *demes.DeviceID) error {
 // best candidate is chosen. It fails if the member cannot lead now.
 func (h *Hosting) handoverAsHost(target *demes.DeviceID) error {
 	if target == nil {
-		if next, any := h.nextSuccessor(); (!any || h.checkHostCandidate(next, h.facts.Self()) == nil) && h.handoverToNext(wire.HostRecord_REQUESTED) {
+		if next, any := h.nextSuccessor(wire.HostRecord_REQUESTED); (!any || h.checkHostCandidate(next, h.facts.Self()) == nil) && h.handoverToNext(wire.HostRecord_REQUESTED) {
 			return nil
 		}
 		return demes.Problem(demes.CodeUnreachable, "Nobody can take over now", "Try again when another member is online.")
@@ -105,12 +110,14 @@ func (h *Hosting) StepHandoverAsk(from demes.DeviceID, m *wire.HandoverAsk) erro
 // startHandover begins to transfer Raft leadership to a device.
 func (h *Hosting) startHandover(to demes.DeviceID, cause wire.HostRecord_Cause) {
 	h.successor, h.successorAt, h.cause = to, h.facts.Now().Mono, cause
-	h.isByMail = h.facts.State().Members[h.facts.Self()].IsBrowser() && !h.peers.SameLine(to)
+	heir, hasHeir := h.Heir()
+	mayUseMail := h.facts.State().Members[h.facts.Self()].IsBrowser() || hasHeir && to == heir
+	h.isByMail = mayUseMail && !h.peers.SameLine(to)
 	h.continueHandover()
 	h.hosts.ScheduleDuties(0)
 }
 
-// HandOverByMail begins to pass this browser's only vote to a device that has no link to it.
+// HandOverByMail begins to pass this device's only vote to a device that has no link to it.
 func (h *Hosting) HandOverByMail(to demes.DeviceID) {
 	if h.successor.IsZero() {
 		h.startHandover(to, wire.HostRecord_RESTING)

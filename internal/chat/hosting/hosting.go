@@ -84,9 +84,10 @@ type Hosting struct {
 	urgent      bool                  // something important changed (a start, a join, a return, a latency): steering need not wait
 	successor   demes.DeviceID        // target of the handover in progress; zero: none
 	successorAt int64                 // Mono ms when the handover began
-	isByMail    bool                  // it began in a browser that had no link to the successor
+	isByMail    bool                  // it passes an only vote, and began without a link to the successor
 	cause       wire.HostRecord_Cause // of that handover
 	yielding    yielding
+	heirRetryAt int64 // Mono ms before which no further handover to the Heir begins
 	movedAt     int64 // Mono ms of the last handover that a member requested
 
 	// The host's status for all members.

@@ -48,6 +48,7 @@ func (h *Hosting) ManageCouncil() {
 	case h.continueHandover() || h.voters.adjustCouncil():
 	case h.facts.State().Live:
 		h.upgradeRules()
+		h.handOverToHeir()
 		h.steerHost()
 	case founder != h.facts.Self() && h.peers.SameLine(founder) && !h.voters.isLeaving(founder):
 		_ = h.handoverAsHost(&founder) // the founder starts the chat only as host; on failure the next call retries
@@ -158,7 +159,8 @@ func (h *Hosting) steerHost() {
 	}
 	for _, r := range matrix.Routes().Succession() {
 		d := demes.DeviceID(r.ID)
-		if d == h.facts.Self() || h.voters.mayVote(d, false) {
+		mayHost := h.peers.Attendance().IsRegular(d) && h.mayHandOverUnasked(d)
+		if d == h.facts.Self() || mayHost && h.voters.mayVote(d, false) {
 			ranks = append(ranks, r)
 		}
 	}

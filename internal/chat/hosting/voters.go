@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/council"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
@@ -54,7 +55,7 @@ func (vs *Voters) announceCouncil(voters []demes.DeviceID) bool {
 // WantedVoters returns the devices that should be the Raft voters now, sorted, at most one per person. It returns
 // nil if the current voters should stay.
 //
-// It prefers computers that are awake to phones and sleeping devices.
+// It prefers computers that are awake to phones and sleeping devices, within the constraints of council.Seats.
 func (vs *Voters) WantedVoters() []demes.DeviceID {
 	voters := vs.hosts.Raft().Group().Voters()
 	if rest := slices.DeleteFunc(slices.Clone(voters), vs.forgotVotes); len(rest) < len(voters) {
@@ -96,8 +97,14 @@ func (vs *Voters) WantedVoters() []demes.DeviceID {
 		vs.hosts.ScheduleDuties(DutyInterval)
 		return nil // the other voters would refuse that one person decides, and the change could never end
 	}
-	slices.SortFunc(out, demes.DeviceID.Compare)
-	return out
+	reserve := slices.DeleteFunc(slices.Concat(there, absent), vs.isLeaving)
+	return council.Seats{Voters: voters, Reserve: reserve, Describe: vs.describe, Planted: vs.facts.Config().Planted}.Choose(out)
+}
+
+func (vs *Voters) describe(d demes.DeviceID) council.Candidate {
+	c := vs.peers.Attendance().Candidate(d, vs.peers.Attends(d))
+	c.IsPinned = c.IsPinned || d == vs.hosting.successor
+	return c
 }
 
 // hasMajority reports whether more than half of the given devices are present: connected, or this device.
@@ -153,7 +160,8 @@ func (vs *Voters) promote(voters, ready []demes.DeviceID) []demes.DeviceID {
 	for _, d := range append([]demes.DeviceID{vs.hosting.successor}, first...) {
 		isSuccessor := d == vs.hosting.successor
 		isCandidate := !slices.Contains(voters, d) && slices.Contains(ready, d)
-		if !isCandidate || !isSuccessor && !vs.hosting.isFit(d) {
+		isSuited := vs.hosting.isFit(d) && vs.peers.Attendance().IsRegular(d)
+		if !isCandidate || !isSuccessor && !isSuited {
 			continue
 		}
 		begun := slices.Contains(vs.announced, d)

@@ -224,6 +224,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 		m.joinBoxes.MergeAccepted(l.GetAccepted())
 	}
 	r.WroteAt = int64(min(l.GetNumber(), uint64(max(m.wall(), 0))))
+	m.peers.Attendance().RecordSeen(l.from, r.WroteAt)
 	m.recordOnline(l.from)
 	r.Subscription, r.Wakes = m.waking.HandleLetter(l.from, l.LetterBody), l.GetWakes()
 	if id := l.GetResend(); id != 0 && id != r.Resend && !m.roster.IsOut(l.from) {

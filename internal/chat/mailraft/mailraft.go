@@ -8,7 +8,7 @@
 //	letters.go  what this device reads and posts
 //	order.go    which pending events the leader appends
 //	voters.go   which voters the leader replaces
-//	handover.go how a browser passes on the only vote
+//	handover.go how an only vote is passed on
 //
 // The caller passes the council's part of each letter to HandleLetter, and calls Review in each turn once it has
 // read the mailbox to its end. Every letter gets the result of Compose, and one is written when IsDue.

@@ -9,16 +9,17 @@ import (
 
 // wantedVoters returns the devices that should vote, sorted, or nil if no valid council is at hand. It replaces a
 // voter that is out of the chat or does not take part by mail, and a browser by an installed device. It adds one
-// device at a time, because voters accept no more that they are not connected to.
+// device at a time, because voters accept no more that they are not connected to. council.Seats constrains the result.
 func (r *Raft) wantedVoters(isActive func(demes.DeviceID) bool) []demes.DeviceID {
 	state, self := r.facts.State(), r.facts.Self()
 	if len(state.People()) <= 2 {
 		return []demes.DeviceID{self}
 	}
 	voters := r.hosts.Raft().Group().Voters()
+	isPresent := func(d demes.DeviceID) bool { return r.stateOf(d) != nil && isActive(d) }
 	var active, browsers, spare, silent, absent []demes.DeviceID
 	for _, d := range slices.Concat(state.Council, r.peers.Succession()) {
-		takesPart := r.stateOf(d) != nil && isActive(d)
+		takesPart := isPresent(d)
 		switch votes := slices.Contains(voters, d); {
 		case d == self || r.roster.IsOut(d) || r.hosts.HasLied(d):
 		case votes && takesPart && state.Members[d].IsBrowser():
@@ -34,7 +35,7 @@ func (r *Raft) wantedVoters(isActive func(demes.DeviceID) bool) []demes.DeviceID
 		}
 	}
 	want := r.onePerPerson([]demes.DeviceID{self}, active)
-	withSpare := r.onePerPerson(want, spare)
+	withSpare := r.onePerPerson(want, r.peers.Attendance().RegularsFirst(spare))
 	added := withSpare[len(want):min(len(withSpare), len(want)+1)]
 	if len(added) > 0 && state.Members[added[0]].IsBrowser() {
 		want = r.onePerPerson(want, browsers, added, silent)
@@ -53,7 +54,8 @@ func (r *Raft) wantedVoters(isActive func(demes.DeviceID) bool) []demes.DeviceID
 	if len(want) < size {
 		return nil
 	}
-	return slices.SortedFunc(slices.Values(want[:size]), demes.DeviceID.Compare)
+	describe := func(d demes.DeviceID) council.Candidate { return r.peers.Attendance().Candidate(d, isPresent(d)) }
+	return council.Seats{Voters: voters, Reserve: want, Describe: describe, Planted: r.facts.Config().Planted}.Choose(want[:size])
 }
 
 // onePerPerson joins the lists, and keeps only the first device of each account.

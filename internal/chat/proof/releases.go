@@ -36,6 +36,9 @@ func (p *Proofs) recordRelease(d demes.DeviceID, signs bool) {
 	r.Signs[d], r.changed = signs, true
 }
 
+// IsUpdated reports whether a device is taken to run a release with acks, by its letters or its link.
+func (p *Proofs) IsUpdated(d demes.DeviceID) bool { return !p.isEarlier(d) }
+
 // isEarlier reports whether a device is taken to run a release without acks.
 func (p *Proofs) isEarlier(d demes.DeviceID) bool {
 	signs, hasWritten := p.releases.Signs[d]

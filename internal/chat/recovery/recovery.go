@@ -66,9 +66,11 @@ type Recovery struct {
 	hostWatch  hostWatch
 	cards      cards
 	mail       mailRoute
+	stall      stall
 
 	apart      *demes.ApartView // the recovery step last shown to the user
 	offer      []demes.Peer     // the devices last offered to the user to continue without
+	isOverdue  bool             // the last Review found the offer to continue due
 	reviewAt   int64            // Mono ms of the next Review; 0: no need
 	reviewedAt int64            // Mono ms of the last Review
 }
@@ -99,6 +101,7 @@ func (r *Recovery) Review() {
 	}
 	if atEase {
 		r.route, r.intent = route{}, continueIntent{}
+		r.isOverdue = false
 		r.cards.resetBackoff()
 		r.updateView(r.approachMailedSide(), nil)
 		return
@@ -114,6 +117,7 @@ func (r *Recovery) Review() {
 	r.considerContinuing()
 	r.planVisits(own)
 	r.updateView(apart, r.CouldContinue())
+	r.reviewOffer()
 }
 
 // allInSameLine reports whether the chat appears to be undivided: no known device uses a different fork of the log

@@ -17,6 +17,7 @@ type Peers struct {
 	forgetters []func(demes.DeviceID) // eviction callback of each PerPeer
 	power      power
 	versions   versions
+	attendance Attendance
 }
 
 // All returns the state of every tracked peer, connected or not. The caller must not modify the map.

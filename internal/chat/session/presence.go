@@ -30,6 +30,7 @@ func (hs *Hosts) RecordOnline(devices [][]byte) {
 	for _, raw := range devices {
 		if d := wire.Device(raw); hs.facts.state.Includes(d) {
 			hs.onlineByHost[d] = true
+			hs.peers.attendance.RecordSeen(d, hs.facts.now.Wall)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func New(cfg Config, now demes.Now, state *ledger.State) (*Session, Owner) {
 	reads := &Reads{facts: facts, out: out, roster: roster, marks: newMarks()}
 	peers := &Peers{
 		facts: facts, out: out, roster: roster, reads: reads,
-		all: map[demes.DeviceID]*Peer{}, power: power{own: &wire.Power{}},
+		all: map[demes.DeviceID]*Peer{}, power: power{own: &wire.Power{}}, attendance: Attendance{facts: facts, out: out},
 	}
 	hosts := &Hosts{
 		facts: facts, out: out, roster: roster, peers: peers,

@@ -219,7 +219,7 @@ func (v *Voting) UpdateSuccession() {
 	v.out.Notify(session.Notice{Kind: session.NoticeHost})
 }
 
-// knownVoters returns the devices that have a vote according to the settled log. A browser that passes on the only
+// knownVoters returns the devices that have a vote according to the settled log. A host that passes on the only
 // vote keeps its own until that change has ended.
 func (v *Voting) knownVoters() []demes.DeviceID {
 	state := v.facts.State()

@@ -98,12 +98,15 @@ func continueQuestion(chat demes.ChatView, gone []demes.Peer) string {
 	var lines []string
 	if chat.Apart != nil {
 		lines = append(lines, "You may not need this. In this chat, "+wording.ApartAdvice(chat)+".")
-	} else if chat.DecidesByMail {
+	} else if chat.DecidesByMail && !chat.OffersContinue {
 		lines = append(lines, "You may not need this. The chat goes on through its mailbox, also if a few members never return.")
 	}
-	if wording.IsHostStalled(chat) {
+	switch {
+	case wording.IsHostStalled(chat):
 		lines = append(lines, "Nothing gets through at "+console.Plain(chat.Host.Name)+"'s device. If you continue, another device takes over.")
-	} else {
+	case chat.OffersContinue:
+		lines = append(lines, "A change has waited for "+names+" for three days or more. If you continue, it takes effect now.")
+	default:
 		lines = append(lines, "The chat is waiting for "+names+". If they are only offline, do nothing.",
 			"Continue only if their devices are gone for good: lost, broken or uninstalled.")
 	}

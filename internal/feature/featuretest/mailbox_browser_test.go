@@ -56,7 +56,7 @@ func TestABrowserVotesOnlyWhileNoInstalledDeviceCan(t *testing.T) {
 		w.admit(ann, web)
 		w.wantVoters(ann, "Ann")
 		w.admit(ann, bo)
-		w.wantVoters(ann, "Ann", "Bo", "Web")
+		w.wantVoters(ann, "Ann")
 		w.admit(ann, cy)
 		for _, p := range []*nodetest.Person{ann, web, cy} {
 			w.wantVoters(p, "Ann", "Bo", "Cy")
@@ -167,6 +167,10 @@ func TestALeaderByMailReplacesABrowserByAnInstalledDevice(t *testing.T) {
 		w.found(ann)
 		w.admit(ann, web)
 		w.admit(ann, bo)
+		di := w.person("Di")
+		w.admit(ann, di)
+		w.must(di.LeaveChat(ctx, w.chat)) // only the browser can take her seat
+		time.Sleep(time.Minute)
 		w.wantVoters(ann, "Ann", "Bo", "Web")
 		link := w.invite(ann, 1)
 		time.Sleep(25 * time.Minute)

@@ -26,6 +26,16 @@ it('does not press to go on without friends who are only offline', () => {
   expect(screen.queryByRole('button')).toBeNull()
 })
 
+it('offers to continue when a change is overdue', async () => {
+  const { api } = show({ can_continue: [who('bob')], offers_continue: true })
+  expect(screen.getByRole('region').textContent).toContain('A change has waited for three days or more.')
+  fireEvent.click(screen.getByRole('button', { name: 'Continue without them…' }))
+  const dialog = await screen.findByRole('dialog', { name: 'Continue without bob?' })
+  expect(dialog.textContent).not.toContain('do nothing')
+  fireEvent.click(screen.getByRole('button', { name: 'Continue without them' }))
+  await waitFor(() => expect(api.continueWithout).toHaveBeenCalledWith('c1', ['dev-bob']))
+})
+
 it('says for whom a change of members waits', () => {
   show({ members_changing: true })
   expect(screen.getByRole('region').textContent).toMatch(/^bob is offline\..* The change of members takes effect when they’re back\.$/)

@@ -19,6 +19,8 @@ export interface Missing {
   why: Absence[]
   /** `away` is the host's device, which has long done nothing for this one. */
   stalled: boolean
+  /** A change has waited for days, and the node offers this user to continue. */
+  overdue: boolean
   /** When the chat goes on by itself: "when they’re back". */
   when: string
   /** The devices that the chat can continue without; empty until it is worth asking. */
@@ -28,7 +30,7 @@ export interface Missing {
 export interface Waiting extends Missing {
   /** What waits for them: "3 messages wait here and go out when they’re back." */
   words: string
-  /** Nothing can be sent, whoever else is online. The line then offers to continue; the details always do. */
+  /** Nothing can be sent, whoever else is online, or a change is overdue. The line then offers to continue; the details always do. */
   stuck: boolean
 }
 
@@ -63,7 +65,7 @@ export function missingIn(chat: Chat, names: ReadonlyMap<string, string>, me: st
   })
   const oneIsEnough = away.length > 1 && needed(chat, devices.length) === 1
   const whenBack = oneIsEnough ? t('when one of them is back') : away.length === 1 && named[0]?.isDevice === true ? t('when it’s back') : t('when they’re back')
-  return { away, why, stalled, when: why.includes('unreachable') ? t('when you can connect') : whenBack, without }
+  return { away, why, stalled, overdue: chat.offers_continue === true, when: why.includes('unreachable') ? t('when you can connect') : whenBack, without }
 }
 
 /** A sentence for each reason why members are missing. A node without connections cannot tell who is offline. */
@@ -149,6 +151,7 @@ export function waitingIn(room: Room, names: ReadonlyMap<string, string>, me: st
   if (chat.phase !== 'live' || hasInstruction(room)) return null
   const missing = missingIn(chat, names, me)
   if (missing.stalled) return { ...missing, words: t('What you write is kept.'), stuck: true }
+  if (missing.overdue) return { ...missing, words: [...aboutPeople(chat, names), t('A change has waited for three days or more.')].join(' '), stuck: true }
   if (chat.mode !== 'provisional' || missing.away.length === 0) return null
   const words = sentences(room, names, me, missing.when, byMail)
   const keysWait = chat.keys.state === 'lost' && missing.without.length > 0
