@@ -2444,6 +2444,8 @@ export interface components {
             next_sees_all?: boolean;
             /** @description The chat holds the user's notes to self. Only their own devices are in it, and nobody can be invited. */
             notes?: boolean;
+            /** @description A change has waited three days for silent voters. Ask the user whether to continue without those in can_continue. */
+            offers_continue?: boolean;
             /** @description The mailbox is at the chat's own server. This device uses it without consent to public relays. */
             own_mailbox?: boolean;
             /** @enum {string} */
