@@ -182,9 +182,7 @@ func measureSleeper(t *testing.T) string {
 		w.write(writer, 10, 100)
 		total := func() int64 { return sleeper.traffic.up.Load() + sleeper.traffic.down.Load() }
 		before, dials := total(), relay.Stats().Dials
-		w.pass(10 * time.Minute)
-		writer.stop()
-		w.pass(day - 10*time.Minute)
-		return fmt.Sprintf("%.2f MB a day, without TLS and TCP (%d connections)", float64(total()-before)/1e6, relay.Stats().Dials-dials)
+		w.pass(day)
+		return fmt.Sprintf("%.2f MB a day, without TLS and TCP (%d connections by both devices)", float64(total()-before)/1e6, relay.Stats().Dials-dials)
 	})
 }
