@@ -51,6 +51,7 @@ func (c *Chat) View() demes.ChatView {
 	v.Linked = c.links.isLinkedBrowser()
 	v.ServerOffer = c.servers.Question()
 	v.Mail, v.Unposted = c.mailbox.State(), c.mailbox.HasUnposted()
+	v.Behind = c.mailbox.Behind()
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
 	c.metadata.ShowRights(&v)
 	v.NextSeesAll = f.GivesEverything()
@@ -218,7 +219,8 @@ func memberViews(c *Chat) []demes.MemberView {
 		}
 		if d != c.facts.Self() && c.mailbox.IsOn() {
 			view.ByMail = !view.Online && c.mailbox.WroteRecently(d)
-			view.NoMailbox = !c.mailbox.IsReadBy(d)
+			view.LongAway = c.mailbox.IsLongAway(d)
+			view.NoMailbox = !c.mailbox.IsReadBy(d) && !view.LongAway
 		}
 		c.links.showVersion(&view, d)
 		if c.mailbox.IsOn() && !view.Online && !c.roster.IsOut(d) {

@@ -195,21 +195,20 @@ func (fr *Fetcher) eraseIfDue(entry *journal.Entry) bool {
 	return mark != nil
 }
 
-// ForNobody returns the plaintexts of those among the given events that this device has encrypted for nobody
-// (spec/members.md#removals). oldest is the lowest log index among them, or the maximum uint64 if all are pending.
+// ForNobody returns the plaintexts of those among the given events that are encrypted for nobody
+// (spec/members.md#removals), and have settled or are this device's. oldest is the lowest log index among them,
+// or the maximum uint64 if all are pending.
 func (fr *Fetcher) ForNobody(events []*wire.Event) (out []*wire.Content, oldest uint64) {
 	oldest = math.MaxUint64
 	for _, raw := range events {
 		id := wire.GuessID(raw.GetBody())
-		if id.Device != fr.facts.Self() {
-			continue
-		}
 		header, err := mls.Inspect(raw.GetPayload())
 		if err != nil || header.Epoch != 0 {
 			continue
 		}
 		entry := fr.contents.findEvent(id)
-		if entry.Event == nil || entry.Void != "" {
+		mayReveal := entry.Index != 0 || id.Device == fr.facts.Self()
+		if entry.Event == nil || entry.Void != "" || !mayReveal {
 			continue
 		}
 		if plain := fr.contents.timers.unexpiredContent(entry.Event); len(plain) > 1 {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature"
@@ -241,9 +242,10 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 			k.Unheard = b.Index
 		}
 		acknowledged := max(m.readers.acknowledgedIndex()+1, m.facts.Log().First()) - 1
-		k.Order, k.Settled = min(k.Order, acknowledged), min(k.Settled, acknowledged)
+		k.rewind(acknowledged)
 	case len(last.Relays) == 0: // what was written while it was off stays out of it
-		k.Boxes, k.Order, k.Settled, k.Posted, k.Vouches, k.Unheard = nil, b.Index, b.Index, nil, false, b.Index
+		k.Boxes, k.Order, k.Settled, k.Vouches, k.Unheard = nil, b.Index, b.Index, false, b.Index
+		k.Inventory = inventory.Inventory{}
 	}
 	k.recordRelayChange(k.lastOpen(), b)
 	k.Boxes = append(k.Boxes[max(0, len(k.Boxes)+1-maxBoxes):], b)
@@ -380,7 +382,8 @@ func (m *Mailbox) Unsettle(to uint64) {
 	}
 	k.Cut = cutOrder{}
 	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)
-	k.Order, k.Settled, k.Signed = min(k.Order, to), min(k.Settled, to), signedHead{}
+	k.Signed = signedHead{}
+	m.unmarkOrder(to)
 	m.readers.recent, m.inbox.order = recentMessages{}, 0
 }
 

@@ -60,6 +60,7 @@ func (m *Mailbox) recordCopyEvidence(l *letter) {
 	m.copyCheck.marked = max(m.copyCheck.marked, markOf(l, m.facts.Self()).Seq)
 	if m.stored.Resend != 0 && slices.Contains(l.GetResent(), m.stored.Resend) {
 		m.stored.Resend, m.copyCheck.answered, m.stored.changed = 0, true, true
+		m.stored.OwesLetter = true // it confirms the answer
 	}
 }
 

@@ -9,7 +9,7 @@ func (m *Mailbox) Dispatches() *dispatch.Queue { return m.dispatches }
 func (m *Mailbox) scheduleDispatches() {
 	s := &m.schedule
 	s.dispatchAt = 0
-	if !m.IsOn() || m.nextRange().isOld { // only the newest box gets dispatches
+	if !m.IsOn() || m.nextRange(m.stored.cursor).isOld { // only the newest box gets dispatches
 		return
 	}
 	s.dispatchAt = m.dispatches.DueAt()

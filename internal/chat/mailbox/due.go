@@ -44,7 +44,8 @@ type schedule struct {
 	proven uint64 // the index up to which the log was proven at the last review
 	own    uint64 // this device's last sequence number then
 
-	measured uint64 // its last sequence number when the backlog was last measured
+	backlog  backlog // by the last survey
+	surveyAt int64   // Unix ms of the next one; 0: at once
 
 	received      bool   // a letter has brought data since this device last posted
 	hasNewMessage bool   // that includes an event, whose author waits for a tick
@@ -72,6 +73,7 @@ func (s *schedule) earliest() int64 {
 // begin schedules the first check for events to post to the store-and-forward relays, and the first check for
 // missing data. It is called once the relays have been read to the end.
 func (s *schedule) begin(now int64) {
+	s.surveyAt = 0
 	s.scheduleScan(now, batchDelay, allEvents)
 	s.scheduleGapCheck(now)
 }
@@ -124,6 +126,7 @@ func (m *Mailbox) scheduleLetter() {
 	if s.seen != m.progress() {
 		m.scheduleScanForNew()
 		s.scheduleGapCheck(now)
+		m.inbox.isBehind = m.inbox.isBehind && m.lacksNamedEvents()
 		m.scheduleDispatches() // a recipient may have replaced its key
 	}
 	if s.due {
@@ -140,10 +143,11 @@ func (m *Mailbox) scheduleLetter() {
 	}
 	if s.gapCheckAt != 0 && s.gapCheckAt <= now {
 		s.gapCheckAt = 0
+		m.checkBehind()
 		if !m.peers.AnyMemberConnected() {
 			m.contents.Fetcher().SkipUnneeded()
 		}
-		wantsEnclosure := m.requester.wantsEnclosure() && !m.nextRange().isOld
+		wantsEnclosure := m.requester.wantsEnclosure() && !m.nextRange(m.stored.cursor).isOld
 		s.due = s.due || wantsEnclosure || m.wantsResend()
 		m.hailLeads()
 		if s.resendRequestedAt != 0 && m.hasGap() {
@@ -198,6 +202,9 @@ func (m *Mailbox) scan() {
 		m.scheduleScanForNew()
 	default:
 		m.markCleared(p)
+	}
+	if p.box == nil || p.oldest == 0 && !p.more {
+		m.endRefill()
 	}
 	m.publishStatus()
 }

@@ -20,7 +20,7 @@ const (
 func (m *Mailbox) queueEnclosureRequest(l *letter, r *recipient) {
 	ask := l.GetAsk()
 	if len(ask.GetKey()) == wire.EnvelopeKeyBytes && len(ask.GetContents()) <= maxRequested && l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line {
-		r.Ask, r.Rest = wire.Marshal(ask), nil
+		m.queueAsk(r, ask, r.WroteAt)
 		m.schedule.scheduleScan(m.now(), batchDelay+m.jitter(authorDelay), allEvents)
 	}
 }
@@ -42,7 +42,8 @@ func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 	r.Welcomed, r.NamesBox = true, ask.Cursor != nil
 	r.OffAt, r.Farewell, r.KnowsOut = 0, nil, false
 	if r.Number == 0 || m.facts.State().Members[guest].SinceIndex == index { // otherwise it has the history
-		r.Ask, r.OwnBefore = wire.Marshal(ask), m.facts.State().Members[m.facts.Self()].LastSeq
+		m.queueAsk(r, ask, m.wall())
+		r.OwnBefore = m.facts.State().Members[m.facts.Self()].LastSeq
 	}
 	hasLostTrack := m.readers.hasArrived(guest) || index > m.facts.State().Members[guest].SinceIndex
 	if hasLostTrack || m.needsInterim() {
@@ -78,12 +79,12 @@ func (m *Mailbox) sealEnclosures() (out []*wire.Enclosure) {
 		}
 		one := m.responder.answer(d, r.Ask)
 		if one == nil {
-			r.Ask = nil
+			r.Ask, r.Service.Ask = nil, nil
 			continue
 		}
 		out, room = append(out, one), room-len(one.GetSealed())
 		if len(one.GetSealed()) > 2*maxLetterBytes {
-			m.recordAnswer(demes.DeviceID{}, one)
+			m.recordAnswer(demes.DeviceID{}, one, m.wall()+letterTTL)
 		}
 	}
 	return out

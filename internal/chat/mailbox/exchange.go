@@ -17,6 +17,8 @@ type exchange struct {
 
 	// What the view was last notified of.
 	state            demes.MailState
+	behind           demes.Behind
+	isRefilling      bool
 	own              uint64
 	posted           span
 	removalFrom      uint64
@@ -37,9 +39,57 @@ func (m *Mailbox) State() demes.MailState {
 	return demes.MailUpdating
 }
 
-// HasUnposted reports whether a message or a removal by this device is neither at a relay nor with an offline member
-// who reads the mailbox.
+// Behind returns whether this device lacks messages although it has read the mailbox, and has to wait for a member.
+func (m *Mailbox) Behind() demes.Behind {
+	if !m.read || !m.IsOn() || m.peers.AnyMemberConnected() {
+		return ""
+	}
+	hasWritten := func(r *recipient) bool { return m.wall()-r.WroteAt < letterTTL }
+	isUnanswered := m.inbox.wasAway && m.awaitsResend()
+	switch {
+	case m.inbox.isBehind || m.isLeftBehind():
+		return demes.BehindKnown
+	case isUnanswered && !m.stored.anyRecipient(hasWritten):
+		return demes.BehindPossible
+	}
+	return ""
+}
+
+// checkBehind caches lacksNamedEvents. It runs a moment after the last letter, because the next may bring them.
+func (m *Mailbox) checkBehind() { m.inbox.isBehind = m.lacksNamedEvents() }
+
+// lacksNamedEvents reports whether members' letters name events that this device lacks, and may still get.
+func (m *Mailbox) lacksNamedEvents() bool {
+	for d, r := range m.stored.Recipients {
+		if !m.WroteRecently(d) && !m.awaitsResend() {
+			continue
+		}
+		for author, seq := range r.Pending {
+			if seq > m.lastSeqOf(author) && !m.roster.IsOut(author) && !m.roster.IsOut(d) {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(m.inbox.waiting, func(l *letter) bool { return l.recorded && len(l.Events) > 0 })
+}
+
+// HasUnposted reports whether an offline member who reads the mailbox lacks a message or a removal by this device, and
+// cannot get it at a relay yet, with all that it depends on.
 func (m *Mailbox) HasUnposted() bool {
+	return m.hasUnposted(func(id demes.EventID, index uint64) bool {
+		return m.stored.Refilling || m.stored.Inventory.Event(id).Until == 0 && m.readers.isNeeded(id, index)
+	})
+}
+
+// HasUnpostedNews is HasUnposted without what was posted before. The next letter has that news, and should go before
+// those of other chats.
+func (m *Mailbox) HasUnpostedNews() bool {
+	return m.hasUnposted(func(id demes.EventID, index uint64) bool {
+		return m.stored.Inventory.IsNew(id) && m.readers.isNeeded(id, index)
+	})
+}
+
+func (m *Mailbox) hasUnposted(waits func(id demes.EventID, index uint64) bool) bool {
 	if !m.IsOn() {
 		return false
 	}
@@ -52,7 +102,7 @@ func (m *Mailbox) HasUnposted() bool {
 		if entry.Event == nil {
 			entry, _, _ = m.facts.Store().Event(m.facts.ChatID(), id) // an error ends the chat
 		}
-		if entry.Event == nil || !m.readers.isNeeded(id, entry.Index) {
+		if entry.Event == nil || !waits(id, entry.Index) {
 			return false
 		}
 		if entry.Event.Kind == demes.KindMessage {
@@ -83,7 +133,8 @@ func (m *Mailbox) isAwaitedByMail(message journal.Entry) bool {
 func (m *Mailbox) notifyExchange() {
 	self, now := m.facts.Self(), exchange{unreachable: m.exchange.unreachable}
 	if m.IsOn() {
-		now.state, now.own, now.posted = m.State(), m.lastSeqOf(self), m.stored.Posted[self]
+		now.state, now.own, now.posted = m.State(), m.lastSeqOf(self), m.mailedSpan()
+		now.behind, now.isRefilling = m.Behind(), m.stored.Refilling
 		now.removalFrom = m.stored.RemovalFrom
 		now.isChangingVoters = !slices.Equal(m.hosts.ActingVoters(), m.facts.State().Council)
 	}

@@ -67,18 +67,29 @@ func (m *Mailbox) queuePart() {
 		return
 	}
 	slip := m.slipTo(k.postingBox(len(k.Boxes)-1), &wire.Slip{Kind: &wire.Slip_Part{Part: one}})
-	slip.onPosted = func() { m.recordAnswer(m.facts.Self(), one) }
+	slip.onPosted = func() { m.recordAnswer(m.facts.Self(), one, m.wall()+letterTTL) }
 	m.slips[Bulk].add(slip)
 }
 
-// recordAnswer discards the request that an enclosure at the relays answers, and keeps what is left of it.
-func (m *Mailbox) recordAnswer(by demes.DeviceID, one *wire.Enclosure) {
+// recordAnswer discards the request that an enclosure at the relays answers, and keeps what is left of it. The
+// enclosure stays there until expiry, in Unix ms.
+func (m *Mailbox) recordAnswer(by demes.DeviceID, one *wire.Enclosure, expiry int64) {
 	for _, r := range m.stored.Recipients {
-		ask := r.openRequest()
-		isAtCursor := one.GetFrom() == nil && r.Ask != nil || proto.Equal(one.GetFrom(), ask.GetCursor())
-		if ask == nil || !isAtCursor || !one.IsFor(ask.GetKey()) {
+		if s := &r.Service; expiry > s.EnclosedUntil && answeredBy(s.Ask, one) != nil {
+			isRenewal := expiry-s.EnclosedUntil > day
+			if isRenewal {
+				r.Ask = s.Ask // its later parts are due again
+			}
+			s.EnclosedUntil = expiry
+		}
+		ask := answeredBy(r.Ask, one)
+		if r.Ask == nil && one.GetFrom() != nil {
+			ask = answeredBy(r.Rest, one)
+		}
+		if ask == nil {
 			continue
 		}
+		r.Service.charge(len(one.GetSealed()))
 		r.Ask, r.Rest, m.stored.changed = nil, nil, true
 		rest := one.GetRest()
 		if one.GetFrom() == nil { // its sender could not give the history
@@ -98,13 +109,13 @@ func (m *Mailbox) recordAnswer(by demes.DeviceID, one *wire.Enclosure) {
 	}
 }
 
-// openRequest returns the device's request for an enclosure, or what is left of it, or nil.
-func (r *recipient) openRequest() *wire.EnclosureAsk {
-	raw, ask := r.Ask, &wire.EnclosureAsk{}
-	if raw == nil {
-		raw = r.Rest
+// answeredBy returns an encoded request if an enclosure answers it, or nil.
+func answeredBy(request []byte, one *wire.Enclosure) *wire.EnclosureAsk {
+	ask := &wire.EnclosureAsk{}
+	if request == nil || wire.Unmarshal(request, ask) != nil || !one.IsFor(ask.GetKey()) {
+		return nil
 	}
-	if raw == nil || wire.Unmarshal(raw, ask) != nil {
+	if one.GetFrom() != nil && !proto.Equal(one.GetFrom(), ask.GetCursor()) {
 		return nil
 	}
 	return ask

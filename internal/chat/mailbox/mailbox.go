@@ -9,9 +9,10 @@
 //	spares.go      spare relays, and who reads the relays in use
 //	server.go      a mailbox at the chat's own server
 //	read.go        applying received letters
-//	write.go       composing the next letter; due.go schedules it
+//	write.go       composing the next letter; parcel.go selects its part of the log, due.go schedules it
 //	recipients.go  the progress of the other devices; readers.go tracks it
-//	repeat.go      posting again what is not confirmed
+//	inventory/     what the relays hold, and until when; posted.go fills it
+//	repeat.go      posting again what is not confirmed; service.go says for how long
 //	slips.go       letters outside the numbering; farewell.go has a device's last one
 //	stragglers.go  telling a device of the newest box, or of its removal; leads.go has its side
 //	detours.go     changing a mailbox that is off, or whose relays are dead
@@ -43,6 +44,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
 	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/mailraft"
@@ -146,14 +148,18 @@ type storedState struct {
 	storedDispatches
 	storedWaking
 
-	// What needs no posting, because the box or every other device has it.
-	Line     uint64                  // of the log that these indexes refer to
-	Order    uint64                  // the order up to this index
-	Settled  uint64                  // the events that have settled up to this index
-	Posted   map[demes.DeviceID]span // further events, by author
-	Signed   signedHead              // the newest signed head that matches the local log
-	Cut      cutOrder                `json:",omitzero"`
-	Reposted int64                   // Unix ms when unacknowledged data was last scheduled for reposting
+	cursor
+	Line   uint64     // of the log that the cursor and the inventory refer to
+	Signed signedHead // the newest signed head that matches the local log
+	Cut    cutOrder   `json:",omitzero"`
+
+	Inventory   inventory.Inventory `json:",omitzero"`
+	StaleBefore int64               `json:",omitempty"` // Unix ms; copies from before have been marked stale
+	Refilling   bool                `json:",omitempty"` // a reader lacks something older that it cannot get at the relays yet
+	Reposted    int64               // Unix ms of the last repeatOwn; 0: no copy at the relays can be relied on
+
+	HasInventory bool                    // false: an earlier release has stored this
+	Posted       map[demes.DeviceID]span `json:",omitempty"` // that release's posted events, by author
 
 	Recipients map[demes.DeviceID]*recipient
 	Unheard    uint64 // log index at which the mailbox was turned on, until another member knows of it; then 0
@@ -190,6 +196,9 @@ type storedState struct {
 	Seed    []byte // of the key in this device's enclosure request; nil: no response is awaited
 	Asked   []byte // hash of what it requested
 	AskedAt int64  // Unix ms
+
+	Wanted      []byte `json:",omitempty"` // the last value of Asked
+	WantedSince int64  `json:",omitempty"` // Unix ms since when that has been requested in vain
 
 	ContentsUpTo uint64     `json:",omitempty"` // the contents of its history up to this index have not arrived
 	PartAt       int64      `json:",omitempty"` // Unix ms when the last part of that arrived
@@ -288,6 +297,7 @@ func (m *Mailbox) Restore(values journal.Values) error {
 		r.holds = r.Pending
 	}
 	m.restoreLegacyServers()
+	m.restoreInventory()
 	if m.stored.Vouches { // it used the mailbox in its last run
 		m.inbox.firstReadBy = m.now() + firstReadTimeout
 	}
@@ -356,6 +366,7 @@ func (m *Mailbox) SetRead(version uint64, caughtUp bool) {
 	if caughtUp {
 		m.checkLastLetter()
 		m.checkCopy()
+		m.checkBehind()
 		m.schedule.begin(m.now())
 		m.scheduleDispatches()
 	}
@@ -379,7 +390,7 @@ func (m *Mailbox) publishStatus() {
 		m.read, m.schedule.due = false, false
 		m.planChanged()
 	}
-	own := m.stored.Posted[m.facts.Self()]
+	own := m.mailedSpan()
 	if enclosed := m.stored.Enclosed; enclosed != 0 && own.First <= enclosed+1 {
 		own = span{1, max(own.Last, enclosed)}
 	}
@@ -457,7 +468,7 @@ func (m *Mailbox) Save() {
 	var value []byte
 	m.stored.changed = false
 	if m.stored.hasAnyBox() {
-		m.stored.ChecksServers = true
+		m.stored.ChecksServers, m.stored.HasInventory = true, true
 		value, _ = json.Marshal(m.stored) // never fails
 	}
 	m.out.Put(Value, value)
@@ -488,6 +499,9 @@ func (m *Mailbox) Deadline() int64 {
 	at = session.Earlier(at, m.now()-m.now()%hour+hour) // the wall clock may jump into another week
 	if m.read && !m.schedule.due {
 		at = session.Earlier(at, m.schedule.earliest())
+		if wait := m.schedule.surveyAt - m.wall(); wait > 0 {
+			at = session.Earlier(at, m.now()+wait)
+		}
 	}
 	if m.read {
 		at = session.Earlier(at, m.waking.Deadline())

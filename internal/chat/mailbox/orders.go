@@ -92,27 +92,11 @@ func (m *Mailbox) applyInLine(l *letter) (done bool) {
 	case verdict == proof.Fits:
 		m.proofs.Add(l.Order.GetSigned())
 		if l.isDoubted {
-			m.markOrderPosted(l.LetterBody)
+			m.recordOrderPosted(l)
 		}
 	case verdict != proof.Deferred && isOfLine && !l.isDoubted:
 		l.isDoubted = true
 		m.unmarkOrder(max(l.Order.GetFrom(), m.facts.Log().First(), 1) - 1)
 	}
 	return verdict == proof.Fits || verdict == proof.Refused
-}
-
-// markOrderPosted records that the relays hold the order in a letter.
-func (m *Mailbox) markOrderPosted(l *wire.LetterBody) {
-	k, order := &m.stored, l.GetOrder()
-	isOfLine := l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line
-	if n := uint64(len(order.GetEntries())); n > 0 && order.GetFrom() <= k.Order+1 && isOfLine {
-		k.Order = max(k.Order, order.GetFrom()+n-1)
-		k.Settled, k.changed = max(k.Settled, k.Order), true
-	}
-}
-
-// unmarkOrder records that the relays may lack the order after an index.
-func (m *Mailbox) unmarkOrder(after uint64) {
-	k := &m.stored
-	k.Order, k.Settled, k.changed = min(k.Order, after), min(k.Settled, after), true
 }

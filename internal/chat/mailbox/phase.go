@@ -145,7 +145,7 @@ func (m *Mailbox) situation() situation {
 	me := members[m.facts.Self()]
 	s.hasPendingRelays = len(m.choice.relays) > 0
 	s.reopenClaimedAt = m.reopenClaimedAt()
-	s.hasBacklog = m.unpostedRange().box != nil
+	s.hasBacklog = m.unpostedRange(k.cursor).box != nil
 	s.hasRequests = k.hasOpenRequests()
 	s.isIsolated = len(members) > 1 && !m.peers.AnyMemberConnected()
 	s.alwaysListens = len(k.Leads) > 0 || me != nil && me.IsBrowser()

@@ -38,6 +38,8 @@ type inbox struct {
 	wasRead       bool                      // the box was read to its end once
 	lastOwn       uint64                    // the number of this device's last letter that was found
 	mayHaveMissed bool                      // letters may have expired unread
+	wasAway       bool                      // that was so at some time in this run
+	isBehind      bool                      // see checkBehind
 }
 
 // letter is a received letter whose signature has been verified.
@@ -46,6 +48,9 @@ type letter struct {
 	from     demes.DeviceID
 	size     int
 	recorded bool // its sender was a member, and everything but its events and its order is processed
+
+	expiry    int64 // Unix ms until which it counts as a copy at the relays
+	isPartial bool  // this device has yet to post events that its order may name, or their contents
 
 	isDoubted bool   // its order did not fit or lacked a proof, and does not count as posted
 	nextEpoch uint64 // the first MLS epoch in which its dispatches were not tried yet
@@ -165,6 +170,7 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 // sender's progress and requests, and responses to earlier requests. It also records what the relays are now known
 // to hold.
 func (m *Mailbox) recordMetadata(l *letter) {
+	l.expiry = m.expiryOf(l)
 	if l.from == m.facts.Self() {
 		m.inbox.lastOwn = max(m.inbox.lastOwn, l.GetNumber())
 		m.checkOwnLetter(l)
@@ -172,16 +178,14 @@ func (m *Mailbox) recordMetadata(l *letter) {
 		m.handleReceipt(l)
 	}
 	m.council.HandleLetter(l.from, l.GetNumber(), l.GetCouncil(), m.read)
-	// The others may have stopped reading the box to which this device posted before it had the newest.
-	if l.from != m.facts.Self() || l.GetBox() >= m.stored.newest().Index {
-		m.markPosted(l.LetterBody, false)
-	}
+	m.recordPosted(l)
 	for _, one := range l.GetEnclosures() {
-		m.recordAnswer(l.from, one)
 		m.requester.readEnclosure(l.from, one)
 	}
 	if !l.GetMore() {
 		m.recordExpected(l)
+	} else if s := &m.schedule; s.resendRequestedAt != 0 && l.from != m.facts.Self() {
+		s.resendRequestedAt = m.now() // a new request would restart the answer that is under way
 	}
 }
 
@@ -223,10 +227,14 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	if !m.roster.IsOut(l.from) {
 		m.joinBoxes.MergeAccepted(l.GetAccepted())
 	}
+	if m.wall()-r.WroteAt > letterTTL {
+		m.stored.Wanted = nil // a member who is back may have it
+	}
 	r.WroteAt = int64(min(l.GetNumber(), uint64(max(m.wall(), 0))))
 	m.peers.Attendance().RecordSeen(l.from, r.WroteAt)
 	m.recordOnline(l.from)
 	r.Subscription, r.Wakes = m.waking.HandleLetter(l.from, l.LetterBody), l.GetWakes()
+	m.updateService(l, r)
 	if id := l.GetResend(); id != 0 && id != r.Resend && !m.roster.IsOut(l.from) {
 		r.Resend, r.Answered, r.Index = id, false, index
 		m.repostFor(l.from, r)
@@ -279,35 +287,4 @@ func (m *Mailbox) hasGap() bool {
 	}
 	lacksOrder := in.order > state.Head.Index || m.proofs.IsStalled()
 	return in.mayHaveMissed || len(in.waiting) > 0 || lacksOrder
-}
-
-// markPosted records that the relays hold the events and log entries of a letter (mailbox message), so that they
-// are not posted again. own is true if this device has just posted the letter.
-func (m *Mailbox) markPosted(l *wire.LetterBody, own bool) {
-	k, spans := &m.stored, map[demes.DeviceID]span{}
-	for _, raw := range l.GetEvents() {
-		id := wire.GuessID(raw.GetBody())
-		if s, known := spans[id.Device]; known && id.Seq == s.Last+1 {
-			spans[id.Device] = span{s.First, id.Seq}
-		} else if m.facts.Knows(id.Device) {
-			spans[id.Device] = span{id.Seq, id.Seq}
-		}
-	}
-	for d, s := range spans {
-		switch old := k.Posted[d]; {
-		case old.Last != 0 && s.First <= old.Last+1 && old.First <= s.Last+1:
-			s = span{min(s.First, old.First), max(s.Last, old.Last)}
-		case s.Last < old.Last && !own:
-			continue
-		}
-		if k.Posted == nil {
-			k.Posted = map[demes.DeviceID]span{}
-		}
-		k.Posted[d], k.changed = s, true
-	}
-	m.markOrderPosted(l)
-	for _, r := range k.Recipients {
-		r.Answered = r.Answered || slices.Contains(l.GetResent(), r.Resend)
-	}
-	m.publishStatus()
 }

@@ -97,14 +97,22 @@ func (rs *readers) minRecipientIndex() uint64 {
 	return index
 }
 
-// isNeeded reports whether an event has to be posted to the relays: a member lacks it, and the relays do not hold
-// it. index is the event's log index, or 0 if it is pending.
+// isNeeded reports whether an event has to be posted to the relays: a member lacks it, and they hold no fresh copy.
+// index is the event's log index, or 0 if it is pending.
 func (rs *readers) isNeeded(id demes.EventID, index uint64) bool {
-	if rs.stored.Posted[id.Device].has(id.Seq) || index != 0 && index <= rs.stored.Settled {
+	inv := &rs.stored.Inventory
+	if inv.Event(id).IsFresh() || index != 0 && index <= rs.stored.Settled {
 		return false
 	}
+	isNew := inv.IsNew(id)
+	return rs.isLacked(id, index, func(d demes.DeviceID, r *recipient) bool { return isNew || rs.isServed(d, r) })
+}
+
+// isLacked reports whether one of the devices that count is not known to have an event.
+func (rs *readers) isLacked(id demes.EventID, index uint64, counts func(demes.DeviceID, *recipient) bool) bool {
 	for d, r := range rs.stored.Recipients {
-		if !rs.holds(d, r, id, index) && (index != 0 || rs.facts.State().IsMember(d)) {
+		isOwed := index != 0 || rs.facts.State().IsMember(d)
+		if isOwed && !rs.holds(d, r, id, index) && counts(d, r) {
 			return true
 		}
 	}
@@ -148,9 +156,15 @@ func (rs *readers) nextPartRecipient() (to demes.DeviceID, next *recipient) {
 	return to, next
 }
 
-// isExpected reports whether letters are repeated for a device without its request.
+// isExpected reports whether letters are repeated for a member.
 func (rs *readers) isExpected(d demes.DeviceID, r *recipient) bool {
-	return !r.hasLapsed() && r.OffAt == 0 && !rs.isExpelled(d)
+	isAwaited := !r.hasLapsed() || r.Service.isActive(rs.wall())
+	return isAwaited && r.OffAt == 0 && !rs.isExpelled(d)
+}
+
+// isServed is isExpected, and also true for a former member until its removal has been posted.
+func (rs *readers) isServed(d demes.DeviceID, r *recipient) bool {
+	return rs.isExpected(d, r) || rs.facts.State().Members[d] == nil && !r.hasLapsed()
 }
 
 // lacksPending reports whether a device has not acknowledged some pending event.
@@ -163,34 +177,20 @@ func (rs *readers) lacksPending(d demes.DeviceID, r *recipient) bool {
 	return false
 }
 
-func (rs *readers) backlogFitsLetter() bool {
-	size := 0
-	for _, e := range rs.facts.Pending().InOrder() {
-		size += e.Size()
-	}
-	for entry := range rs.entries(max(rs.acknowledgedIndex()+1, rs.facts.Log().First()), rs.facts.Log().Durable()) {
-		size += markBytes
-		if entry.Event != nil {
-			size += entry.Event.Size()
-		}
-		if size > maxLetterBytes {
-			break
-		}
-	}
-	return size <= maxLetterBytes
-}
-
 // acknowledgedIndex returns the log index up to which nothing has to be repeated. A device that has never used the
-// mailbox gets nothing from before the oldest box.
+// mailbox gets nothing from before the oldest box, or before this device joined.
 func (rs *readers) acknowledgedIndex() uint64 {
-	index := rs.facts.Log().Durable()
+	index, begin := rs.facts.Log().Durable(), rs.stored.Boxes[0].Index
+	if me := rs.facts.State().Members[rs.facts.Self()]; me != nil {
+		begin = max(begin, me.SinceIndex)
+	}
 	for d, r := range rs.stored.Recipients {
 		switch {
-		case !rs.isExpected(d, r) && rs.facts.State().Members[d] != nil:
-		case r.hasUsedMail():
+		case !rs.isServed(d, r):
+		case r.hasUsedMail() || r.HailedAt != 0:
 			index = min(index, r.Index)
 		default:
-			index = min(index, max(r.Index, rs.stored.Boxes[0].Index))
+			index = min(index, max(r.Index, begin))
 		}
 	}
 	return index

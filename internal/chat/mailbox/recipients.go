@@ -25,6 +25,8 @@ type recipient struct {
 	Parts     int    `json:",omitempty"` // how many this device has posted for it
 	OwnBefore uint64 `json:",omitempty"` // this device's last settled event when it welcomed that one
 
+	Service service `json:",omitzero"`
+
 	Welcomed bool       `json:",omitempty"` // this device has let it in by mail
 	HeldOwn  demes.Mark `json:",omitzero"`  // the last event of this device that its last letter acknowledged
 
@@ -52,10 +54,7 @@ type recipient struct {
 }
 
 const (
-	// absenceTimeout is how long a device may owe an answer and still have letters reposted for it without a request, in
-	// ms.
-	absenceTimeout = 30 * day
-	letterTTL      = session.LetterTTL
+	letterTTL = session.LetterTTL
 	// onlineWindow is the age up to which a letter suggests that its sender is online, in ms.
 	onlineWindow = 60_000
 )
@@ -69,29 +68,38 @@ func (m *Mailbox) checkLastLetter() {
 		return
 	}
 	m.inbox.wasRead = true
-	if m.inbox.lastOwn < m.stored.Last {
+	m.checkAbsence()
+	hasExpired := m.wall()-int64(m.stored.Last) > newCopyLife
+	if m.inbox.lastOwn < m.stored.Last && !hasExpired {
+		m.inbox.mayHaveMissed = m.inbox.mayHaveMissed || m.awaitsResend()
 		m.stored.ResendAt, m.stored.Asked = 0, nil // its requests are gone too
 		m.repostUnacknowledged()
 	}
 	if m.needsInterim() {
 		m.stragglers.markAll() // a member whose pointer is lost sees nothing to ask for
 	}
-	m.inbox.mayHaveMissed = m.stored.wasAway(m.wall())
 }
 
-// wasAway reports whether the last read is so long before a Unix time in ms that letters may have expired unread.
-func (k *storedState) wasAway(now int64) bool { return k.ReadAt != 0 && now-k.ReadAt > letterTTL-day }
+// checkAbsence records whether the last read is so long ago that letters may have expired unread.
+func (m *Mailbox) checkAbsence() {
+	if k := &m.stored; k.ReadAt != 0 && m.wall()-k.ReadAt > letterTTL-day {
+		m.inbox.mayHaveMissed, m.inbox.wasAway = true, true
+	}
+}
 
-// recordRead persists that the box is read, so that a silent chat does not look like an absence. A device that still
-// waits for what it has missed keeps the earlier time, and so asks again.
+// recordRead persists that the box is read, so that a silent chat does not look like an absence. A device that has yet
+// to ask for what it has missed keeps the earlier time.
 func (m *Mailbox) recordRead() {
 	k := &m.stored
-	awaitsResend := m.inbox.mayHaveMissed || k.Resend != 0
-	if !awaitsResend && m.wall()-k.ReadAt > day/2 {
-		m.inbox.mayHaveMissed = k.wasAway(m.wall()) // the computer was suspended
-		k.ReadAt, k.changed = m.wall(), true
-		m.schedule.scheduleGapCheck(m.now())
+	isAsking := m.inbox.mayHaveMissed || k.Resend != 0 && k.Last < uint64(k.ResendAt)
+	if isAsking || m.wall()-k.ReadAt <= day/2 {
+		return
 	}
+	m.checkAbsence() // the computer may have been suspended
+	if !m.inbox.mayHaveMissed {
+		k.ReadAt, k.changed = m.wall(), true
+	}
+	m.schedule.scheduleGapCheck(m.now())
 }
 
 // Recheck schedules another check for lost messages, to run when the store-and-forward relays have next been read
@@ -121,16 +129,32 @@ func (m *Mailbox) DrainOnline() []demes.DeviceID {
 
 // IsReadBy reports whether a device is known to read the chat's mailbox: it has posted there or has joined
 // through it, has not stopped, and knows the relays in use.
-func (m *Mailbox) IsReadBy(d demes.DeviceID) bool {
+func (m *Mailbox) IsReadBy(d demes.DeviceID) bool { return m.isUsedBy(d) && !m.IsLongAway(d) }
+
+// IsLongAway reports whether a device uses the mailbox, but has been silent for so long that nothing is repeated for it
+// until it asks.
+func (m *Mailbox) IsLongAway(d demes.DeviceID) bool {
+	return m.isUsedBy(d) && !m.readers.isExpected(d, m.stored.Recipients[d])
+}
+
+func (m *Mailbox) isUsedBy(d demes.DeviceID) bool {
 	r := m.stored.Recipients[d]
-	isReader := r != nil && r.hasUsedMail() && m.readers.isExpected(d, r)
-	return isReader && !m.stored.looksElsewhere(r)
+	isReader := r != nil && r.hasUsedMail() && r.OffAt == 0
+	return isReader && !m.readers.isExpelled(d) && !m.stored.looksElsewhere(r)
+}
+
+// anyRecipient reports whether some other device matches.
+func (k *storedState) anyRecipient(matches func(*recipient) bool) bool {
+	for _, r := range k.Recipients {
+		if matches(r) {
+			return true
+		}
+	}
+	return false
 }
 
 // span is a range of sequence numbers. The zero value is empty.
 type span struct{ First, Last uint64 }
-
-func (s span) has(seq uint64) bool { return s.First <= seq && seq <= s.Last }
 
 // recentMessages is a ring buffer that maps the positions of the newest messages to log indexes. The host reports
 // a member's progress as a message position.

@@ -12,8 +12,8 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// While a removal waits, contents are encrypted for nobody. Requesting one by mail would take three visits, so its
-// author encloses it unasked, for the devices that remain (spec/members.md#enclosures).
+// While a removal waits, contents are encrypted for nobody. Requesting one by mail would take three visits, so it
+// is enclosed unasked, for the devices that remain (spec/members.md#enclosures).
 
 // remaining writes and reads such enclosures.
 type remaining struct {
@@ -22,7 +22,7 @@ type remaining struct {
 	keys     *keys.Keys
 	contents *contents.Contents
 
-	unasked []response // contents from their authors that are not stored yet
+	unasked []response // contents that are not stored yet
 }
 
 // seedContext returns the encryption context for the seed of such an enclosure's key. It names the sender, so that
@@ -31,7 +31,7 @@ func seedContext(chat demes.ChatID, from demes.DeviceID) []byte {
 	return slices.Concat([]byte("DeMes 1 enclosure seed\x00"), chat[:], from[:])
 }
 
-// encloseForRemaining adds to a letter the plaintext of this device's events in it that are encrypted for nobody.
+// encloseForRemaining adds to a letter the plaintext of its events that are encrypted for nobody.
 // Only devices to which all of them may be revealed can decrypt that.
 func (rm *remaining) encloseForRemaining(body *wire.LetterBody) {
 	state := rm.facts.State()
@@ -55,6 +55,16 @@ func (rm *remaining) encloseForRemaining(body *wire.LetterBody) {
 	}
 }
 
+// needsAuthor reports whether another member's copy of an event of this device may lack its content. Only the author may
+// enclose that of a pending event, and the others may not have that of a new one.
+func (rm *remaining) needsAuthor(raw *wire.Event, isNew bool) bool {
+	if !isNew && rm.facts.Pending().Get(wire.GuessID(raw.GetBody())) == nil {
+		return false
+	}
+	contents, _ := rm.contents.Fetcher().ForNobody([]*wire.Event{raw})
+	return len(contents) > 0
+}
+
 // openForRemaining decrypts the contents that the sender of a letter has enclosed unasked, and retains them with
 // the letter. It fails silently while this device is in another MLS epoch, so it is tried again with the letter.
 func (rm *remaining) openForRemaining(l *letter) {
@@ -74,13 +84,14 @@ func (rm *remaining) openForRemaining(l *letter) {
 	}
 	// A tombstone cannot be verified, so nobody may send one unasked.
 	l.contents = slices.DeleteFunc(enclosed.GetContents(), func(one *wire.Content) bool {
-		return wire.Device(one.GetDevice()) != l.from || len(one.GetPlain()) <= 1
+		return len(one.GetPlain()) <= 1
 	})
 }
 
 // queueUnasked queues the decrypted contents of a letter for storeUnasked, once their events have been accepted.
 func (rm *remaining) queueUnasked(l *letter) {
-	if n := len(l.contents); n > 0 && l.contents[n-1].GetSeq() <= rm.lastSeqOf(l.from) {
+	lacksEvent := func(one *wire.Content) bool { return one.GetSeq() > rm.lastSeqOf(wire.Device(one.GetDevice())) }
+	if len(l.contents) > 0 && !slices.ContainsFunc(l.contents, lacksEvent) {
 		rm.unasked = append(rm.unasked, response{Enclosed: &wire.Enclosed{Contents: l.contents}, from: l.from})
 		l.contents = nil
 	}

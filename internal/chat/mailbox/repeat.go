@@ -1,74 +1,138 @@
 package mailbox
 
 import (
-	"cmp"
+	"math"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Relays lose letters, and let them expire. So whatever a device has not confirmed is repeated
-// (spec/members.md#repetition).
+// Relays lose letters, and let them expire. So whatever a device has not confirmed is repeated, by whoever finds in
+// its inventory that the copy at the relays is running out (spec/members.md#repetition).
 
-// recordOwed starts the absenceTimeout of each device that has to acknowledge a posted letter.
-func (m *Mailbox) recordOwed(l *wire.LetterBody) {
-	for d, r := range m.stored.Recipients {
-		lacksRevocation := r.NamesBox && m.revocations.areUnconfirmedBy(r)
-		lacksOrder := l.GetOrder() != nil && r.Index < m.facts.State().Head.Index
-		if lacksRevocation || lacksOrder || m.readers.lacksPending(d, r) {
-			r.owe(m.wall())
+const (
+	// minLifeLeft is the time before its expiry at which a copy is replaced, in ms.
+	minLifeLeft = wire.WeekMs
+	// newCopyLife is the time to live above which a copy is too new to be replaced, in ms.
+	newCopyLife = letterTTL - day
+	// smallBacklog is the size up to which the backlog goes along with each day's first event, in bytes.
+	smallBacklog = 32 << 10
+)
+
+// backlog describes what has been posted, and an expected device has not confirmed.
+type backlog struct {
+	size         int
+	until        int64  // Unix ms when the first of its copies expires; 0: one is gone
+	newest       int64  // and the last
+	firstOld     uint64 // the index of the first entry without a new copy
+	firstExpires uint64 // the same for a copy with less than minLifeLeft
+}
+
+// surveyBacklog looks the backlog up in the inventory.
+func (m *Mailbox) surveyBacklog() backlog {
+	k, now := &m.stored, m.wall()
+	b := backlog{until: now + letterTTL, firstOld: math.MaxUint64, firstExpires: math.MaxUint64}
+	add := func(until int64, index uint64, size int) {
+		b.size += size
+		b.until, b.newest = min(b.until, until), max(b.newest, until)
+		if until <= now+newCopyLife {
+			b.firstOld = min(b.firstOld, index)
+		}
+		if until <= now+minLifeLeft {
+			b.firstExpires = min(b.firstExpires, index)
 		}
 	}
-}
-
-// owe records a post that the device has to answer. Only time in which it was repeated counts as its absence.
-func (r *recipient) owe(now int64) {
-	if pause := now - r.OwedUntil; r.OwedSince != 0 && pause > letterTTL && !r.hasLapsed() {
-		r.OwedSince += pause - letterTTL
+	for entry := range m.entries(max(m.readers.acknowledgedIndex()+1, m.facts.Log().First()), k.Settled) {
+		if entry.Index <= k.Order {
+			add(k.Inventory.Order.Find(entry.Index).Until, entry.Index, markBytes)
+		}
+		if e := entry.Event; e != nil && !wire.IsDropped(e) && m.readers.isLacked(e.ID, entry.Index, m.readers.isServed) {
+			add(k.Inventory.Event(e.ID).Until, entry.Index, e.Size())
+		}
 	}
-	r.OwedSince, r.OwedUntil = cmp.Or(r.OwedSince, now), now
+	for _, e := range m.facts.Pending().InOrder() {
+		if !k.Inventory.IsNew(e.ID) && m.readers.isLacked(e.ID, 0, m.readers.isServed) {
+			add(k.Inventory.Event(e.ID).Until, math.MaxUint64, e.Size())
+		}
+	}
+	return b
 }
 
-func (r *recipient) hasLapsed() bool {
-	return r.OwedSince != 0 && r.OwedUntil-r.OwedSince >= absenceTimeout
-}
-
-// repeatIfDue repeats what is not acknowledged each week. A new event is of no use once those before it have expired,
-// so with one it does so after a day, if they fit into a letter.
+// repeatIfDue schedules new copies of what is running out at the relays. It looks when the box has been read, when a
+// copy is due, and daily.
 func (m *Mailbox) repeatIfDue() {
-	s, since := &m.schedule, m.wall()-m.stored.Reposted
-	if since >= wire.WeekMs || since < -day {
+	k, s, now := &m.stored, &m.schedule, m.wall()
+	if k.Reposted == 0 {
 		m.repostUnacknowledged()
+	}
+	// A new event is of no use once those before it have expired.
+	hasNewEvent := m.lastSeqOf(m.facts.Self()) > k.Marked
+	goesAlong := func(b backlog) bool { return hasNewEvent && b.size <= smallBacklog && b.until <= now+newCopyLife }
+	if isEarly := now < s.surveyAt && s.surveyAt < now+2*day; isEarly && !goesAlong(s.backlog) {
 		return
 	}
-	own := m.lastSeqOf(m.facts.Self())
-	if since < day || own <= max(m.stored.Marked, s.measured) {
-		return
-	}
-	s.measured = own
 	m.readers.updateRecipients()
-	if m.readers.backlogFitsLetter() {
-		m.repostUnacknowledged()
+	k.Inventory.Retain(now, now+letterTTL+day) // later times are from a wrong clock
+	b := m.surveyBacklog()
+	m.readers.recordOwedSince(b.newest - letterTTL)
+	switch {
+	case goesAlong(b):
+		m.renewFrom(b.firstOld, &b)
+	case b.until <= now+minLifeLeft:
+		m.renewFrom(b.firstExpires, &b)
+	case now-k.Reposted >= letterTTL-minLifeLeft || now < k.Reposted-day:
+		m.repeatOwn()
 	}
+	m.renewAnswers()
+	stagger := int64(journal.ReadNumber(m.facts.RawSelf()) % hour) // of the members who are online, one goes first
+	s.backlog, s.surveyAt = b, min(now+day, b.until-minLifeLeft+stagger, k.Reposted+letterTTL-minLifeLeft)
 }
 
-// repostUnacknowledged schedules everything that expected devices have not confirmed to be posted again.
-func (m *Mailbox) repostUnacknowledged() {
+// renewFrom schedules new copies of the backlog from a log index on. It takes along all but the newest, so that the
+// order is posted once a week, and not daily.
+func (m *Mailbox) renewFrom(index uint64, b *backlog) {
 	k := &m.stored
-	m.readers.updateRecipients()
-	k.Reposted = m.wall()
+	k.Inventory.MarkStale(m.wall() + newCopyLife)
+	k.StaleBefore = max(min(k.StaleBefore, m.wall()), m.wall()+newCopyLife-letterTTL)
+	k.Refilling = k.Refilling || b.until == 0
+	b.until = m.wall() + letterTTL
+	m.repeatOwn()
+	m.postAfter(index - 1)
+}
+
+// repeatOwn schedules what no other member can repeat: this device's dispatches, pointers, revocations, Raft state and
+// request.
+func (m *Mailbox) repeatOwn() {
+	k := &m.stored
+	k.Reposted, k.changed = m.wall(), true
 	m.dispatches.Repost()
 	m.stragglers.markAll()
 	m.skipsOldBoxes = true
 	for d, r := range k.Recipients {
-		if !m.readers.isExpected(d, r) && m.facts.State().Members[d] != nil {
+		if !m.readers.isServed(d, r) {
 			continue
 		}
 		getsPointer := r.NamesBox && m.joinBoxes.ReadsAll() && !m.roster.IsOut(d)
 		m.skipsOldBoxes = m.skipsOldBoxes && (getsPointer || r.reads(k.newest()))
 		k.OwesLetter = k.OwesLetter || r.NamesBox && m.revocations.areUnconfirmedBy(r)
 	}
+	if k.anyRecipient(func(r *recipient) bool { return m.wall()-r.WroteAt < serviceTimeout || !r.hasLapsed() }) {
+		m.council.Repost()
+	}
+	k.OwesLetter = k.OwesLetter || m.awaitsResend() && m.wall()-k.ResendAt > day
+	m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
+}
+
+// repostUnacknowledged records that no copy at the relays can be relied on, and schedules the whole backlog.
+func (m *Mailbox) repostUnacknowledged() {
+	m.readers.updateRecipients()
+	m.stored.Inventory.MarkLost()
+	for _, r := range m.stored.Recipients {
+		r.Service.ResentUntil, r.Service.EnclosedUntil = 0, 0
+	}
+	m.repeatOwn()
 	m.repostAfter(m.readers.acknowledgedIndex())
 }
 
@@ -82,12 +146,28 @@ func (m *Mailbox) repostFor(d demes.DeviceID, r *recipient) {
 	m.dispatches.Renew(d)
 }
 
-// repostAfter schedules everything beyond a log index to be posted to the relays again.
+// repostAfter schedules everything beyond a log index, for a reader who cannot use the copies at the relays.
 func (m *Mailbox) repostAfter(after uint64) {
-	k, after := &m.stored, max(after+1, m.facts.Log().First())-1
-	k.Order, k.Settled, k.Posted, k.changed = min(k.Order, after), min(k.Settled, after), nil, true
+	k := &m.stored
+	k.Inventory.MarkStale(math.MaxInt64)
+	k.StaleBefore, k.Refilling = m.wall(), true
 	m.council.Repost()
+	m.postAfter(after)
+}
+
+// postAfter schedules what lacks a fresh copy, beyond a log index.
+func (m *Mailbox) postAfter(after uint64) {
+	m.stored.rewind(max(after+1, m.facts.Log().First()) - 1)
+	m.stored.changed = true
 	m.publishStatus()
-	m.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages are no longer shown as mailed
+	m.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages may no longer be shown as mailed
 	m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
+}
+
+// endRefill records that the relays hold all that this device can post.
+func (m *Mailbox) endRefill() {
+	if k := &m.stored; k.Refilling {
+		k.Refilling, k.changed = false, true
+		m.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages are shown as mailed again
+	}
 }

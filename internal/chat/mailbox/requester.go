@@ -93,6 +93,7 @@ func (rq *requester) applyEnclosure() {
 	}
 	if isFinished(rq.ownCursor()) {
 		k.Seed, k.PartAt = nil, 0
+		k.OwesLetter = true // it confirms the answer
 	}
 }
 
@@ -170,8 +171,29 @@ func (rq *requester) wantsEnclosure() bool {
 			return false
 		}
 	}
-	// The same request is repeated at most once a day.
-	return !bytes.Equal(sum, k.Asked) || rq.wall()-k.AskedAt > day
+	return rq.isDue(sum)
+}
+
+// isDue reports whether to post the request with a hash. The same one is repeated daily for two weeks, and then weekly
+// until the serviceTimeout.
+func (rq *requester) isDue(sum []byte) bool {
+	k, pause := rq.stored, int64(day)
+	if age := rq.wall() - k.WantedSince; bytes.Equal(sum, k.Wanted) && age > letterTTL {
+		if age > serviceTimeout {
+			return false
+		}
+		pause = letterTTL - minLifeLeft
+	}
+	return !bytes.Equal(sum, k.Asked) || rq.wall()-k.AskedAt > pause
+}
+
+// recordPosted records that a relay has the request with a hash.
+func (rq *requester) recordPosted(sum []byte) {
+	k := rq.stored
+	if !bytes.Equal(sum, k.Wanted) {
+		k.Wanted, k.WantedSince = sum, rq.wall()
+	}
+	k.Asked, k.AskedAt = sum, rq.wall()
 }
 
 // enclosureRequest returns the request for missing message contents and history to post next, and the request's

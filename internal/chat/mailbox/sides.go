@@ -100,7 +100,8 @@ func (m *Mailbox) followLine() {
 		return
 	}
 	shared := max(m.facts.Lines().SharedUpTo(k.Line, line)+1, m.facts.Log().First()) - 1
-	k.Line, k.Order, k.Settled, k.changed = line, min(k.Order, shared), min(k.Settled, shared), true
+	k.Line = line
+	m.unmarkOrder(shared)
 	m.inbox.order, m.inbox.hasNewSides = 0, true
 	k.LineAt = m.wall()
 	k.Asked = nil // members answer only requests from their own line

@@ -97,7 +97,7 @@ func (m *Mailbox) stepSlip(from demes.DeviceID, s *wire.Slip, raw []byte) {
 	case s.GetHail():
 		m.answerHail(from, s)
 	case s.GetPart() != nil:
-		m.recordAnswer(from, s.GetPart())
+		m.recordAnswer(from, s.GetPart(), min(s.GetWrittenMs(), m.wall())+letterTTL)
 		m.requester.readEnclosure(from, s.GetPart())
 	}
 }

@@ -23,6 +23,8 @@ const (
 	lapsedTellInterval   = 6 * day
 	// expulsionTimeout is how long a removed device is told, in ms.
 	expulsionTimeout = 90 * day
+	// cutOffTimeout is how long a silent member is told whose requests might reach nobody, in ms.
+	cutOffTimeout = 730 * day
 	// maxFormerRelays bounds the relays that the chat has left and stragglers may still read.
 	maxFormerRelays = 4 * demes.MaxRelays
 )
@@ -60,7 +62,7 @@ func (st *stragglers) markAll() {
 	all := k.everybody()
 	due := slices.DeleteFunc(demes.SortedDevices(all), func(d demes.DeviceID) bool {
 		r, interval := all[d], int64(lapsedTellInterval)
-		if st.readers.isExpected(d, r) {
+		if st.readers.isExpected(d, r) && !r.hasLapsed() {
 			interval = expectedTellInterval
 		}
 		since := st.wall() - r.ToldAt
@@ -110,7 +112,17 @@ func (st *stragglers) isStraggler(d demes.DeviceID, r *recipient) bool {
 		return r.hasUsedMail() && !r.KnowsOut && !isOverdue
 	}
 	mayLackBox := !r.reads(st.stored.newest()) || st.needsInterim() // no letter confirms an interim box
-	return !st.roster.IsOut(d) && !st.hosts.Online(d) && mayLackBox
+	isAbsent := !st.roster.IsOut(d) && !st.hosts.Online(d)
+	return isAbsent && mayLackBox && !st.isGivenUp(r)
+}
+
+// isGivenUp reports whether a member has been silent for so long that it gets a pointer only if it asks.
+func (st *stragglers) isGivenUp(r *recipient) bool {
+	timeout := int64(cutOffTimeout)
+	if canAsk := r.reads(st.stored.Boxes[0]) && r.Box >= st.stored.RelaysAt; canAsk {
+		timeout = serviceTimeout
+	}
+	return r.hasLapsed() && st.wall()-r.OwedSince > timeout
 }
 
 // queueSlips queues the slips that are scheduled, once the earlier ones are posted.
@@ -189,6 +201,7 @@ func (m *Mailbox) answerHail(from demes.DeviceID, s *wire.Slip) {
 	}
 	r.HailedAt, r.NamesBox, r.OwedSince = s.GetWrittenMs(), true, 0
 	r.Index, r.holds = m.sharedIndex(wire.GetHead(s.GetHead())), nil
+	r.Service.begin(min(s.GetWrittenMs(), m.wall()), m.facts.State().Head.Index)
 	m.repostFor(from, r)
 }
 

@@ -2,7 +2,6 @@ package mailbox
 
 import (
 	"bytes"
-	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -21,132 +20,6 @@ const (
 	// minResendDelay is the initial backoff between a device's requests to resend everything, in ms.
 	minResendDelay = 60_000
 )
-
-// cutOrder describes an order in an old box that has not reached its signed head. Its readers can verify it, and so
-// learn of the next box, only with the rest.
-type cutOrder struct {
-	Box  uint64 // ID
-	UpTo uint64 // index of the signed head
-}
-
-// parcel is the part of the log that goes into one letter.
-type parcel struct {
-	box      *box // nil: the mailbox is off, and nobody asks
-	isClosed bool // the mailbox is off: the box gets only answers to requests
-	isOld    bool // the box has a successor, and receives only the entries that lead up to it
-	from, to uint64
-	signed   signedHead // zero: it has no order
-
-	events   []*wire.Event
-	order    []*wire.SettledEntry
-	more     bool
-	oldest   uint64 // the lowest Lamport clock of an event that it has or orders; 0: there is none
-	firstOwn uint64 // the sequence number of this device's first event in it
-}
-
-// nextRange chooses which range of the log this device posts next to the store-and-forward relays, and to which
-// queue. The returned parcel holds only that choice; gather adds the contents.
-func (m *Mailbox) nextRange() parcel {
-	p := m.unpostedRange()
-	posts := m.phase().posts()
-	if p.box == nil && posts != postsNothing {
-		p.box = m.stored.lastOpen()
-		p.isClosed = posts == postsAnswers
-	}
-	if m.needsInterim() {
-		p.box = m.safeInterim()
-	}
-	return p
-}
-
-// unpostedRange returns the first range of the log that is not posted, and the box that it belongs to. That is nil
-// if the mailbox was off there.
-func (m *Mailbox) unpostedRange() parcel {
-	k, log := &m.stored, m.facts.Log()
-	p := parcel{from: max(k.Settled+1, log.First()), to: log.Durable(), firstOwn: math.MaxUint64}
-	if k.Signed.Line == m.facts.State().Head.Line && k.Signed.Index > k.Order && k.Order+1 >= log.First() {
-		p.from, p.signed = k.Order+1, k.Signed
-	}
-	at := 0
-	isPassed := func(next *box) bool {
-		awaitsRest := k.Boxes[at].ID == k.Cut.Box && p.from <= min(k.Cut.UpTo, p.signed.Index)
-		isSkipped := m.skipsOldBoxes && len(next.Relays) > 0
-		return isSkipped || next.Index < p.from && !awaitsRest
-	}
-	for at+1 < len(k.Boxes) && isPassed(k.Boxes[at+1]) {
-		at++
-	}
-	if at+1 < len(k.Boxes) {
-		successor := k.Boxes[at+1]
-		p.isOld, p.to = true, min(p.to, successor.Index)
-		if p.signed.Index > p.to {
-			if successor.Proof.Line == p.signed.Line && successor.Proof.Index >= p.to {
-				p.signed = successor.Proof
-			}
-			p.to = p.signed.Index
-		}
-	}
-	if len(k.Boxes[at].Relays) > 0 {
-		p.box = k.postingBox(at)
-	}
-	return p
-}
-
-// gather collects the events and committed entries for the next post to the store-and-forward relays, up to about
-// maxLetterBytes. It selects what some member lacks and the relays do not hold. The committed log must be durable.
-func (m *Mailbox) gather() parcel {
-	facts := m.facts
-	m.storeProof()
-	p, size := m.nextRange(), 0
-	add := func(e *demes.Event, index uint64) {
-		needed := m.readers.isNeeded(e.ID, index) && (index == 0 || !wire.IsDropped(e)) // the order itself carries a dropped event
-		if needed {
-			p.events, size = append(p.events, wire.PutEvent(e)), size+e.Size()
-			if e.ID.Device == facts.Self() {
-				p.firstOwn = min(p.firstOwn, e.ID.Seq)
-			}
-		}
-		ordered := index != 0 && index <= p.signed.Index
-		isOldest := p.oldest == 0 || e.Lamport < p.oldest
-		if (needed || ordered) && isOldest {
-			p.oldest = max(e.Lamport, 1)
-		}
-	}
-	last := p.from - 1
-	for entry := range m.entries(p.from, p.to) {
-		p.more = size > m.partBytes()
-		if p.more || p.box == nil || p.isClosed {
-			break
-		}
-		last = entry.Index
-		if entry.Event != nil {
-			add(entry.Event, entry.Index)
-		}
-		if entry.Index <= p.signed.Index { // a void event may never become pending, so it is included in full
-			p.order, size = append(p.order, session.PutEntry(entry, entry.Void == "" && (entry.Event == nil || !wire.IsDropped(entry.Event)))), size+markBytes
-		}
-	}
-	p.to, p.more = last, p.more || p.isOld
-	for _, e := range facts.Pending().InOrder() {
-		p.more = p.more || size > m.partBytes()
-		if p.more || p.box == nil || p.isClosed {
-			break
-		}
-		add(e, 0)
-	}
-	return p
-}
-
-// markCleared records that the committed log entries from p.from to p.to need no further posting to the
-// store-and-forward relays. If more events follow, it schedules a check for the next post.
-func (m *Mailbox) markCleared(p parcel) {
-	if k := &m.stored; p.from <= max(k.Settled+1, m.facts.Log().First()) && p.to > k.Settled {
-		k.Settled, m.stored.changed = p.to, true
-		if p.more {
-			m.schedule.scheduleScan(m.now(), 0, allEvents)
-		}
-	}
-}
 
 // wantsResend reports whether this device should ask the members to post their data to the store-and-forward
 // relays again. It asks when data is missing, or when it needs a member to confirm that the local state is not an
@@ -184,9 +57,10 @@ type Letter struct {
 	cursors map[uint64]map[string]int64
 	asked   []byte // hash of its enclosure request
 
-	dispatched dispatch.Records
-	side       sideNews
-	onSpares   bool // only a spare relay has taken it
+	staleBefore int64 // as stored when it was composed
+	dispatched  dispatch.Records
+	side        sideNews
+	onSpares    bool // only a spare relay has taken it
 }
 
 // resendBackoff spaces the requests to resend what is missing.
@@ -238,14 +112,16 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	if signed := (&wire.SignedHead{}); len(p.order) > 0 && wire.Unmarshal(p.signed.Raw, signed) == nil {
 		body.Order = &wire.Settled{From: p.from, Entries: p.order, Signed: m.proofs.Attach(signed, p.from)}
 	}
+	answersResends := earlier == nil && !p.isAhead
 	for _, d := range demes.SortedDevices(k.Recipients) {
-		if r := k.Recipients[d]; r.Resend != 0 && !r.Answered && earlier == nil {
+		if r := k.Recipients[d]; r.Resend != 0 && !r.Answered && answersResends {
 			body.Resent = append(body.Resent, r.Resend)
 		}
 	}
-	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(m.wall())), body: body, parcel: p, cursors: cursors}
-	body.Side, body.Keys, l.side = m.recovery.SideForLetter(len(body.Resent) > 0), m.rejoins.keyFrameToPost(m.HasRival()), m.currentSideNews()
-	if !p.isOld {
+	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(m.wall())), body: body, parcel: p, cursors: cursors, staleBefore: k.StaleBefore}
+	offersKeys := m.HasRival() || k.anyRecipient(func(r *recipient) bool { return r.Service.AwaitsKeys })
+	body.Side, body.Keys, l.side = m.recovery.SideForLetter(len(body.Resent) > 0), m.rejoins.keyFrameToPost(offersKeys), m.currentSideNews()
+	if !p.isOld && !p.isAhead {
 		body.Enclosures = m.sealEnclosures()
 	}
 	if !p.isOld && !p.isClosed && earlier == nil {
@@ -264,7 +140,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	if len(k.Boxes) == 0 {
 		return
 	}
-	m.markPosted(l.body, true)
+	m.recordPosted(&letter{LetterBody: l.body, from: facts.Self(), isPartial: l.parcel.isAhead && l.parcel.repeats, expiry: m.wall() + letterTTL})
 	m.recordOwed(l.body)
 	if k.Order >= facts.State().Head.Index {
 		k.CouncilPosted = m.councilHash()
@@ -274,8 +150,8 @@ func (m *Mailbox) Posted(l *Letter) {
 	}
 	k.recordRemovalPosted(l)
 	m.updateOwesLetter(l)
-	for _, one := range l.body.GetEnclosures() {
-		m.recordAnswer(facts.Self(), one)
+	if !l.parcel.more && l.staleBefore == k.StaleBefore {
+		m.endRefill()
 	}
 	for _, b := range k.Boxes {
 		if cursor, read := l.cursors[b.ID]; read {
@@ -283,7 +159,7 @@ func (m *Mailbox) Posted(l *Letter) {
 		}
 	}
 	if l.asked != nil {
-		k.Asked, k.AskedAt = l.asked, m.wall()
+		m.requester.recordPosted(l.asked)
 	}
 	k.Last, k.Marked, k.ReadAt, k.changed = l.body.GetNumber(), markOf(&letter{LetterBody: l.body}, facts.Self()).Seq, m.wall(), true
 	s.due, s.postedAt, s.failures, s.receiptAt, s.lastHave, m.copyCheck.proofs = false, m.now(), 0, 0, wire.Marshal(l.body.GetHave()), nil
