@@ -168,6 +168,7 @@ func showMailbox(ctx context.Context, t *task.Task) error {
 	if sign != "" {
 		t.Printf("\n%s.\n", console.Plain(sign))
 	}
+	t.WarnOfMissingMessages()
 	t.WarnOfPendingChanges()
 	return err
 }

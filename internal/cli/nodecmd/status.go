@@ -46,6 +46,7 @@ func Status(p *task.Program) *cobra.Command {
 		for _, chat := range list.Chats {
 			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat), checkServerOffer(chat))
 			problems = append(problems, checkUnsent(ctx, t.Node, chat, settings)...)
+			problems = append(problems, checkBehind(chat)...)
 			problems = append(problems, checkDissent(chat)...)
 		}
 		switch {
@@ -99,6 +100,15 @@ func checkMailboxConsent(settings demes.NetworkSettings, list task.ChatList) []c
 	}
 	return []check{{Name: "mailbox", Detail: "Mailboxes are off on this device, so it reaches only members who are online",
 		Advice: "To agree to them: demes node network --mailboxes on"}}
+}
+
+// checkBehind returns a problem if a chat is known to lack messages that its mailbox no longer has.
+func checkBehind(chat demes.ChatView) []check {
+	if chat.Behind != demes.BehindKnown {
+		return nil
+	}
+	sign, advice := wording.BehindSign(chat)
+	return []check{{Name: "behind", Detail: console.InQuotes(chat.Title) + ": " + sign, Advice: advice}}
 }
 
 // checkUnsent returns a problem if one of the user's newest messages in a chat with a mailbox, or one of their files,

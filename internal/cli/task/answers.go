@@ -33,6 +33,13 @@ func (t *Task) WarnOfPendingChanges() {
 	}
 }
 
+// WarnOfMissingMessages says so if the chat is behind.
+func (t *Task) WarnOfMissingMessages() {
+	if sign, advice := wording.BehindSign(t.Chat); sign != "" && !t.JSON {
+		t.Warn(sign, advice)
+	}
+}
+
 // WarnOfWaitingChats is WarnOfWaiting for a change in all chats.
 func (t *Task) WarnOfWaitingChats(ctx context.Context) {
 	list, _ := t.Chats(ctx) // the change is saved in any case

@@ -85,7 +85,9 @@ func mailedSign(chat demes.ChatView) string {
 	if len(readers)+len(rest) == 0 && len(chat.Removing) > 0 {
 		return "You can close DeMes"
 	}
-	if len(readers) > 0 || len(rest) == 0 {
+	if len(readers) > 0 && areAllLongAway(chat) {
+		sentences = append(sentences, "Nothing has come from "+listNames(readers)+" for weeks. This is kept for them. You can close DeMes")
+	} else if len(readers) > 0 || len(rest) == 0 {
 		sentences = append(sentences, "Waiting for "+listNames(readers)+". You can close DeMes")
 	}
 	when := "when you are online together"
@@ -98,6 +100,25 @@ func mailedSign(chat demes.ChatView) string {
 		sentences = append(sentences, "It may reach "+listNames(rest)+" only "+when)
 	}
 	return strings.Join(sentences, ". ")
+}
+
+// areAllLongAway reports whether all other devices that use the mailbox are long away.
+func areAllLongAway(chat demes.ChatView) bool {
+	return !slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool {
+		isReader := m.Device != chat.Me && !m.Keeper && !m.NoMailbox
+		return isReader && !m.LongAway
+	})
+}
+
+// BehindSign says that a chat lacks messages which the mailbox no longer has, and what to do. Both are empty otherwise.
+func BehindSign(chat demes.ChatView) (sign, advice string) {
+	switch chat.Behind {
+	case demes.BehindKnown:
+		return "Some messages are missing", "They come after another member has opened DeMes. Look again in a few days."
+	case demes.BehindPossible:
+		return "You were away for long, so messages may be missing", "Look again in a few days."
+	}
+	return "", ""
 }
 
 // otherPeople returns the names of a chat's other people who stay: those with a device that reads the mailbox, and the

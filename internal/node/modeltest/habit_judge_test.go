@@ -158,7 +158,7 @@ func (r *resident) cameWith(m *text, from time.Time, span time.Duration) bool {
 // judgeBehindSign checks that a chat does not look complete if fresh letters show that it is not.
 func (w *habitWorld) judgeBehindSign(r *resident) {
 	v := r.view()
-	if v.Mail != "" || v.Problem != nil || v.Apart != nil {
+	if v.Behind != "" || v.Problem != nil || v.Apart != nil {
 		return
 	}
 	for _, m := range w.unread(r) {

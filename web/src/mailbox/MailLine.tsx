@@ -7,12 +7,13 @@ import type { Room } from '../state/state'
 import { Icon } from '../ui/Icon'
 import { useLasting } from '../ui/useLasting'
 import { t } from '../words/words'
-import { invitedSign, mailedSign, unsentSign } from './signs'
+import { behindSign, invitedSign, mailedSign, unsentSign } from './signs'
+import { STALE_AFTER_MS } from './Staleness'
 
 /** A message that some have got is posted for the others within this time. */
 export const POSTING_MS = 5_000
 
-/** Says below the messages whether DeMes can be closed, while some of the user's have not reached everybody or the mailbox. It is silent during a call, which closing would end. */
+/** Says below the messages that some are missing, and whether DeMes can be closed, while some of the user's have not reached everybody or the mailbox. It is silent during a call, which closing would end. */
 export function MailLine({ room, names }: { room: Room; names: Map<string, string> }) {
   const { chat } = room
   const uses = useStore((state) => usesMailbox(state, chat))
@@ -31,8 +32,10 @@ export function MailLine({ room, names }: { room: Room; names: Map<string, strin
   const deferred = waits.has('later') ? t('Files go out over the next days, when DeMes is open.') : t('A file goes out tomorrow, when DeMes is open.')
   const posted = waits.has('later') || waits.has('tomorrow') ? deferred : mailedSign(chat, names)
   const sent = lacksSome ? t('Not sent to everybody yet. Keep DeMes open.') : invited ?? posted
+  const isBehind = useLasting(isConnected && chat.behind !== undefined, STALE_AFTER_MS)
   return (
     <div role="status" className="mail-line">
+      {isBehind && <p><Icon name="clock" /><span>{behindSign(chat)}</span></p>}
       {shown && !inCall && <p><Icon name={unsent || lacksSome ? 'clock' : 'mailbox'} /><span>{unsent ? unsentSign(chat) : sent}</span></p>}
     </div>
   )

@@ -21,9 +21,22 @@ export function mailedSign(chat: Chat, names: ReadonlyMap<string, string> = new 
   if (others.length === 0 && removed.size > 0) return t('You can close DeMes.')
   const readers = [...others.filter(reads).map((person) => person.primary), ...(chat.invited ?? [])].map((person) => displayName(names, person))
   const rest = others.filter((person) => !reads(person)).map((person) => displayName(names, person.primary))
-  if (rest.length === 0) return waitingFor(readers)
+  const isSilent = readers.length > 0 && readers.length <= MOST_NAMES && areAllLongAway(chat)
+  const waiting = isSilent ? t('Nothing has come from {who} for weeks. This is kept for them. You can close DeMes.', { who: formatList(readers) }) : waitingFor(readers)
+  if (rest.length === 0) return waiting
   const doubt = doubtAbout(chat, rest)
-  return readers.length === 0 ? doubt : `${waitingFor(readers)} ${doubt}`
+  return readers.length === 0 ? doubt : `${waiting} ${doubt}`
+}
+
+function areAllLongAway({ members, me, invited = [] }: Chat): boolean {
+  const readers = members.filter((member) => member.device !== me && member.keeper !== true && member.no_mailbox !== true)
+  return invited.length === 0 && readers.every((member) => member.long_away === true)
+}
+
+/** The sign of a chat that lacks messages which the mailbox no longer has. */
+export function behindSign({ behind }: Chat): string {
+  if (behind === 'possible') return t('You were away for long, so messages may be missing. Look again in a few days.')
+  return t('Some messages are missing. They come after another member has opened DeMes. Look again in a few days.')
 }
 
 function doubtAbout(chat: Chat, names: string[]): string {
