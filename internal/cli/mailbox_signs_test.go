@@ -165,6 +165,40 @@ func TestTheShellSaysWhetherTheMailboxHasARemoval(t *testing.T) {
 	})
 }
 
+func TestTheShellSaysThatMessagesAreMissing(t *testing.T) {
+	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
+		const sign = "Some messages are missing"
+		bo := s.Add("Bo", canMail)
+		chat := s.leftAlone(bo)
+		s.ann.Kill()
+		bo.Start()
+		bo.Say(chat, "lost")
+		time.Sleep(time.Minute)
+		relay.Forget()
+		bo.Say(chat, "kept")
+		time.Sleep(time.Minute)
+		bo.Kill()
+		for range 2 { // the second run no longer reads Bo's letter
+			s.ann.Start()
+			s.server.Open(s.ann.Node)
+			time.Sleep(time.Hour)
+			for _, command := range []string{"status", "tail --no-follow", "chat mailbox"} {
+				s.wantShown(command, sign)
+			}
+			s.ann.Kill()
+		}
+		bo.Start()
+		time.Sleep(time.Minute)
+		bo.Kill()
+		s.ann.Start()
+		s.server.Open(s.ann.Node)
+		time.Sleep(time.Minute)
+		if shown := s.run("tail", "--no-follow"); strings.Contains(shown, sign) || !strings.Contains(shown, "lost") {
+			s.t.Errorf("after Bo's answer, tail shows:\n%s", shown)
+		}
+	})
+}
+
 func TestTheShellSaysThatAMailboxIsStillUsed(t *testing.T) {
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		s.leftAlone(s.Add("Bo", canMail), s.Add("Cy", canMail))

@@ -2383,6 +2383,11 @@ export interface components {
             apart?: components["schemas"]["Apart"];
             /** @description This device sends nothing until another member has been online and answered its letter. */
             awaits_member?: boolean;
+            /**
+             * @description This device lacks messages although it has read the mailbox, or may after a long absence. They come after another member has been online.
+             * @enum {string}
+             */
+            behind?: "known" | "possible";
             blocked?: boolean;
             can_continue?: components["schemas"]["Peer"][];
             catching_up?: components["schemas"]["Progress"];
@@ -3331,6 +3336,8 @@ export interface components {
             leaving?: boolean;
             /** @description A browser that can be linked through a server of the chat, so that large files reach it. */
             linkable?: boolean;
+            /** @description The device has confirmed no mail for a month. What expires meanwhile is posted again when it asks. */
+            long_away?: boolean;
             /**
              * Format: int64
              * @description Only for an offline device in a chat with a mailbox: the largest file that it gets by mail, in bytes. Warn before a larger one is sent. A photo arrives as a reduced copy.

@@ -78,6 +78,12 @@ func isUnposted(m demes.MessageView) bool {
 	return wording.IsUnsent(m) || wording.HasFileWaiting(m, demes.WaitsForPosting)
 }
 
+// hasUnpostedBacklog reports whether the mailbox still lacks earlier messages after a timeout.
+func hasUnpostedBacklog(ctx context.Context, t *task.Task) bool {
+	chat, _ := task.AwaitMailbox(ctx, t, t.InChat(), func(v demes.ChatView) bool { return !v.Unposted }) // the message is sent in any case
+	return chat.Unposted
+}
+
 // hasUnpostedFile reports whether a file of the chat's newest messages is about to be posted.
 func hasUnpostedFile(ctx context.Context, t *task.Task) bool {
 	page, err := client.Get[demes.PageView](ctx, t.Node, t.InChat("messages"))
@@ -92,6 +98,8 @@ func reportMailStatus(ctx context.Context, t *task.Task, m demes.MessageView) {
 		t.Warn(sign, "Your messages follow when you open DeMes again after they have.")
 	case !m.Mailed || isUnposted(m):
 		t.Warn(sign, "The message is saved. To see whether the mailbox has it: demes chat mailbox")
+	case hasUnpostedBacklog(ctx, t):
+		t.Warn(wording.UnpostedSign, "The mailbox has this message, but not all before it. To see when it has: demes chat mailbox")
 	case hasUnpostedFile(ctx, t):
 		t.Warn("An earlier file is not sent yet. Keep DeMes open", "The mailbox has this message. To see when it has all: demes chat mailbox")
 	default:

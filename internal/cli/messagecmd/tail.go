@@ -111,6 +111,7 @@ func (t *tail) begin(ctx context.Context) error {
 	if err == nil {
 		t.printChanges(nil)
 		t.printDissent(t.Chat)
+		t.WarnOfMissingMessages()
 	}
 	return err
 }

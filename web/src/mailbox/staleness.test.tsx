@@ -6,6 +6,7 @@ import { draw } from '../testing/draw'
 import { chat, member, node, roomOf } from '../testing/samples'
 import { JoinProgress } from '../welcome/JoinProgress'
 import { MailLine, POSTING_MS } from './MailLine'
+import { mailedSign } from './signs'
 import { ChatStaleness, ListStaleness, STALE_AFTER_MS } from './Staleness'
 import { ANSWER_MS } from './useJoinSign'
 
@@ -46,6 +47,19 @@ it('asks to stay while the mailbox lacks a message that only some have', () => {
   expect(screen.getByRole('status').textContent).toBe('')
   pass(POSTING_MS)
   expect(screen.getByRole('status').textContent).toBe('Not sent to everybody yet. Keep DeMes open.')
+})
+
+it.each([['known', 'Some messages are missing.'], ['possible', 'messages may be missing']] as const)('says that a chat is behind: %s', (behind, words) => {
+  const { session, draw: redraw } = show(null, node, apart({ behind }))
+  redraw(<MailLine room={roomOf(session.store.get())} names={new Map()} />)
+  pass(STALE_AFTER_MS)
+  expect(screen.getByRole('status').textContent).toContain(words)
+})
+
+it('mentions a long absence only if nobody else reads', () => {
+  const members = [member('alice'), member('bob', { long_away: true })]
+  expect(mailedSign(apart({ members }))).toMatch(/^Nothing has come from .* You can close DeMes\.$/)
+  expect(mailedSign(apart({ members: [...members, member('carol')] }))).toMatch(/^Waiting for/)
 })
 
 it('gives a member who is online time to answer, before it sends a guest away', () => {
