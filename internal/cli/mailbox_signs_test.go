@@ -182,7 +182,7 @@ func TestTheShellSaysThatMessagesAreMissing(t *testing.T) {
 			s.ann.Start()
 			s.server.Open(s.ann.Node)
 			time.Sleep(time.Hour)
-			for _, command := range []string{"status", "tail --no-follow", "chat mailbox"} {
+			for _, command := range []string{"status", "tail --once", "chat mailbox"} {
 				s.wantShown(command, sign)
 			}
 			s.ann.Kill()
@@ -193,7 +193,7 @@ func TestTheShellSaysThatMessagesAreMissing(t *testing.T) {
 		s.ann.Start()
 		s.server.Open(s.ann.Node)
 		time.Sleep(time.Minute)
-		if shown := s.run("tail", "--no-follow"); strings.Contains(shown, sign) || !strings.Contains(shown, "lost") {
+		if shown := s.run("tail", "--once"); strings.Contains(shown, sign) || !strings.Contains(shown, "lost") {
 			s.t.Errorf("after Bo's answer, tail shows:\n%s", shown)
 		}
 	})

@@ -16,8 +16,6 @@ const (
 	week = 7 * day
 	// glance is how long a user looks at the chat before acting, and again before leaving.
 	glance = 5 * time.Second
-	// offerAfter is how long a change waits before the chat offers to continue without its silent voters.
-	offerAfter = 3 * day
 )
 
 // habitWorld is a mail world in which each person has one device, and keeps a habit. Nothing makes all visit daily in
@@ -170,12 +168,7 @@ func (w *habitWorld) part(present ...*resident) {
 
 // followOffer continues without silent voters if the chat offers that to a user.
 func (w *habitWorld) followOffer(r *resident) {
-	isOverdue := func(c *change) bool { return c.by == r && !c.showsSettled() && time.Since(c.askedAt) >= offerAfter }
-	if !slices.ContainsFunc(w.changes, isOverdue) {
-		return
-	}
-	w.pass(recovery.AttemptTimeout * time.Millisecond)
-	if len(r.view().CanContinue) > 0 && w.accepts(r, "continues", r.ContinueChat(ctx, w.chat, nil)) {
+	if r.view().OffersContinue && w.accepts(r, "continues", r.ContinueChat(ctx, w.chat, nil)) {
 		w.continued++
 		w.pass(recovery.AttemptTimeout * time.Millisecond)
 	}
