@@ -51,9 +51,10 @@ type Courier struct {
 	reported  readStatus
 	isCutOff  bool // as last reported: no relay of the newest box answers
 	slipPosts [mailbox.Lanes]slipPost
-	busy      bool        // a background task waits for the rate limit, or posts
-	results   chan func() // the continuation of that task, to run when it has ended
-	files     *fileMail   // nil: the node stores no files
+	busy      bool               // a background task waits for the rate limit, or posts
+	hurry     context.CancelFunc // ends the low priority of that task; may be nil
+	results   chan func()        // the continuation of that task, to run when it has ended
+	files     *fileMail          // nil: the node stores no files
 	poster    filePoster
 }
 
@@ -63,6 +64,7 @@ type state struct {
 	relays  []string
 	spares  []string
 	due     bool
+	hasNews bool                         // a letter is due, and the user's own new message or removal waits
 	slips   [mailbox.Lanes]*mailbox.Slip // the next of each lane
 	members membershipVersion
 
@@ -91,8 +93,7 @@ type openBox struct {
 	mail     *nostr.Box
 	caughtUp bool
 	stop     context.CancelFunc
-
-	beforeLast map[string]int64 // the cursor from before this device's last letter
+	last     lastLetters
 }
 
 // Courier returns a new worker that exchanges a chat's messages with the chat's Nostr relays. The chat's goroutine
@@ -143,13 +144,16 @@ func (co *Courier) Update(c *chat.Chat) {
 	}
 	s.isEnabled, s.allowsPublic = m.IsEnabled(), co.ms.Allowed()
 	s.due, s.members = m.IsDue(), membershipVersion{c.Facts().State().Head, c.Facts().Checked()}
+	s.hasNews = s.due && m.HasUnpostedNews()
 	for lane := range mailbox.Lanes {
 		s.slips[lane] = m.Slips(lane).Next()
 	}
 	planChanged := s.plan.Version != before.plan.Version || s.allowsPublic != before.allowsPublic
 	becameDue := s.due && !before.due || s.slips != before.slips
 	affectsGuests := s.members != before.members && len(s.plan.Invites.Secrets) > 0
-	changed := planChanged || becameDue || affectsGuests
+	gotNews := s.hasNews && !before.hasNews
+	hasWork := becameDue || gotNews
+	changed := planChanged || hasWork || affectsGuests
 	hasMailbox := s.hasMailbox()
 	co.mu.Unlock()
 	if planChanged && co.files != nil {
@@ -273,11 +277,7 @@ func (co *Courier) applyPlan(ctx context.Context, plan mailbox.Plan) {
 			was, want.Cursor = old[at], old[at].Cursor
 			old = slices.Delete(old, at, at+1)
 		}
-		b := co.reopen(ctx, was, want)
-		if was != nil && b != nil {
-			b.beforeLast = was.beforeLast
-		}
-		co.boxes = append(co.boxes, b)
+		co.boxes = append(co.boxes, co.reopen(ctx, was, want))
 	}
 	for _, b := range old {
 		co.reopen(ctx, b, mailbox.Box{})
@@ -314,7 +314,10 @@ func (co *Courier) replace(ctx context.Context, was *openBox, want mailbox.Box) 
 	for _, s := range slices.Concat(want.Secrets, want.Personal) {
 		secrets = append(secrets, nostr.Secret(s))
 	}
-	b := &openBox{Box: want, mail: co.ms.open(want.Relays, secrets, want.Cursor, want.Spares...), beforeLast: want.Cursor}
+	b := &openBox{Box: want, mail: co.ms.open(want.Relays, secrets, want.Cursor, want.Spares...)}
+	if was != nil {
+		b.inherit(was)
+	}
 	ctx, b.stop = context.WithCancel(ctx)
 	co.work.Go(func() {
 		for {
@@ -345,11 +348,12 @@ func (co *Courier) deliverLetters(ctx context.Context, version uint64) {
 	now := readStatus{version, len(co.boxes) > 0}
 	for i, b := range co.boxes {
 		batch := b.mail.Drain()
+		co.watchOwn(b, batch.Letters)
 		if !co.applyBatch(ctx, b, batch.Letters) {
 			return
 		}
 		if b.caughtUp && !batch.CaughtUp && i == len(co.boxes)-1 {
-			co.recheck(ctx)
+			co.recheck(ctx, b)
 		}
 		b.Cursor, b.caughtUp = batch.Cursor, batch.CaughtUp
 		if now.read && !b.caughtUp {
@@ -400,20 +404,6 @@ func (co *Courier) applyLetters(ctx context.Context, letters [][]byte) bool {
 	return true
 }
 
-// recheck rereads the chat's Nostr relays, starting just before this device's last post, so that the chat can
-// detect whether the relays have lost that post.
-func (co *Courier) recheck(ctx context.Context) {
-	b := &co.boxes[len(co.boxes)-1]
-	want := (*b).Box
-	want.Cursor = (*b).beforeLast
-	*b = co.replace(ctx, *b, want)
-	co.newest.Store((*b).mail)
-	if co.files != nil {
-		co.files.recheck()
-	}
-	co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Recheck() })
-}
-
 func mayDeliver(s nostr.RelayState) bool {
 	return s.State != nostr.Refused && s.State != nostr.Unreachable
 }
@@ -427,7 +417,14 @@ func (co *Courier) inBackground(work func() (then func())) {
 
 // postNext starts posting the next outgoing message to the Nostr relays, unless a post is already in progress.
 // Responses to join requests take priority over the chat's regular messages.
+//
+// A letter without news is composed only when the rate limit has room beyond its reserve. News interrupt that wait. A
+// chat posts one letter at a time, so one that is already composed inherits their priority.
 func (co *Courier) postNext(ctx context.Context) {
+	hasNews := co.snapshot().hasNews
+	if co.hurry != nil && (hasNews || co.guests.hasResponse()) {
+		co.hurry()
+	}
 	if co.busy || len(co.boxes) == 0 {
 		return
 	}
@@ -435,12 +432,25 @@ func (co *Courier) postNext(ctx context.Context) {
 		return
 	}
 	box := co.boxes[len(co.boxes)-1].mail
+	waiting, ready := ctx, box.Ready
+	if !hasNews && !co.guests.hasResponse() {
+		waiting, ready = co.untilHurried(ctx), box.ReadyForRoutine
+	}
 	co.inBackground(func() func() {
-		if box.Ready(ctx) != nil {
+		if ready(waiting) != nil {
 			return func() {}
 		}
 		return func() { co.composeAndPost(ctx) }
 	})
+}
+
+// untilHurried returns a context for the next background task, which ends when something urgent waits for that task.
+func (co *Courier) untilHurried(ctx context.Context) context.Context {
+	if co.hurry != nil {
+		co.hurry() // releases the context of the last task
+	}
+	ctx, co.hurry = context.WithCancel(ctx)
+	return ctx
 }
 
 // composeAndPost gets the chat's next outgoing letter (mailbox message) and posts it to the Nostr relays in the
@@ -462,10 +472,13 @@ func (co *Courier) composeAndPost(ctx context.Context) {
 		return
 	}
 	box := co.boxes[at].mail
-	co.boxes[at].beforeLast = cursors[l.Box]
+	routine := co.untilHurried(ctx)
+	if co.snapshot().hasNews {
+		co.hurry()
+	}
 	co.inBackground(func() func() {
 		report := (*mailbox.Mailbox).Posted
-		toSpares, err := box.PostWithFallback(ctx, nostr.Secret(l.Secret), l.Raw)
+		toSpares, err := box.PostRoutine(ctx, routine, nostr.Secret(l.Secret), l.Raw)
 		if toSpares {
 			report = (*mailbox.Mailbox).PostedToSpares
 		}

@@ -263,6 +263,16 @@ func (co *Courier) scheduleResubmit(one *guest) {
 	}
 }
 
+// hasResponse reports whether a response to a join request waits to be posted.
+func (g *guests) hasResponse() bool {
+	for _, one := range g.open {
+		if one.answer != nil {
+			return true
+		}
+	}
+	return false
+}
+
 // postJoinResponse starts posting one queued response to a join request, in the background. It reports whether a
 // post was started.
 func (co *Courier) postJoinResponse(ctx context.Context) bool {

@@ -50,7 +50,10 @@ func (co *Courier) postSlip(ctx context.Context, lane mailbox.Lane, s *mailbox.S
 	posting, cancel := context.WithCancel(ctx)
 	p := slipPost{s, cancel, make(chan struct{}), co.ms.Allowed()}
 	box := co.ms.open(s.Relays, []nostr.Secret{nostr.Secret(s.Secret)}, co.cursorOf(s.Secret), s.Spares...)
-	post := box.Post
+	post := func(ctx context.Context, secret nostr.Secret, letter []byte) error {
+		_, err := box.PostRoutine(ctx, context.Background(), secret, letter)
+		return err
+	}
 	if lane == mailbox.Bulk {
 		post = box.PostBulk
 	}

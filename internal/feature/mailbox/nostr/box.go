@@ -22,6 +22,7 @@ type Box struct {
 	readers  []*reader
 	unusable []RelayState // addresses that NormalizeURL rejects
 	inbox    inbox
+	watch    watchlist
 	closed   bool
 	caughtUp bool
 	firstEnd time.Time   // when the first relay was read to its end
@@ -33,6 +34,11 @@ type Box struct {
 type Letter struct {
 	Secret Secret
 	Body   []byte
+
+	// These locate a received letter; see Box.Watch.
+	author      string
+	fingerprint [16]byte
+	stamps      stamps
 }
 
 // A Batch holds the letters that have arrived since the last Drain.
@@ -56,7 +62,7 @@ type Batch struct {
 //
 // The spares are read like the other relays, but get only the messages that none of those accepts.
 func (c *Client) Open(relays []string, secrets []Secret, since map[string]int64, spares ...string) *Box {
-	b := &Box{client: c, keys: keyring{}, updates: newSignal()}
+	b := &Box{client: c, keys: keyring{}, updates: newSignal(), watch: watchlist{stamps: map[[16]byte]stamps{}}}
 	for _, secret := range secrets {
 		k := newKeys(secret)
 		b.keys[k.signer.Author] = k
@@ -92,6 +98,7 @@ func (b *Box) Drain() Batch {
 	b.client.mu.Lock()
 	defer b.client.mu.Unlock()
 	batch := Batch{Letters: b.inbox.drain(), CaughtUp: b.caughtUp, Cursor: map[string]int64{}}
+	b.watch.prune(&b.inbox, batch.Letters)
 	for _, rd := range b.readers {
 		if cursor := rd.cursor(); cursor > 0 {
 			batch.Cursor[rd.relay.url] = cursor
@@ -104,7 +111,21 @@ func (b *Box) Drain() Batch {
 
 // Ready blocks until some relay is usable and its rate limit allows a post. Call it before composing a message, so
 // that the message can include all data that accumulates during the wait.
-func (b *Box) Ready(ctx context.Context) error {
+func (b *Box) Ready(ctx context.Context) error { return b.awaitRoom(ctx, short) }
+
+// ReadyForRoutine is like [Box.Ready], but also waits up to maxRoutineWait for the reserve that [Box.PostRoutine]
+// leaves.
+func (b *Box) ReadyForRoutine(ctx context.Context) error {
+	limited, cancel := context.WithTimeout(ctx, maxRoutineWait)
+	defer cancel()
+	err := b.awaitRoom(limited, routine)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return b.Ready(ctx)
+	}
+	return err
+}
+
+func (b *Box) awaitRoom(ctx context.Context, wanted class) error {
 	var err error
 	if failed := b.client.await(ctx, func() (bool, time.Duration) {
 		if b.closed {
@@ -116,7 +137,7 @@ func (b *Box) Ready(ctx context.Context) error {
 			r := rd.relay
 			usable := r.conn != nil || r.fault == nil && !rd.active
 			if usable && !r.awaitsWaking() {
-				wait = min(wait, r.sender.wait())
+				wait = min(wait, max(r.sender.ban.wait(), r.sender.throttle.waitForClass(wanted)))
 			}
 		}
 		return wait == 0, wait
@@ -131,25 +152,35 @@ func (b *Box) Ready(ctx context.Context) error {
 // in the background, even after b is closed. Post fails if every relay refuses, drops the message or is
 // unreachable, although the message may still have arrived.
 func (b *Box) Post(ctx context.Context, secret Secret, letter []byte) error {
-	_, err := b.PostWithFallback(ctx, secret, letter)
+	_, err := b.post(ctx, outgoing{Letter: Letter{Secret: secret, Body: letter}})
 	return err
 }
 
-// PostWithFallback posts like [Box.Post], and reports whether the letter had to go to the spare relays.
-func (b *Box) PostWithFallback(ctx context.Context, secret Secret, letter []byte) (toSpares bool, err error) {
-	return b.post(ctx, outgoing{Letter: Letter{secret, letter}})
+// PostRoutine posts like [Box.Post], but yields to the letters of that method and leaves them a reserve of the rate
+// limit, until the context yielding ends. It reports whether the letter had to go to the spare relays.
+func (b *Box) PostRoutine(ctx, yielding context.Context, secret Secret, letter []byte) (toSpares bool, err error) {
+	stop := context.AfterFunc(yielding, func() { b.client.locked(b.wakeSenders) })
+	defer stop()
+	return b.post(ctx, outgoing{Letter: Letter{Secret: secret, Body: letter}, yielding: yielding})
+}
+
+func (b *Box) wakeSenders() {
+	for _, rd := range b.readers {
+		rd.relay.sender.posted.raise()
+	}
 }
 
 // PostBulk posts like [Box.Post], but after all other letters, and leaves them a quarter of each relay's burst.
 func (b *Box) PostBulk(ctx context.Context, secret Secret, letter []byte) error {
-	_, err := b.post(ctx, outgoing{Letter: Letter{secret, letter}, isBulk: true})
+	_, err := b.post(ctx, outgoing{Letter: Letter{Secret: secret, Body: letter}, isBulk: true})
 	return err
 }
 
 // outgoing is a letter to post, with its priority.
 type outgoing struct {
 	Letter
-	isBulk bool
+	isBulk   bool
+	yielding context.Context // see PostRoutine; may be nil
 }
 
 func (b *Box) post(ctx context.Context, letter outgoing) (toSpares bool, err error) {
@@ -173,7 +204,7 @@ func (b *Box) postTo(ctx context.Context, spares bool, letter outgoing) error {
 	})
 	p := &post{
 		keys: newKeys(letter.Secret), label: newLabel(letter.Body, written), body: slices.Clone(letter.Body),
-		isBulk: letter.isBulk, deadline: wallClock().Add(postTimeout),
+		isBulk: letter.isBulk, yielding: letter.yielding, deadline: wallClock().Add(postTimeout),
 	}
 	c.mu.Lock()
 	if b.closed {
@@ -194,6 +225,9 @@ func (b *Box) postTo(ctx context.Context, spares bool, letter outgoing) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if p.accepted {
+		if p.isRoutine() {
+			p.yielding = context.Background() // nothing waits for the copies at slower relays
+		}
 		return nil
 	}
 	for _, e := range errands {

@@ -46,8 +46,9 @@ type conn struct {
 
 	throttled func(by int) // adjusts the number of requests that wait because of the relay's rate limit
 
-	progress  atomic.Int64 // counts stored events received: while they arrive, other responses may be queued behind them
-	confirmed atomic.Int64 // the relay's time when the last answered ping was sent
+	progress  atomic.Int64              // counts stored events received: while they arrive, other responses may be queued behind them
+	heardAt   atomic.Pointer[time.Time] // when the last message or pong arrived
+	confirmed atomic.Int64              // the relay's time when the last answered ping was sent
 
 	mu            sync.Mutex
 	lastID        int64
@@ -77,8 +78,14 @@ func newConn(url string, socket *socket, l limits, c clock) *conn {
 		auth: authState{url: url, turn: make(chan struct{}, 1)},
 	}
 	cn.ctx, cn.fail = context.WithCancelCause(context.Background())
+	cn.recordTraffic()
 	return cn
 }
+
+func (c *conn) recordTraffic() { c.heardAt.Store(new(time.Now())) }
+
+// silence returns for how long the relay has sent nothing.
+func (c *conn) silence() time.Duration { return time.Since(*c.heardAt.Load()) }
 
 // receive reads and handles the relay's messages until the connection fails or the relay floods it.
 func (c *conn) receive() error {
@@ -103,6 +110,7 @@ func (c *conn) receive() error {
 // handle dispatches a relay message to the request or subscription that it belongs to, and reports whether the
 // message was solicited.
 func (c *conn) handle(data []byte) bool {
+	c.recordTraffic()
 	rest, content := nip01.CutContent(data)
 	m := nip01.Decode(rest)
 	c.mu.Lock()

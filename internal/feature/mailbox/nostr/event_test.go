@@ -58,7 +58,7 @@ func TestSeenLettersTakeBoundedMemory(t *testing.T) {
 		return &relayEvent{keys: k, header: header{Label: label{ID: [16]byte{byte(i), byte(i >> 8)}}}}
 	}
 	for i := range 2*maxSeen + 1 {
-		in.add(nth(i), nil)
+		in.add(nth(i), nil, nil)
 	}
 	if !in.lacks(nth(0)) || in.lacks(nth(maxSeen)) {
 		t.Error("the box should remember the last maxSeen letters, and not twice as many")

@@ -36,17 +36,20 @@ func (n *relayEvent) fingerprint() [16]byte {
 
 // lacks reports whether n is a fragment of a message that the inbox has not received yet.
 func (in *inbox) lacks(n *relayEvent) bool {
-	id := n.fingerprint()
-	return !n.foreign && !in.seen[id] && !in.former[id]
+	return !n.foreign && !in.has(n.fingerprint())
+}
+
+func (in *inbox) has(fingerprint [16]byte) bool {
+	return in.seen[fingerprint] || in.former[fingerprint]
 }
 
 // add queues body, a fully reassembled message, and marks it as seen for deduplication. n is any of its fragments.
-func (in *inbox) add(n *relayEvent, body []byte) {
+func (in *inbox) add(n *relayEvent, body []byte, at stamps) {
 	if in.seen == nil || len(in.seen) == maxSeen {
 		in.seen, in.former = map[[16]byte]bool{}, in.seen
 	}
 	in.seen[n.fingerprint()] = true
-	in.letters = append(in.letters, arrival{Letter{n.keys.secret, body}, n.Label.Written})
+	in.letters = append(in.letters, arrival{Letter{n.keys.secret, body, n.keys.signer.Author, n.fingerprint(), at}, n.Label.Written})
 	in.cost += len(body) + paddingStep
 }
 

@@ -26,6 +26,7 @@ type reader struct {
 	catching   bool  // it is fetching those
 	reachedEnd bool  // it has caught up once on this connection
 	paused     bool  // it waits for the caller to drain the inbox
+	rechecks   int   // counts calls of Box.Recheck, each of which outdates a fetch in progress
 	usefulAt   time.Time
 	live       []*relayEvent
 	liveCost   int
@@ -61,6 +62,7 @@ func (rd *reader) attach(c *conn) {
 // bufferLive buffers an event that the relay has pushed. If the buffer overflows, the whole buffer is discarded
 // and the reader refetches the events from the relay.
 func (rd *reader) bufferLive(n *relayEvent) {
+	rd.recordStored(n)
 	switch {
 	case rd.conn == nil || rd.behind || !rd.box.inbox.lacks(n):
 		return
@@ -141,7 +143,9 @@ func (rd *reader) catchUp(c *conn) {
 	client := rd.box.client
 	began := c.clock.now()
 	s := scan{conn: c, keys: rd.box.keys, authors: rd.box.authors(), onEvent: rd.markIfNeeded, wanted: func() bool { return rd.uses(c) }}
+	var rechecks int
 	client.locked(func() {
+		rechecks = rd.rechecks
 		if rd.through > began {
 			rd.through = 0 // the relay's clock was wrong, or is
 		}
@@ -151,6 +155,9 @@ func (rd *reader) catchUp(c *conn) {
 		var notes []*relayEvent
 		err := c.withSlot(func() (err error) {
 			notes, done, err = s.next()
+			if done {
+				return rd.queryMissing(c)
+			}
 			return err
 		})
 		if err != nil {
@@ -159,7 +166,7 @@ func (rd *reader) catchUp(c *conn) {
 		client.locked(func() {
 			rd.deliver(notes)
 			rd.through = max(rd.through, min(s.from, began-c.clock.slack))
-			if done && rd.conn == c {
+			if done && rd.conn == c && rd.rechecks == rechecks {
 				rd.reachedEnd = true
 				rd.box.updates.raise()
 				client.updateActiveReaders()
@@ -201,6 +208,7 @@ func (rd *reader) awaitRoom(c *conn) bool {
 // event's relay as recently useful.
 func (rd *reader) markIfNeeded(n *relayEvent) (needed bool) {
 	rd.box.client.locked(func() {
+		rd.recordStored(n)
 		needed = rd.box.inbox.lacks(n)
 		if needed {
 			// The client keeps waiting for a slow relay while that relay delivers needed events.
@@ -227,11 +235,17 @@ func (rd *reader) deliver(notes []*relayEvent) {
 			}
 		}
 		if body, whole := assemble(n.Label, pieces); whole {
-			b.inbox.add(n, body)
-			b.updates.raise()
-			for _, other := range b.readers {
-				other.partial.remove(n.letterKey())
-			}
+			rd.complete(n, body)
 		}
+	}
+}
+
+// complete queues the letter of which n is a fragment, and drops its buffered fragments.
+func (rd *reader) complete(n *relayEvent, body []byte) {
+	b := rd.box
+	b.inbox.add(n, body, b.watch.stampsOf(n.fingerprint()))
+	b.updates.raise()
+	for _, other := range b.readers {
+		other.partial.remove(n.letterKey())
 	}
 }

@@ -30,6 +30,7 @@ type relay struct {
 	// Only the goroutine of run uses these.
 	info      nip01.Info
 	infoAt    time.Time
+	idle      idleLimit
 	crowded   bool // it has refused a subscription that its advertised limit allows
 	oneAuthor bool // it has refused a filter with several authors
 	refusals  int  // of connections and queries, since the last stable connection
@@ -248,14 +249,20 @@ func (r *relay) keepAlive(c *conn) error {
 			}
 		})
 		select {
-		case <-time.After(interval):
+		case <-time.After(r.idle.shorten(interval)):
 		case <-r.woken:
 			timeout = pongTimeout
 		case <-c.ctx.Done():
+			if errors.Is(context.Cause(c.ctx), errLost) {
+				r.idle.recordLoss(c.silence())
+			}
 			return nil
 		}
+		silence := c.silence()
 		if err := c.ping(timeout); err != nil {
+			r.idle.recordLoss(silence)
 			return err
 		}
+		r.idle.recordPong(silence)
 	}
 }

@@ -167,6 +167,7 @@ func (c *conn) ping(timeout time.Duration) error {
 	if err := c.probe(timeout); err != nil {
 		return err
 	}
+	c.recordTraffic()
 	if !c.clock.jumped() {
 		c.confirmed.Store(sent)
 	}

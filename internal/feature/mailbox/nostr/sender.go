@@ -1,6 +1,7 @@
 package nostr
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -22,10 +23,13 @@ type post struct {
 	label    label
 	body     []byte
 	isBulk   bool
+	yielding context.Context // see Box.PostRoutine; may be nil
 	deadline time.Time
 	readBack int  // length of the prefix that relays have returned
 	accepted bool // relays have returned all of it
 }
+
+func (p *post) isRoutine() bool { return p.yielding != nil && p.yielding.Err() == nil }
 
 // A delivery is the progress of sending one letter to one relay.
 type delivery struct {
@@ -58,6 +62,7 @@ type sender struct {
 	sizer       sizer
 	rateLimited *relayError // set while the relay is rate-limiting this device
 	turn        int
+	overtakes   int  // consecutive events that have passed the oldest routine letter
 	sending     bool // an event waits for its OK, or to be read back
 	missing     int  // consecutive events that the relay has acknowledged but not returned
 }
@@ -171,14 +176,38 @@ func (s *sender) next(c *conn) (*delivery, time.Duration) {
 	for _, e := range s.queue {
 		first = min(first, s.classOf(c, e))
 	}
-	return s.nextOf(c, first)
+	e, wait := s.nextOf(c, first)
+	if e == nil {
+		return nil, wait
+	}
+	return s.limitOvertaking(e), 0
+}
+
+// limitOvertaking returns next, or the oldest routine letter if that has been passed maxOvertakes times.
+func (s *sender) limitOvertaking(next *delivery) *delivery {
+	oldest := slices.IndexFunc(s.queue, (*delivery).isRoutine)
+	switch {
+	case oldest < 0 || s.queue[oldest] == next:
+		s.overtakes = 0
+	case s.overtakes == maxOvertakes:
+		s.overtakes = 0
+		return s.queue[oldest]
+	default:
+		s.overtakes++
+	}
+	return next
 }
 
 func (s *sender) classOf(c *conn, e *delivery) class {
+	isLong := len(e.body) > s.pieceSize(c)
 	switch {
 	case e.isBulk:
 		return bulk
-	case len(e.body) > s.pieceSize(c):
+	case e.isRoutine() && isLong:
+		return backlog
+	case e.isRoutine():
+		return routine
+	case isLong:
 		return long
 	}
 	return short

@@ -93,3 +93,16 @@ func TestADeadConnectionIsNoticedSecondsAfterWaking(t *testing.T) {
 		wantLetters(w, b.Drain().Letters, []byte("unheard"))
 	})
 }
+
+func TestASleeperLearnsTheIdleLimitOfItsPath(t *testing.T) {
+	for _, limit := range []time.Duration{30 * time.Second, time.Minute, 100 * time.Second} {
+		inWorld(t, 1, func(w *world) {
+			w.relays[0].SetFaults(relaytest.Faults{Idle: limit})
+			w.open().client.SetAsleep(true)
+			pass(time.Hour)
+			if dials := w.relays[0].Stats().Dials; dials != 3 {
+				w.Errorf("%d connections with a limit of %v, want 3", dials, limit)
+			}
+		})
+	}
+}

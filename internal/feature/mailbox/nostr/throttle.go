@@ -17,6 +17,10 @@ const (
 	// serverRate replaces eventInterval at a chat's own server, in events a second. Ten devices fit into its limit.
 	serverRate = 10
 
+	// These keep a conversation that uses the whole rate from starving routine letters.
+	maxRoutineWait = 2 * time.Minute // for the reserve, before such a letter is queued anyway
+	maxOvertakes   = 10              // events that may pass the oldest in a row: a letter of 256 KiB, and news
+
 	maxBackdate = 3 * time.Minute // room for a burst, and for chance
 )
 
@@ -24,9 +28,11 @@ const (
 type class int
 
 const (
-	short class = iota // a letter of one event
-	long               // it leaves an eighth of the burst to short ones
-	bulk               // it leaves a quarter
+	short   class = iota // a letter of one event
+	long                 // it leaves an eighth of the burst to short ones
+	routine              // one event that no user waits for; it leaves a fifth
+	backlog              // several such events; they leave a quarter
+	bulk                 // it leaves a quarter too
 )
 
 // A throttle rate-limits the events that are posted to one relay. It learns the relay's own token bucket from its
@@ -67,7 +73,9 @@ func (t *throttle) waitForClass(c class) time.Duration {
 	switch c {
 	case long:
 		reserve = max(1, size/8)
-	case bulk:
+	case routine:
+		reserve = max(1, size/5)
+	case backlog, bulk:
 		reserve = max(1, size/4)
 	}
 	return t.waitFor(min(1+reserve, size))

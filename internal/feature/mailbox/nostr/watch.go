@@ -1,0 +1,103 @@
+package nostr
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
+)
+
+// stamps holds the created_at of a letter's last event, by relay URL. Each relay gets events of its own, and a device
+// posts one a second, so that a query for that second finds the event. The client's lock guards it.
+type stamps map[string]int64
+
+// A watchlist tracks where relays store letters, so that a loss can be detected without reading the box again. Its
+// maps are keyed by fingerprint.
+type watchlist struct {
+	stamps  map[[16]byte]stamps // of watched letters, and of those that may still be watched
+	watched []Letter
+	missing map[[16]byte]Letter // watched letters that no relay has returned since Recheck
+}
+
+// Watch sets the letters that Recheck looks for. Each must be from b's last batch, or be watched already, possibly by
+// another box of the client.
+func (b *Box) Watch(letters ...Letter) {
+	b.client.mu.Lock()
+	defer b.client.mu.Unlock()
+	b.watch.watched = letters
+	for _, l := range letters {
+		maps.Copy(l.stamps, b.watch.stamps[l.fingerprint])
+		b.watch.stamps[l.fingerprint] = l.stamps
+	}
+}
+
+// Recheck makes Drain return each watched letter again if a relay still has its last event. The box is not caught
+// up until the relays have been queried.
+func (b *Box) Recheck() {
+	b.client.mu.Lock()
+	defer b.client.mu.Unlock()
+	if len(b.watch.watched) == 0 {
+		return
+	}
+	b.watch.missing = map[[16]byte]Letter{}
+	for _, l := range b.watch.watched {
+		b.watch.missing[l.fingerprint] = l
+	}
+	for _, rd := range b.readers {
+		rd.rechecks++
+		rd.behind, rd.reachedEnd = true, false
+		rd.work.raise()
+	}
+	b.updateStatus()
+}
+
+// stampsOf returns the stamps of a letter, and creates them if needed.
+func (w *watchlist) stampsOf(fingerprint [16]byte) stamps {
+	if w.stamps[fingerprint] == nil {
+		w.stamps[fingerprint] = stamps{}
+	}
+	return w.stamps[fingerprint]
+}
+
+// prune drops the stamps of complete letters that are not watched. The letters of a batch carry their own.
+func (w *watchlist) prune(in *inbox, batch []Letter) {
+	maps.DeleteFunc(w.stamps, func(fingerprint [16]byte, _ stamps) bool { return in.has(fingerprint) })
+	for _, l := range slices.Concat(batch, w.watched) {
+		w.stamps[l.fingerprint] = l.stamps
+	}
+}
+
+// recordStored records that the relay has an event. If that ends a missing letter, the letter is queued again.
+func (rd *reader) recordStored(n *relayEvent) {
+	if n.foreign || n.Offset+n.Length < n.Label.Size {
+		return
+	}
+	b, fingerprint := rd.box, n.fingerprint()
+	b.watch.stampsOf(fingerprint)[rd.relay.url] = n.created
+	if l, isMissing := b.watch.missing[fingerprint]; isMissing {
+		delete(b.watch.missing, fingerprint)
+		rd.complete(n, l.Body)
+	}
+}
+
+// queryMissing requests the last event of each missing letter. Call it inside withSlot. A letter that was never
+// seen at this relay needs no query: if it is there, it is beyond the cursor.
+func (rd *reader) queryMissing(c *conn) error {
+	b := rd.box
+	var filters []nip01.Filter
+	b.client.locked(func() {
+		for _, l := range b.watch.missing {
+			created := l.stamps[rd.relay.url]
+			if created != 0 && b.keys[l.author] != nil {
+				filters = append(filters, nip01.Filter{Authors: []string{l.author}, Since: created, Until: created, Limit: c.limits.crowded})
+			}
+		}
+	})
+	for _, f := range filters {
+		err := c.query(b.keys, f, func(n *relayEvent) { b.client.locked(func() { rd.recordStored(n) }) })
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
