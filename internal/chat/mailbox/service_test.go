@@ -1,0 +1,44 @@
+package mailbox
+
+import (
+	"encoding/json"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+)
+
+func TestAServiceEndsWithItsBudgetUntilTheNextRequest(t *testing.T) {
+	var s service
+	s.begin(day, 1)
+	s.charge(serviceBudget - 1)
+	if !s.isActive(2 * day) {
+		t.Error("it ends within its budget")
+	}
+	s.charge(1)
+	if s.isActive(2 * day) {
+		t.Error("it outlasts its budget")
+	}
+	s.begin(3*day, 1)
+	if !s.isActive(4 * day) {
+		t.Error("a new request is not served")
+	}
+}
+
+func TestWhatTheLastReleaseHasPostedStaysMailed(t *testing.T) {
+	log := sessiontest.Chat(t, 2)
+	m := &Mailbox{localLog: localLog{sessiontest.As(log, log.A[1]).Facts}}
+	self := m.facts.Self()
+	stored := `{"Order":7,"Settled":8,"Reposted":1000,"Posted":{"` + self.String() + `":{"First":2,"Last":5}}}`
+	if err := json.Unmarshal([]byte(stored), &m.stored); err != nil {
+		t.Fatal(err)
+	}
+	m.restoreInventory()
+	if m.mailedSpan() != (span{2, 5}) || m.stored.cursor != (cursor{7, 8}) {
+		t.Errorf("events %v are mailed, and the cursor is %v", m.mailedSpan(), m.stored.cursor)
+	}
+	inv := m.stored.Inventory
+	if want := int64(1000 + letterTTL); inv.Event(demes.EventID{Device: self, Seq: 3}).Until != want || inv.Order.Find(7).Until != want {
+		t.Errorf("the inventory is %+v, want copies until %d", inv, want)
+	}
+}
