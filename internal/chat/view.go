@@ -220,7 +220,7 @@ func memberViews(c *Chat) []demes.MemberView {
 		if d != c.facts.Self() && c.mailbox.IsOn() {
 			view.ByMail = !view.Online && c.mailbox.WroteRecently(d)
 			view.LongAway = c.mailbox.IsLongAway(d)
-			view.NoMailbox = !c.mailbox.IsReadBy(d) && !view.LongAway
+			view.NoMailbox = !c.mailbox.IsReadBy(d)
 		}
 		c.links.showVersion(&view, d)
 		if c.mailbox.IsOn() && !view.Online && !c.roster.IsOut(d) {

@@ -105,8 +105,7 @@ func mailedSign(chat demes.ChatView) string {
 // areAllLongAway reports whether all other devices that use the mailbox are long away.
 func areAllLongAway(chat demes.ChatView) bool {
 	return !slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool {
-		isReader := m.Device != chat.Me && !m.Keeper && !m.NoMailbox
-		return isReader && !m.LongAway
+		return m.Device != chat.Me && !m.Keeper && !m.NoMailbox
 	})
 }
 
@@ -130,7 +129,8 @@ func otherPeople(chat demes.ChatView) (readers, rest []string) {
 	}
 	for _, m := range chat.Members {
 		seen[m.Account] = seen[m.Account] || m.Device == chat.Me
-		reads[m.Account] = reads[m.Account] || !m.NoMailbox && !m.Keeper
+		usesMail := m.LongAway || !m.NoMailbox && !m.Keeper
+		reads[m.Account] = reads[m.Account] || usesMail
 	}
 	for _, m := range chat.Members {
 		if m.Keeper || seen[m.Account] {

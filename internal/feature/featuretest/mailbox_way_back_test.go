@@ -163,7 +163,7 @@ func TestNothingIsPromisedForWhoHasNotAnsweredInAMonth(t *testing.T) {
 		w.visit(ann, w.says(ann, "One"), w.promises(ann, bo, true))
 		w.weekly(5, ann)
 		w.visit(ann, func() {
-			if away := w.namesOf(ann, func(m demes.MemberView) bool { return m.NoMailbox }); len(away) != 1 {
+			if away := w.namesOf(ann, func(m demes.MemberView) bool { return m.NoMailbox && m.LongAway }); len(away) != 1 {
 				t.Errorf("nothing is promised for %v, want Bo", away)
 			}
 		})

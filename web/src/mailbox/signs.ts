@@ -11,7 +11,7 @@ import { t } from '../words/words'
 /** With more people, the sign names nobody. */
 const MOST_NAMES = 3
 
-const reads = ({ devices }: Person) => devices.some((device) => device.no_mailbox !== true)
+const reads = ({ devices }: Person) => devices.some((device) => device.no_mailbox !== true || device.long_away === true)
 
 /** The sign of a message that a relay has taken. It promises nothing for people who may never read the mailbox, or are being removed. */
 export function mailedSign(chat: Chat, names: ReadonlyMap<string, string> = new Map()): string {
@@ -30,7 +30,7 @@ export function mailedSign(chat: Chat, names: ReadonlyMap<string, string> = new 
 
 function areAllLongAway({ members, me, invited = [] }: Chat): boolean {
   const readers = members.filter((member) => member.device !== me && member.keeper !== true && member.no_mailbox !== true)
-  return invited.length === 0 && readers.every((member) => member.long_away === true)
+  return invited.length === 0 && readers.length === 0
 }
 
 /** The sign of a chat that lacks messages which the mailbox no longer has. */

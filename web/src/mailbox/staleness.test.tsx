@@ -57,7 +57,7 @@ it.each([['known', 'Some messages are missing.'], ['possible', 'messages may be 
 })
 
 it('mentions a long absence only if nobody else reads', () => {
-  const members = [member('alice'), member('bob', { long_away: true })]
+  const members = [member('alice'), member('bob', { no_mailbox: true, long_away: true })]
   expect(mailedSign(apart({ members }))).toMatch(/^Nothing has come from .* You can close DeMes\.$/)
   expect(mailedSign(apart({ members: [...members, member('carol')] }))).toMatch(/^Waiting for/)
 })
