@@ -24,7 +24,8 @@ func awaitedText(t *testing.T) *awaited {
 	p.visit(a.author, func() { _ = a.author.Say("with old keys") })
 	before := len(p.relay.letters)
 	p.visit(a.reader)
-	if a.key = a.requestSince(before); a.key == nil {
+	a.key = a.requestSince(before)
+	if a.key == nil {
 		t.Fatalf("the reader has not asked: %v\n%s", p.Err(), p.Describe())
 	}
 	return a

@@ -80,6 +80,9 @@ func MailSign(chat demes.ChatView, messages ...demes.MessageView) string {
 
 // mailedSign says who gets a message that a relay has. It promises nothing for people who may never read the mailbox.
 func mailedSign(chat demes.ChatView) string {
+	if chat.Behind == demes.BehindKnown { // the others may have deleted the keys that it is written with
+		return "Sent. The others may be able to read it only after your next visit"
+	}
 	var sentences []string
 	readers, rest := otherPeople(chat)
 	if len(readers)+len(rest) == 0 && len(chat.Removing) > 0 {

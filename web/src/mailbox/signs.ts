@@ -16,6 +16,8 @@ const reads = ({ devices }: Person) => devices.some((device) => device.no_mailbo
 /** The sign of a message that a relay has taken. It promises nothing for people who may never read the mailbox, or are being removed. */
 export function mailedSign(chat: Chat, names: ReadonlyMap<string, string> = new Map()): string {
   if (isBeingRemoved(chat)) return t('What you write may reach nobody.')
+  // The others may have deleted the keys that it is written with.
+  if (chat.behind === 'known') return t('Sent. The others may be able to read it only after your next visit.')
   const removed = new Set(chat.removing?.map(({ account }) => account))
   const others = people(chat, chat.me).filter((person) => !person.you && !removed.has(person.account))
   if (others.length === 0 && removed.size > 0) return t('You can close DeMes.')

@@ -56,6 +56,10 @@ it.each([['known', 'Some messages are missing.'], ['possible', 'messages may be 
   expect(screen.getByRole('status').textContent).toContain(words)
 })
 
+it('promises nothing for what is written while behind', () => {
+  expect(mailedSign(apart({ behind: 'known' }))).toContain('only after your next visit')
+})
+
 it('mentions a long absence only if nobody else reads', () => {
   const members = [member('alice'), member('bob', { no_mailbox: true, long_away: true })]
   expect(mailedSign(apart({ members }))).toMatch(/^Nothing has come from .* You can close DeMes\.$/)
