@@ -6,9 +6,7 @@ import (
 )
 
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
-var knownFailures = map[string]string{
-	"TestHabitWorldsKeepThePromises": "the faults of the habit scenes",
-}
+var knownFailures = map[string]string{}
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
 func skipIfKnown(t *testing.T) {
