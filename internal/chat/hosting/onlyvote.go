@@ -25,7 +25,8 @@ func (h *Hosting) Heir() (heir demes.DeviceID, found bool) {
 	need = max(need, minHeirDays)
 	for d, m := range state.Members {
 		isOtherAdmin := d != self && m.Role != demes.RoleMember
-		isBetter := seen.Days(d) > need || seen.Days(d) == need && (!found || d.Compare(heir) < 0)
+		winsTie := !found || d.Compare(heir) < 0
+		isBetter := seen.Days(d) > need || seen.Days(d) == need && winsTie
 		if isOtherAdmin && isBetter && h.canKeepOnlyVote(d) {
 			heir, found, need = d, true, seen.Days(d)
 		}

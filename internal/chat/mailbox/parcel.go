@@ -95,9 +95,9 @@ func (m *Mailbox) gather() parcel {
 	m.storeProof()
 	k := &m.stored
 	p := m.fill(m.nextRange(k.cursor))
-	isLarge := p.more || p.size > smallBacklog
+	isLongRepetition := p.repeats && (p.more || p.size > smallBacklog)
 	hasAsk := k.anyRecipient(func(r *recipient) bool { return r.Ask != nil })
-	if isLarge && p.repeats || hasAsk && m.HasUnpostedNews() {
+	if isLongRepetition || hasAsk && m.HasUnpostedNews() {
 		if news := m.gatherNews(); news.oldest != 0 && !news.isOld {
 			return news
 		}
@@ -117,7 +117,7 @@ func (m *Mailbox) gatherNews() parcel {
 
 // fill adds the events and the order to a parcel that has only its range.
 func (m *Mailbox) fill(p parcel) parcel {
-	facts, size := m.facts, 0
+	facts := m.facts
 	p.repeats = p.from <= min(p.signed.Index, m.stored.Inventory.Order.Last())
 	add := func(e *demes.Event, index uint64) {
 		needed := m.readers.isNeeded(e.ID, index) && (index == 0 || !wire.IsDropped(e)) // the order itself carries a dropped event
@@ -125,7 +125,8 @@ func (m *Mailbox) fill(p parcel) parcel {
 			p.repeats, needed = true, !p.isAhead
 		}
 		if needed {
-			p.events, size = append(p.events, wire.PutEvent(e)), size+e.Size()
+			p.events = append(p.events, wire.PutEvent(e))
+			p.size += e.Size()
 			if e.ID.Device == facts.Self() {
 				p.firstOwn = min(p.firstOwn, e.ID.Seq)
 			}
@@ -138,7 +139,7 @@ func (m *Mailbox) fill(p parcel) parcel {
 	}
 	last := p.from - 1
 	for entry := range m.entries(p.from, p.to) {
-		p.more = size > m.partBytes()
+		p.more = p.size > m.partBytes()
 		if p.more || p.box == nil || p.isClosed {
 			break
 		}
@@ -147,18 +148,18 @@ func (m *Mailbox) fill(p parcel) parcel {
 			add(entry.Event, entry.Index)
 		}
 		if entry.Index <= p.signed.Index { // a void event may never become pending, so it is included in full
-			p.order, size = append(p.order, session.PutEntry(entry, entry.Void == "" && (entry.Event == nil || !wire.IsDropped(entry.Event)))), size+markBytes
+			p.order = append(p.order, session.PutEntry(entry, entry.Void == "" && (entry.Event == nil || !wire.IsDropped(entry.Event))))
+			p.size += markBytes
 		}
 	}
 	p.to, p.more = last, p.more || p.isOld
 	for _, e := range facts.Pending().InOrder() {
-		p.more = p.more || size > m.partBytes()
+		p.more = p.more || p.size > m.partBytes()
 		if p.more || p.box == nil || p.isClosed {
 			break
 		}
 		add(e, 0)
 	}
-	p.size = size
 	return p
 }
 

@@ -121,8 +121,7 @@ func (m *Mailbox) restoreInventory() {
 	if k.HasInventory {
 		return
 	}
-	isLapsed := func(r *recipient) bool { return r.hasLapsed() }
-	if me := m.facts.State().Members[self]; me != nil && k.anyRecipient(isLapsed) {
+	if me := m.facts.State().Members[self]; me != nil && k.anyRecipient((*recipient).hasLapsed) {
 		k.Inventory.AddEvents(self, inventory.Range{First: 1, Last: min(me.LastSeq, k.Marked)})
 	}
 	for author, s := range k.Posted {
