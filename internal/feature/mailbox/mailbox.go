@@ -5,7 +5,7 @@
 //	mailbox.go  the user's consent; no public relay is contacted without it
 //	server.go   a chat's own server, which needs none
 //	choose.go   the user's operations on the mailbox of a chat
-//	courier.go  one chat's goroutine, which reads and posts letters
+//	courier.go  one chat's goroutine, which reads letters; post.go posts them, recheck.go detects their loss
 //	files.go    files in letters; files_record.go and files_origin.go have the facts, files_due.go decides,
 //	            files_post.go posts
 //	slips.go    posts the letters that go beside those
