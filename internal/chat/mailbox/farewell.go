@@ -30,7 +30,9 @@ func (m *Mailbox) SayFarewell() {
 func (m *Mailbox) queueFarewell(why wire.Slip_Farewell) {
 	m.slips = [Lanes]SlipQueue{}
 	if m.IsOn() && len(m.stored.Recipients) > 0 {
-		m.slips[Short].add(m.slipTo(m.stored.newest(), &wire.Slip{Kind: &wire.Slip_Farewell_{Farewell: why}}))
+		farewell := m.slipTo(m.stored.newest(), &wire.Slip{Kind: &wire.Slip_Farewell_{Farewell: why}})
+		farewell.IsUrgent = true
+		m.slips[Short].add(farewell)
 	}
 }
 

@@ -31,6 +31,8 @@ type Slip struct {
 	Secret demes.Hash
 	Raw    []byte
 
+	IsUrgent bool // it has no later chance, so it may use the reserve of the rate limit
+
 	onPosted func() // may be nil
 	failures int
 }

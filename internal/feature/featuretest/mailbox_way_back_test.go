@@ -2,6 +2,7 @@ package featuretest
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -192,6 +193,26 @@ func TestAFarewellReachesWhoWasAwayAndEndsWithTheNextLetter(t *testing.T) {
 		w.visit(ben, benCountsOut(1))
 		w.visit(cy, func() { w.agree(cy, true) })
 		w.visit(ben, benCountsOut(0))
+	})
+}
+
+func TestAFarewellMayUseTheReserveOfTheRateLimit(t *testing.T) {
+	longtest.Only(t)
+	inMailWorld(t, func(w *mailWorld) {
+		people := w.apart("Ann", "Bo")
+		ann, bo := people[0], people[1]
+		w.visit(ann, func() {
+			for range 800 { // more than the burst
+				ann.Say(w.chat, strings.Repeat("x", 4000))
+			}
+			time.Sleep(40 * time.Second)
+			w.agree(ann, false)
+		})
+		w.visit(bo, func() {
+			if off := w.namesOf(bo, func(m demes.MemberView) bool { return m.NoMailbox }); len(off) != 1 {
+				t.Errorf("Bo has the farewell of %v, want that of Ann", off)
+			}
+		})
 	})
 }
 

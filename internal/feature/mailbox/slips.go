@@ -54,7 +54,10 @@ func (co *Courier) postSlip(ctx context.Context, lane mailbox.Lane, s *mailbox.S
 		_, err := box.PostRoutine(ctx, context.Background(), secret, letter)
 		return err
 	}
-	if lane == mailbox.Bulk {
+	switch {
+	case s.IsUrgent:
+		post = box.Post
+	case lane == mailbox.Bulk:
 		post = box.PostBulk
 	}
 	co.work.Go(func() {
