@@ -12,21 +12,26 @@ import (
 type awaited struct {
 	*parted
 	author, reader *Node
+	text           demes.EventID
 	key            []byte // of the request
 }
 
-func awaitedText(t *testing.T) *awaited {
-	p := partedChat(t, 1, 4, lan.Planted)
+func awaitedText(t *testing.T) *awaited { return awaitedTextIn(partedChat(t, 1, 4, lan.Planted)) }
+
+func awaitedTextIn(p *parted) *awaited {
 	a := &awaited{parted: p, author: p.voters[1]}
 	a.reader = p.Nodes[slices.IndexFunc(p.Nodes, func(n *Node) bool { return !slices.Contains(p.voters, n) })]
 	p.visit(p.founder, func() { p.founder.input(func() { p.founder.chat.Membership().RequestRefresh() }) })
 	a.passWeeks(11, p.founder, p.voters[2], p.founder, a.reader)
-	p.visit(a.author, func() { _ = a.author.Say("with old keys") })
+	p.visit(a.author, func() {
+		_ = a.author.Say("with old keys")
+		a.text = demes.EventID{Device: a.author.ID, Seq: a.author.chat.Outbox().LastOwn()}
+	})
 	before := len(p.relay.letters)
 	p.visit(a.reader)
 	a.key = a.requestSince(before)
 	if a.key == nil {
-		t.Fatalf("the reader has not asked: %v\n%s", p.Err(), p.Describe())
+		p.t.Fatalf("the reader has not asked: %v\n%s", p.Err(), p.Describe())
 	}
 	return a
 }

@@ -47,6 +47,7 @@ func (rp *responder) answer(to demes.DeviceID, request []byte) *wire.Enclosure {
 		refs = slices.DeleteFunc(refs, func(ref *wire.EventRef) bool { return rp.hasSettledBy(wire.GetRef(ref), at.GetContent()) })
 	}
 	out.Contents = append(out.Contents, rp.contents.Fetcher().Supply(to, refs, MaxEnclosed-proto.Size(out))...)
+	out.Contents = rp.withoutDeleted(out.Contents)
 	if at == nil && proto.Size(out) == 0 {
 		return nil
 	}
@@ -56,6 +57,14 @@ func (rp *responder) answer(to demes.DeviceID, request []byte) *wire.Enclosure {
 	}
 	one.From, one.Rest = at, rest
 	return one
+}
+
+// withoutDeleted drops the contents whose deletion is pending. By mail, that can last for days.
+func (rp *responder) withoutDeleted(all []*wire.Content) []*wire.Content {
+	deleted := rp.contents.Views().Provisional().Deleted
+	return slices.DeleteFunc(all, func(c *wire.Content) bool {
+		return deleted[demes.EventID{Device: wire.Device(c.GetDevice()), Seq: c.GetSeq()}]
+	})
 }
 
 // addWholeHistory adds the log up to an index to the response for an earlier release, if it fits. It returns the events
