@@ -70,22 +70,24 @@ const (
 	Untold                             // M1: nobody tells a straggler of the newest box, or of its removal
 	Premature                          // M2: a device deletes the keys of ended epochs before it has read its letters
 	Discreet                           // M3: letters carry no revocations
+	Curt                               // M4: a request is served for a month only
+	Echoing                            // M5: the inventory ignores what other members have posted
 )
 
 // The bugs of the council by mail. The search in package council tries them.
 const (
-	Doubting   = Discreet + 1 + iota // L8: a voter follows only a leader for which it has voted
-	Choosy                           // L8: a voter hears only those whom it knows as voters
-	Modest                           // L8: a voter whose log is ahead of the candidate's does not campaign
-	Stubborn                         // L8: a candidate does not campaign again after a split vote
-	Uninformed                       // L8: a voter ignores the terms and steps that only others have read
-	Aloof                            // L8: a voter ignores its nomination by an earlier release
-	Clinging                         // L8: a leader keeps a term in which a liar has settled entries
-	Torn                             // L8: a voter does not campaign when two claim to lead its term
-	Unbending                        // L8: a voter keeps a commit of a liar that its leader's log contradicts
-	Gullible                         // B7: an entry settles on its sender's word
-	Unsigned                         // B1: a leader settles what a voter has acknowledged and not signed
-	Meek                             // B7: a voter signs a takeover
-	Proud                            // B1: a device keeps its order although another outranks it
-	Hospitable                       // L8: visitors and browsers get votes like anybody else
+	Doubting   = Echoing + 1 + iota // L8: a voter follows only a leader for which it has voted
+	Choosy                          // L8: a voter hears only those whom it knows as voters
+	Modest                          // L8: a voter whose log is ahead of the candidate's does not campaign
+	Stubborn                        // L8: a candidate does not campaign again after a split vote
+	Uninformed                      // L8: a voter ignores the terms and steps that only others have read
+	Aloof                           // L8: a voter ignores its nomination by an earlier release
+	Clinging                        // L8: a leader keeps a term in which a liar has settled entries
+	Torn                            // L8: a voter does not campaign when two claim to lead its term
+	Unbending                       // L8: a voter keeps a commit of a liar that its leader's log contradicts
+	Gullible                        // B7: an entry settles on its sender's word
+	Unsigned                        // B1: a leader settles what a voter has acknowledged and not signed
+	Meek                            // B7: a voter signs a takeover
+	Proud                           // B1: a device keeps its order although another outranks it
+	Hospitable                      // L8: visitors and browsers get votes like anybody else
 )

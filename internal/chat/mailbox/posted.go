@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -33,7 +34,8 @@ func (m *Mailbox) expiryOf(l *letter) int64 {
 
 // recordPosted records that the relays hold the events, the order and the answers in a letter until l.expiry.
 func (m *Mailbox) recordPosted(l *letter) {
-	if l.expiry <= m.wall() {
+	isIgnored := l.from != m.facts.Self() && m.facts.Config().Planted.Has(planted.Echoing)
+	if l.expiry <= m.wall() || isIgnored {
 		return
 	}
 	repeated := m.recordEventsPosted(l)

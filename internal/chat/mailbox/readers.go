@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -158,7 +159,7 @@ func (rs *readers) nextPartRecipient() (to demes.DeviceID, next *recipient) {
 
 // isExpected reports whether letters are repeated for a member.
 func (rs *readers) isExpected(d demes.DeviceID, r *recipient) bool {
-	isAwaited := !r.hasLapsed() || r.Service.isActive(rs.wall())
+	isAwaited := !r.hasLapsed() || r.Service.isActive(rs.wall()) && !rs.facts.Config().Planted.Has(planted.Curt)
 	return isAwaited && r.OffAt == 0 && !rs.isExpelled(d)
 }
 

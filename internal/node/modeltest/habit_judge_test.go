@@ -214,6 +214,10 @@ func (w *habitWorld) judgeChanges(r *resident) {
 		if c.by.habit != daily {
 			continue
 		}
+		if at := w.cancelledAt(c); !at.IsZero() {
+			w.judgeCancelledJoin(r, c, at)
+			continue
+		}
 		waited := time.Since(c.askedAt)
 		if c.by == r && c.settledAt.IsZero() && waited > maxRounds*day {
 			w.flag(ruleSettle, r, "has waited %.0f days for %s to decide about %s", inDays(waited), r.view().WaitingText, c.of.name)
@@ -221,6 +225,27 @@ func (w *habitWorld) judgeChanges(r *resident) {
 		if c.of == r && c.isWelcomeOwed() && !w.waitUntil(postTime, r.isMember) {
 			w.flag(ruleWelcome, r, "was admitted on day %.1f, and is not in", w.dayOf(c.settledAt))
 		}
+	}
+}
+
+// cancelledAt returns when a removal has settled before a join, and so cancelled its link, or the zero time.
+func (w *habitWorld) cancelledAt(join *change) time.Time {
+	if !join.isJoin || !join.settledAt.IsZero() {
+		return time.Time{}
+	}
+	for _, c := range w.changes {
+		if !c.isJoin && c.settledAt.After(join.askedAt) {
+			return c.settledAt
+		}
+	}
+	return time.Time{}
+}
+
+// judgeCancelledJoin checks that the guest does not go on waiting.
+func (w *habitWorld) judgeCancelledJoin(r *resident, join *change, at time.Time) {
+	isTold := func() bool { return r.isMember() || len(r.FailedJoins(ctx)) > 0 }
+	if join.of == r && time.Since(at) > 3*day && !w.waitUntil(postTime, isTold) {
+		w.flag(ruleWelcome, r, "still waits with a link that a removal cancelled on day %.1f", w.dayOf(at))
 	}
 }
 

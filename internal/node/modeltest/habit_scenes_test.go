@@ -73,12 +73,14 @@ func TestHabitClosedBrowsersHoldUpNoJoin(t *testing.T) {
 }
 
 func TestHabitSeldomReaderIsAnsweredAndTold(t *testing.T) {
-	habitScene(t, mailSetup{}, []habit{weekly, seldom}, func(w *habitWorld, people []*resident) {
-		for range 3 {
-			w.writeWeekly(8, people[0])
-			w.visitAndWrite(people[1], 1, 100)
-		}
-	})
+	habitScene(t, mailSetup{}, []habit{weekly, seldom}, readEveryEightWeeks)
+}
+
+func readEveryEightWeeks(w *habitWorld, people []*resident) {
+	for range 3 {
+		w.writeWeekly(8, people[0])
+		w.visitAndWrite(people[1], 1, 100)
+	}
 }
 
 func TestHabitTextsAreReadableWhileARemovalWaits(t *testing.T) {
@@ -99,11 +101,13 @@ func TestHabitTextsAreReadableWhileARemovalWaits(t *testing.T) {
 }
 
 func TestHabitOneMemberRepeatsForAnAbsentee(t *testing.T) {
-	habitScene(t, mailSetup{}, []habit{daily, daily, daily, holidays}, func(w *habitWorld, people []*resident) {
-		w.visitAndWrite(people[0], 20, 4000)
-		w.writeDaily(16, 1, people[:3]...)
-		w.meet(nil, people[3])
-	})
+	habitScene(t, mailSetup{}, []habit{daily, daily, daily, holidays}, writeDuringAHoliday)
+}
+
+func writeDuringAHoliday(w *habitWorld, people []*resident) {
+	w.visitAndWrite(people[0], 20, 4000)
+	w.writeDaily(16, 1, people[:3]...)
+	w.meet(nil, people[3])
 }
 
 func TestHabitWakingRepeatsLikeStarting(t *testing.T) {

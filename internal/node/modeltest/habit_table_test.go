@@ -52,14 +52,19 @@ func measureSettling(t *testing.T) string {
 	}
 	var mu sync.Mutex
 	var days []float64
-	var worlds, open, continued int
+	var worlds, open, cancelled, continued int
 	liveYear := func(t *testing.T, seed uint64) {
 		w := drawHabitWorld(t, seed, daily)
 		w.live()
+		w.report()
 		mu.Lock()
 		defer mu.Unlock()
 		before := len(days)
 		for _, c := range w.changes {
+			if !w.cancelledAt(c).IsZero() {
+				cancelled++
+				continue
+			}
 			days = append(days, inDays(cmp.Or(c.settledAt, time.Now()).Sub(c.askedAt)))
 			if c.settledAt.IsZero() {
 				open++
@@ -81,8 +86,8 @@ func measureSettling(t *testing.T) string {
 		t.Fatal("nobody has joined or was removed")
 	}
 	slices.Sort(days)
-	return fmt.Sprintf("median %.1f days; 95 %% in %.1f; at most %.1f (%d changes in %d worlds, %d still open, continued %d times)",
-		days[len(days)/2], days[len(days)*95/100], slices.Max(days), len(days), worlds, open, continued)
+	return fmt.Sprintf("median %.1f days; 95 %% in %.1f; at most %.1f (%d changes in %d worlds, %d still open, %d more cancelled by a removal, continued %d times)",
+		days[len(days)/2], days[len(days)*95/100], slices.Max(days), len(days), worlds, open, cancelled, continued)
 }
 
 func measureSeldomReader(t *testing.T) string {

@@ -32,6 +32,28 @@ func TestPlantedBugsOfNodesAreCaught(t *testing.T) {
 			}
 		})
 	}
+	for _, c := range habitBugs {
+		synctest.Test(t, func(t *testing.T) {
+			w := newHabitWorld(t, 0, mailSetup{}, c.habits...)
+			w.bugs = planted.Only(c.bug)
+			c.story(w, w.residents)
+			if len(w.findings[c.rule]) == 0 {
+				t.Errorf("the check of %s did not catch its bug: %v", c.promise, w.findings)
+			}
+		})
+	}
+}
+
+// habitBugs has a story for each promise that a rule of the habit worlds checks.
+var habitBugs = []struct {
+	promise string
+	rule    rule
+	bug     planted.Bug
+	habits  []habit
+	story   func(*habitWorld, []*resident)
+}{
+	{"M4", ruleAnswer, planted.Curt, []habit{weekly, seldom}, readEveryEightWeeks},
+	{"M5", ruleBytes, planted.Echoing, []habit{daily, daily, daily, holidays}, writeDuringAHoliday},
 }
 
 // mailBugs has a story for each promise of mail. The scenes play these without a bug.
