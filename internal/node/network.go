@@ -152,4 +152,10 @@ func (n *Node) SetFaults(_ context.Context, links []demes.LinkFault) error {
 }
 
 // Network returns this node's connectivity status. It may block for some seconds.
-func (n *Node) Network(ctx context.Context) demes.NetworkView { return n.transport.Network(ctx) }
+func (n *Node) Network(ctx context.Context) demes.NetworkView {
+	v := n.transport.Network(ctx)
+	if at := n.mail.RelayTime(); !at.IsZero() {
+		v.RelayClockOff = new(n.cfg.Now().Wall - at.UnixMilli())
+	}
+	return v
+}

@@ -3472,6 +3472,8 @@ export interface components {
             /** @enum {string} */
             reach: "everywhere" | "search" | "near" | "none";
             /** Format: int64 */
+            relay_clock_off_ms?: number;
+            /** Format: int64 */
             relays: number;
             /** @enum {string} */
             router: "off" | "idle" | "open" | "closed";

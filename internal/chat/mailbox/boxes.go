@@ -82,8 +82,9 @@ func (m *Mailbox) Plan() Plan {
 	}
 	week := weekOf(m.wall())
 	add := func(b *box) {
-		one := Box{ID: b.ID, Relays: b.Relays, Spares: m.sparesFor(b), Secrets: []demes.Hash{wire.HashOf(b.Secret)}, Cursor: b.Cursor}
-		for w := b.Week; w <= week && len(one.Secrets) <= wire.SecretWeeks; w++ { // another clock may be a week ahead
+		first := max(b.Week+wire.SecretWeeks, week+1) - wire.SecretWeeks
+		one := Box{ID: b.ID, Relays: b.Relays, Spares: m.sparesFor(b), Secrets: []demes.Hash{b.secretIn(first)}, Cursor: b.Cursor}
+		for w := first; w <= week; w++ { // another clock may be a week ahead
 			one.Secrets = append(one.Secrets, wire.NextSecret(one.Secrets[len(one.Secrets)-1]))
 		}
 		p.Boxes = append(p.Boxes, one)
@@ -272,39 +273,38 @@ func (m *Mailbox) isWatchedWhileOff() bool {
 	return false
 }
 
-// expireWeekly deletes expired mailbox secrets and the old relay queues that no member needs any more. It does so
-// once per week, and after a queue was added.
+// expireWeekly renews the Plan and deletes what has expired: once per week, and after a box was added.
 func (m *Mailbox) expireWeekly() {
-	now := weekOf(m.wall())
-	if now == m.week {
+	now, confirmed := weekOf(m.wall()), weekOf(m.confirmedTime())
+	isNewWeek := now != m.week
+	if !isNewWeek && confirmed == m.expired {
 		return
 	}
-	m.week = now
-	for len(m.stored.Boxes) > 1 {
-		next := m.stored.Boxes[1]
-		isLastOpen := m.stored.Boxes[0] == m.stored.lastOpen()
-		if m.wall()-next.Since < 2*wire.WeekMs || isLastOpen || m.stored.hasReadersBefore(next) {
+	m.week, m.expired = now, confirmed
+	changesPlan := m.deleteExpired(m.confirmedTime())
+	if changesPlan || isNewWeek {
+		m.planChanged()
+		m.publishStatus()
+	}
+}
+
+// deleteExpired deletes the secrets, and the old boxes, that no member needs at a Unix time in ms.
+func (m *Mailbox) deleteExpired(now int64) (changesPlan bool) {
+	k := &m.stored
+	for len(k.Boxes) > 1 {
+		next := k.Boxes[1]
+		if now-next.Since < 2*wire.WeekMs || k.Boxes[0] == k.lastOpen() || k.hasReadersBefore(next) {
 			break
 		}
-		m.stored.Boxes, m.stored.changed = m.stored.Boxes[1:], true
+		k.Boxes, k.changed, changesPlan = k.Boxes[1:], true, true
 	}
-	for _, b := range m.stored.Boxes {
-		m.stored.changed = b.deleteOldSecrets(now) || m.stored.changed
+	for _, b := range k.allBoxes() {
+		k.changed = b.deleteOldSecrets(weekOf(now)) || k.changed
 	}
-	for _, l := range m.stored.Leads {
-		m.stored.changed = l.deleteOldSecrets(now) || m.stored.changed
+	if k.LinkRelays != nil && now-k.LinkAt > linkRelaysTTL {
+		k.LinkRelays, changesPlan = nil, true
 	}
-	if b := m.stored.Interim; b != nil {
-		m.stored.changed = b.deleteOldSecrets(now) || m.stored.changed
-	}
-	if b := m.stored.Deferred; b != nil {
-		m.stored.changed = b.deleteOldSecrets(now) || m.stored.changed
-	}
-	if m.wall()-m.stored.LinkAt > linkRelaysTTL {
-		m.stored.LinkRelays = nil
-	}
-	m.planChanged()
-	m.publishStatus()
+	return changesPlan
 }
 
 // hasReadersBefore reports whether some device may still post to a box before b.

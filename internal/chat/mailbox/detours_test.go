@@ -22,7 +22,7 @@ func TestOnlyWhoMayChooseRelaysReopensAMailbox(t *testing.T) {
 		"the founder, before the last off": {founder, recipient{Reopens: true, NamesBox: true, Box: onAt}, false},
 		"a mere member":                    {member, recipient{Reopens: true, NamesBox: true, Box: offAt}, false},
 	} {
-		m := &Mailbox{localLog: localLog{s.Facts}, roster: s.Roster}
+		m := &Mailbox{localLog: localLog{facts: s.Facts}, roster: s.Roster}
 		m.stored.Boxes = []*box{{Index: onAt, Relays: []string{"wss://one.example"}}, {Index: offAt}}
 		m.stored.Recipients = map[demes.DeviceID]*recipient{c.from: &c.says}
 		c.says.WroteAt = 1

@@ -74,7 +74,7 @@ func (m *Mailbox) addLead(from demes.DeviceID, s *wire.Slip) {
 		return
 	}
 	b := *m.newBox(info)
-	b.deleteOldSecrets(weekOf(m.wall()))
+	b.deleteOldSecrets(weekOf(m.confirmedTime()))
 	k.Leads = slices.DeleteFunc(k.Leads, func(l *lead) bool { return l.From == from })
 	k.Leads = append(k.Leads[max(0, len(k.Leads)+1-maxLeads):], &lead{box: b, From: from, Line: s.GetHead().GetLine(), Written: s.GetWrittenMs()})
 	m.leadsChanged()

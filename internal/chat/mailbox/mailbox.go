@@ -7,6 +7,7 @@
 //	stored.go      what survives a restart
 //	phase.go       whether the mailbox is on, and what it reads, posts and shows
 //	boxes.go       where letters go: the relays, and the rotating secrets
+//	clock.go       a wrong date, and the confirmed time
 //	spares.go      spare relays, and who reads the relays in use
 //	server.go      a mailbox at the chat's own server
 //	read.go        applying received letters
@@ -99,6 +100,7 @@ type Mailbox struct {
 	read    bool      // the boxes were read to their end
 	version uint64    // counts the changes of the Plan
 	week    uint32    // for which the Plan was made
+	expired uint32    // the confirmed week of the last deleteExpired
 	renewAt int64     // Mono ms when this device rotates the secret; 0: no rotation is needed
 	boxSent session.PerPeer[int64]
 
@@ -154,7 +156,7 @@ func New(
 ) *Mailbox {
 	m := &Mailbox{
 		boxSent:  session.NewPerPeer[int64](peers),
-		localLog: localLog{facts}, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
+		localLog: localLog{facts, &clock{}}, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
 		outbox: c.Outbox, keys: c.Keys, contents: c.Contents, history: c.History, membership: c.Membership, voting: c.Voting,
 		proofs: c.Proofs, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents, updatePhase: c.UpdatePhase,
 	}
@@ -331,6 +333,7 @@ func (m *Mailbox) Review() {
 	}
 	m.readers.restoreDelivered()
 	m.followLine()
+	m.reviewClock()
 	m.expireWeekly()
 	m.rotateSecret()
 	m.checkAnnounced()

@@ -12,14 +12,17 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// localLog answers questions about this device's log, clock and keys. It has no state.
-type localLog struct{ facts *session.Facts }
+// localLog answers questions about this device's log, clock and keys.
+type localLog struct {
+	facts *session.Facts
+	clock *clock // may be nil
+}
 
 // now returns the monotonic time in ms.
 func (lg localLog) now() int64 { return lg.facts.Now().Mono }
 
-// wall returns the wall clock in Unix ms.
-func (lg localLog) wall() int64 { return lg.facts.Now().Wall }
+// wall returns the corrected wall clock in Unix ms.
+func (lg localLog) wall() int64 { return lg.clock.correct(lg.facts.Now().Wall) }
 
 // lastSeqOf returns the highest sequence number among the events that this device holds from author d.
 func (lg localLog) lastSeqOf(d demes.DeviceID) uint64 {

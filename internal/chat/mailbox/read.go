@@ -231,6 +231,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 		m.stored.Wanted = nil // a member who is back may have it
 	}
 	r.WroteAt = int64(min(l.GetNumber(), uint64(max(m.wall(), 0))))
+	m.confirmTime(r.WroteAt)
 	m.peers.Attendance().RecordSeen(l.from, r.WroteAt)
 	m.recordOnline(l.from)
 	r.Subscription, r.Wakes = m.waking.HandleLetter(l.from, l.LetterBody), l.GetWakes()

@@ -11,7 +11,7 @@ import (
 func TestLettersOfStrangersWaitWithinALimit(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
 	s := sessiontest.As(log, log.A[1])
-	m := &Mailbox{localLog: localLog{s.Facts}, roster: s.Roster, hosts: s.Hosts, reads: s.Reads, enabled: true, stored: storedState{Boxes: []*box{{Relays: []string{"wss://one.example"}}}}}
+	m := &Mailbox{localLog: localLog{facts: s.Facts}, roster: s.Roster, hosts: s.Hosts, reads: s.Reads, enabled: true, stored: storedState{Boxes: []*box{{Relays: []string{"wss://one.example"}}}}}
 	m.proofs = s.NewProofs()
 	stranger := ed25519.NewKeyFromSeed([]byte("the seed of a key of no member.."))
 	raw := wire.SealLetter(stranger, &wire.LetterBody{Chat: s.Facts.RawChatID(), Events: []*wire.Event{{Payload: make([]byte, 1<<20)}}})

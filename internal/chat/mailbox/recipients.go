@@ -174,6 +174,9 @@ func (r *recentMessages) indexOf(position uint64) uint64 {
 func (m *Mailbox) Settled(entry journal.Entry) {
 	if len(m.stored.Boxes) > 0 {
 		m.joinBoxes.Settled(entry)
+		if e := entry.Event; e != nil && e.ID.Device != m.facts.Self() {
+			m.confirmTime(e.SentAt)
+		}
 	}
 	if at := &m.readers.recent[entry.Position%uint64(len(m.readers.recent))]; entry.Position != 0 {
 		at.position, at.index = entry.Position, entry.Index

@@ -27,7 +27,7 @@ func TestAServiceEndsWithItsBudgetUntilTheNextRequest(t *testing.T) {
 
 func TestWhatTheLastReleaseHasPostedStaysMailed(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
-	m := &Mailbox{localLog: localLog{sessiontest.As(log, log.A[1]).Facts}}
+	m := &Mailbox{localLog: localLog{facts: sessiontest.As(log, log.A[1]).Facts}}
 	self := m.facts.Self()
 	stored := `{"Order":7,"Settled":8,"Reposted":1000,"Posted":{"` + self.String() + `":{"First":2,"Last":5}}}`
 	if err := json.Unmarshal([]byte(stored), &m.stored); err != nil {

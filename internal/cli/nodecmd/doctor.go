@@ -279,22 +279,29 @@ func checkSearch(v demes.NetworkView) check {
 }
 
 func checkClock(v demes.NetworkView) check {
-	off, way := time.Duration(v.ClockOff)*time.Millisecond, "ahead of"
+	offMs, others := v.ClockOff, "the other members'"
+	if v.Connected == 0 {
+		if v.RelayClockOff == nil {
+			return check{Name: "clock", OK: true, Detail: "No member is online to compare your clock with"}
+		}
+		offMs, others = *v.RelayClockOff, "the mailbox's"
+	}
+	off, way := time.Duration(offMs)*time.Millisecond, "ahead of"
 	if off < 0 {
 		way = "behind"
 	}
-	switch {
-	case v.Connected == 0:
-		return check{Name: "clock", OK: true, Detail: "No member is online to compare your clock with"}
-	case off.Abs() > maxClockSkew:
-		advice := "Let your system set the time automatically. Messages show the wrong time, and invites may expire too early or too late."
-		if v.Connected == 1 {
-			advice = "One of the two is wrong. " + advice
-		}
-		by := strings.TrimSuffix(off.Abs().Round(time.Minute).String(), "0s")
-		return check{Name: "clock", Detail: fmt.Sprintf("Your clock is %s %s the other members'", by, way), Advice: advice}
+	if off.Abs() <= maxClockSkew {
+		return check{Name: "clock", OK: true, Detail: "Your clock is right"}
 	}
-	return check{Name: "clock", OK: true, Detail: "Your clock is right"}
+	advice := "Let your system set the time automatically. Messages show the wrong time, and invites may expire too early or too late."
+	if v.Connected <= 1 {
+		advice = "One of the two is wrong. " + advice
+	}
+	by := strings.TrimSuffix(off.Abs().Round(time.Minute).String(), "0s")
+	if days := off.Abs().Hours() / 24; days >= 2 {
+		by = fmt.Sprintf("%.0f days", days)
+	}
+	return check{Name: "clock", Detail: fmt.Sprintf("Your clock is %s %s %s", by, way, others), Advice: advice}
 }
 
 func checkDisk(dir string) check {

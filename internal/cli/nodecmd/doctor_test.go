@@ -43,6 +43,7 @@ func TestTheDoctorsAdvice(t *testing.T) {
 		"only IPv6 is open": {checkRouter(demes.NetworkView{RouterProblem: demes.RouterOffline, Pinhole: true}), true, "For IPv6, its firewall", "provider's"},
 		"alone":             {checkClock(demes.NetworkView{}), true, "No member is online", ""},
 		"right clock":       {checkClock(demes.NetworkView{Connected: 3, ClockOff: 900}), true, "is right", ""},
+		"wrong date, alone": {checkClock(demes.NetworkView{RelayClockOff: new(int64(31 * 24 * hour))}), false, "31 days ahead of the mailbox's", "Let your system set the time"},
 		"fast clock":        {checkClock(demes.NetworkView{Connected: 3, ClockOff: hour}), false, "1h0m ahead of", "Let your system set the time"},
 		"slow clock of two": {checkClock(demes.NetworkView{Connected: 1, ClockOff: -hour}), false, "1h0m behind", "One of the two is wrong"},
 	} {

@@ -238,6 +238,7 @@ func (co *Courier) reportRead(ctx context.Context, status readStatus) {
 	}
 	report := func(c *chat.Chat) {
 		if isNews {
+			co.reportTime(c)
 			c.Mailbox().SetRead(status.version, status.read)
 		}
 	}

@@ -34,10 +34,11 @@ type device struct {
 	offline      atomic.Bool               // it has no network, also after a restart
 	frozenAt     atomic.Pointer[demes.Now] // its clock while it is suspended
 	clock        func() demes.Now
-	relayConns   sync.Map    // of net.Conn
-	refusesMail  atomic.Bool // its user has turned mailboxes off
-	server       node.Server // nil: it is a member
-	agreesAnyway atomic.Bool // to public relays, although the group has a server
+	skew         atomic.Int64 // how far its date is ahead, in ms
+	relayConns   sync.Map     // of net.Conn
+	refusesMail  atomic.Bool  // its user has turned mailboxes off
+	server       node.Server  // nil: it is a member
+	agreesAnyway atomic.Bool  // to public relays, although the group has a server
 	lid          lid
 	traffic      traffic // with relays
 	lost         bool
@@ -108,7 +109,9 @@ func (d *device) open() error {
 			if frozen := d.frozenAt.Load(); frozen != nil {
 				return *frozen
 			}
-			return clock()
+			now := clock()
+			now.Wall += d.skew.Load()
+			return now
 		},
 	})
 	if err != nil {

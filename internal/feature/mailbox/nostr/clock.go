@@ -47,3 +47,19 @@ func (c clock) now() int64 { return time.Now().Add(c.ahead).Unix() }
 func (c clock) jumped() bool {
 	return (wallClock().Sub(c.set) - time.Since(c.set)).Abs() > maxJump
 }
+
+// Time returns the latest time that the box's connected relays tell, or the zero time if none does.
+func (b *Box) Time() (latest time.Time) {
+	b.client.mu.Lock()
+	defer b.client.mu.Unlock()
+	for _, rd := range b.readers {
+		c := rd.relay.conn
+		if c == nil || c.clock.isBlind() || c.clock.jumped() {
+			continue
+		}
+		if at := wallClock().Add(c.clock.ahead); at.After(latest) {
+			latest = at
+		}
+	}
+	return latest
+}

@@ -1,0 +1,32 @@
+package mailbox
+
+import (
+	"time"
+
+	"github.com/demes-chat/demes/internal/chat"
+)
+
+// RelayTime returns the latest time that the chats' relays tell, or the zero time if none does.
+func (ms *Mailboxes) RelayTime() (latest time.Time) {
+	for _, co := range ms.runningCouriers() {
+		if at := co.relayTime(); at.After(latest) {
+			latest = at
+		}
+	}
+	return latest
+}
+
+func (co *Courier) relayTime() time.Time {
+	box := co.newest.Load()
+	if box == nil {
+		return time.Time{}
+	}
+	return box.Time()
+}
+
+// reportTime passes the relays' time to the chat, in the chat's goroutine.
+func (co *Courier) reportTime(c *chat.Chat) {
+	if at := co.relayTime(); !at.IsZero() {
+		c.Mailbox().SetRelayTime(at.UnixMilli())
+	}
+}
