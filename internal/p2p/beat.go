@@ -353,8 +353,8 @@ func (b *heartbeats) handleBeat(beat *wire.Beat, now time.Time) error {
 	p := b.link.pair
 	due := changed || b.sendsSecond() && now.Sub(b.sent[b.seq%sentHistory].at) > every/2
 	b.mu.Unlock()
-	if every < wire.SlowBeat*time.Millisecond && !b.link.inSleepMode() {
-		b.link.dialLifeline() // a chat wants to know soon if this peer fails
+	if !b.link.inSleepMode() {
+		b.link.dialLifeline(every < wire.SlowBeat*time.Millisecond) // a chat wants to know soon if this peer fails
 	}
 	if beat.Seq <= quickBeats || due {
 		b.trigger()

@@ -4,8 +4,10 @@ package p2p
 
 import (
 	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"encoding/binary"
 	"net"
-	"sync"
 
 	"github.com/quic-go/quic-go"
 
@@ -15,33 +17,44 @@ import (
 // lifelineLabel derives a lifeline's secret from the TLS session of its link.
 const lifelineLabel = "EXPORTER-demes-lifeline"
 
-// prepareLifeline lets a direct QUIC link have a lifeline until ctx ends. The returned function dials it, once, if
-// this side has dialled the link.
-func (l *link) prepareLifeline(ctx context.Context) (dial func()) {
+// prepareLifeline lets a direct QUIC link have a lifeline until ctx ends. If this side has dialled the link, the
+// returned function replaces a broken lifeline, and dials the first one if isWanted.
+func (l *link) prepareLifeline(ctx context.Context) (dial func(isWanted bool)) {
 	var conn *quic.Conn
 	if l.relayed || !l.conn.As(&conn) {
-		return func() {}
+		return func(bool) {}
 	}
-	session := conn.ConnectionState().TLS
-	secret, err := session.ExportKeyingMaterial(lifelineLabel, nil, lifeline.SecretSize)
-	if err != nil {
-		return func() {}
-	}
-	t := l.pair.t
+	t, secrets := l.pair.t, lifelineSecrets(conn.ConnectionState().TLS)
 	if !l.dialled {
-		t.lifelines.Expect(ctx, lifeline.Secret(secret), func(line net.Conn) {
-			go l.monitorLifeline(ctx, line, conn) // ends with ctx; a closing transport would spawn nothing to close line
-		})
-		return func() {}
+		t.lifelines.Serve(ctx, secrets, func(ctx context.Context, line net.Conn) { l.monitorLifeline(ctx, line, conn) })
+		return func(bool) {}
 	}
-	return sync.OnceFunc(func() {
-		t.spawn(func() {
-			// Behind a firewall, or with an older release, heartbeats alone monitor the link.
-			if line, err := lifeline.Dial(ctx, conn.RemoteAddr().String(), lifeline.Secret(secret)); err == nil {
-				l.monitorLifeline(ctx, line, conn)
-			}
-		})
-	})
+	// Behind a firewall, or with an older release, this fails, and heartbeats alone monitor the link.
+	connect := func(attempt uint32) (net.Conn, error) {
+		return lifeline.Dial(ctx, conn.RemoteAddr().String(), secrets(attempt))
+	}
+	monitor := func(line net.Conn) { l.monitorLifeline(ctx, line, conn) }
+	return func(isWanted bool) {
+		if l.lifeline.Claim(isWanted) {
+			t.spawn(func() { l.lifeline.Run(connect, monitor) })
+		}
+	}
+}
+
+// lifelineSecrets derives the secrets of a link's lifelines. If the session exports none, they match no peer's.
+func lifelineSecrets(session tls.ConnectionState) lifeline.Secrets {
+	return func(attempt uint32) (secret lifeline.Secret) {
+		var number []byte
+		if attempt > 0 {
+			number = binary.BigEndian.AppendUint32(nil, attempt)
+		}
+		exported, err := session.ExportKeyingMaterial(lifelineLabel, number, lifeline.SecretSize)
+		if err != nil {
+			_, _ = rand.Read(secret[:]) // never fails
+			return secret
+		}
+		return lifeline.Secret(exported)
+	}
 }
 
 // monitorLifeline closes the link if its lifeline breaks and the peer then fails a probe.

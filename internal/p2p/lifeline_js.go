@@ -3,4 +3,4 @@ package p2p
 import "context"
 
 // prepareLifeline does nothing: only QUIC links have lifelines.
-func (*link) prepareLifeline(context.Context) (dial func()) { return func() {} }
+func (*link) prepareLifeline(context.Context) (dial func(bool)) { return func(bool) {} }

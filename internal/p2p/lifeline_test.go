@@ -90,3 +90,18 @@ func TestABrokenLifelineAloneEndsNoLink(t *testing.T) {
 		}
 	})
 }
+
+func TestALifelineIsRenewedAfterAReset(t *testing.T) {
+	a, b, r := newDevice(t, false), newDevice(t, false), &router{}
+	if a.id.Compare(b.id) > 0 {
+		a, b = b, a
+	}
+	address, listener := r.openBoth(t, b)
+	a.SetBeatInterval(b.id, wire.ActiveBeat)
+	b.SetPeers(map[demes.DeviceID][]string{a.id: nil})
+	a.SetPeers(map[demes.DeviceID][]string{b.id: {address}})
+	for range 2 {
+		cut := forwardLifeline(t, listener, b)
+		cut()
+	}
+}

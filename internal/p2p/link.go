@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/p2p/faults"
 	"github.com/demes-chat/demes/internal/p2p/framing"
 	"github.com/demes-chat/demes/internal/p2p/libhost"
+	"github.com/demes-chat/demes/internal/p2p/lifeline"
 )
 
 // The protocols between members (spec/wire.md#links).
@@ -46,7 +47,8 @@ type link struct {
 	over        chan struct{} // closed when the other side has sent its last frame
 	dropped     chan struct{} // closed when the pair has removed the link
 
-	dialLifeline func() // set before up is closed
+	lifeline     lifeline.Renewer
+	dialLifeline func(isWanted bool) // set before up is closed
 
 	once     sync.Once
 	overOnce sync.Once

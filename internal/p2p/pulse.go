@@ -181,6 +181,7 @@ func (p *keepAlive) step(activity linkActivity, state *wire.Sleep) (msg *wire.Sl
 func (p *keepAlive) updateRole() {
 	l := p.link
 	running := l.inSleepMode() && !l.relayed
+	l.lifeline.SetPaused(running)
 	theyRest, weRest := l.sleepStream.remoteState.Load().GetAsleep(), p.sleep.IsAsleep()
 	calls := theyRest && (!weRest || l.pair.first)
 	if running != p.running || calls != p.isCaller {

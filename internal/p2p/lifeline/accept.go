@@ -18,7 +18,7 @@ var errDiverted = errors.New("the connection is a lifeline")
 // Acceptor diverts lifelines from libp2p's TCP listeners. Until a connection has presented an expected token, it is
 // subject to libp2p's limits and timeouts. The zero value is ready to use.
 type Acceptor struct {
-	expected sync.Map // by the dialler's token: expectation
+	expected sync.Map // by the dialler's token: *expectation
 }
 
 type expectation struct {
@@ -26,10 +26,11 @@ type expectation struct {
 	accept   func(net.Conn)
 }
 
-// Expect admits one lifeline with the given secret, until ctx ends. accept then owns it, and must not block.
-func (a *Acceptor) Expect(ctx context.Context, secret Secret, accept func(net.Conn)) {
-	a.expected.Store(secret.request(), expectation{secret.response(), accept})
-	context.AfterFunc(ctx, func() { a.expected.Delete(secret.request()) })
+// expect admits one lifeline with the given secret, until ctx ends. accept then owns it, and must not block.
+func (a *Acceptor) expect(ctx context.Context, secret Secret, accept func(net.Conn)) {
+	expected := &expectation{secret.response(), accept}
+	a.expected.Store(secret.request(), expected)
+	context.AfterFunc(ctx, func() { a.expected.CompareAndDelete(secret.request(), expected) })
 }
 
 // Wrap returns an upgrader whose listeners also accept lifelines.
@@ -83,7 +84,7 @@ func (c *inbound) divert() error {
 		return err
 	}
 	found, _ := c.acceptor.expected.LoadAndDelete(got)
-	expected, ok := found.(expectation)
+	expected, ok := found.(*expectation)
 	if !ok {
 		return errWrongToken
 	}
