@@ -24,9 +24,9 @@ const (
 	// maxGrantingInvites is how many invite keys are retained before those of closed invites are deleted. It is twice
 	// what a chat can have open, because a rollback can reopen an invite.
 	maxGrantingInvites = 512
-	// prologueRequestTTL is how long a guest keeps requesting the prologue, in ms: four weeks. After that, the members
+	// prologueRequestTTL is how long a guest keeps requesting the prologue, in ms. After that, the members
 	// who had all of it are probably gone.
-	prologueRequestTTL = 28 * 24 * 3_600_000
+	prologueRequestTTL = session.ServiceTimeout
 )
 
 // prologueState is the persisted state of a Prologue.

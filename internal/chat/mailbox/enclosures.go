@@ -28,8 +28,8 @@ func (m *Mailbox) queueEnclosureRequest(l *letter, r *recipient) {
 // Welcomed helps a newly admitted member catch up, by scheduling an immediate post of events and chat history to
 // the store-and-forward relays.
 //
-// Pass the ask in its join request, and the log index at which the member's log starts.
-func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, index uint64) {
+// Pass the ask in its join request, the log index at which the member's log starts, and the size of the welcome.
+func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, index uint64, size int) {
 	if m.phase().reads() != readsAll || !m.facts.State().IsMember(guest) {
 		return
 	}
@@ -42,7 +42,7 @@ func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 	r.Welcomed, r.NamesBox = true, ask.Cursor != nil
 	r.OffAt, r.Farewell, r.KnowsOut = 0, nil, false
 	if r.Number == 0 || m.facts.State().Members[guest].SinceIndex == index { // otherwise it has the history
-		m.queueAsk(r, ask, m.wall())
+		m.queueGuestAsk(guest, ask, size)
 		r.OwnBefore = m.facts.State().Members[m.facts.Self()].LastSeq
 	}
 	hasLostTrack := m.readers.hasArrived(guest) || index > m.facts.State().Members[guest].SinceIndex

@@ -3,6 +3,8 @@ package mailbox
 import (
 	"cmp"
 
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -12,10 +14,9 @@ import (
 const (
 	// absenceTimeout is how long a device may owe an answer and still have letters repeated without a request, in ms.
 	absenceTimeout = 30 * day
-	// serviceTimeout is how long a request and its answer are repeated, in ms.
-	serviceTimeout = 183 * day
-	// serviceBudget is how many bytes all members together repeat after a device's request.
-	serviceBudget = 64 << 20
+
+	serviceTimeout = session.ServiceTimeout
+	serviceBudget  = session.ServiceBudget
 )
 
 // service is what a device has requested, and not confirmed. It holds no answer: each is sealed anew from what may be
@@ -31,6 +32,8 @@ type service struct {
 
 	// Unix ms until which the relays hold the answer to the resend request, and the first one to Ask.
 	ResentUntil, EnclosedUntil int64 `json:",omitempty"`
+	// The same for this device's renewed dispatches, which the answer of another member lacks.
+	DispatchedUntil int64 `json:",omitempty"`
 }
 
 // begin restarts the timeout and the budget for a request of a Unix time in ms.
@@ -70,6 +73,23 @@ func (m *Mailbox) queueAsk(r *recipient, ask *wire.EnclosureAsk, at int64) {
 	r.Service.Ask, r.Service.EnclosedUntil = r.Ask, 0
 }
 
+// queueGuestAsk is queueAsk for a welcome of some bytes. One that answers the same join request again restarts neither
+// the timeout nor the budget.
+func (m *Mailbox) queueGuestAsk(guest demes.DeviceID, ask *wire.EnclosureAsk, welcomeSize int) {
+	r := m.readers.recipient(guest)
+	before := r.Service
+	m.queueAsk(r, ask, cmp.Or(m.joinBoxes.RequestedAt(guest), m.wall()))
+	if r.Service.Since == before.Since {
+		r.Service.charge(before.Spent + welcomeSize)
+	}
+}
+
+// MayServe reports whether answers may be repeated for a device: it is not out, and has not said farewell.
+func (m *Mailbox) MayServe(d demes.DeviceID) bool {
+	r := m.stored.Recipients[d]
+	return !m.roster.IsOut(d) && (r == nil || r.OffAt == 0)
+}
+
 // renewAnswers reopens the requests whose answers are running out at the relays, and ends the services that are over.
 func (m *Mailbox) renewAnswers() {
 	k, horizon := &m.stored, m.wall()+minLifeLeft
@@ -79,12 +99,18 @@ func (m *Mailbox) renewAnswers() {
 			continue
 		}
 		k.changed = true
-		if !s.isActive(m.wall()) || m.roster.IsOut(d) || r.OffAt != 0 {
+		if s.Spent >= serviceBudget {
+			m.joinBoxes.Forget(d)
+		}
+		if !s.isActive(m.wall()) || !m.MayServe(d) {
 			*s = service{}
 			continue
 		}
 		if s.AwaitsResent && s.ResentUntil <= horizon {
 			r.Answered = false
+		}
+		if s.AwaitsResent && max(s.DispatchedUntil, s.Since+letterTTL) <= horizon {
+			s.DispatchedUntil = m.wall() + letterTTL
 			m.dispatches.Renew(d)
 		}
 		if s.Ask != nil && s.EnclosedUntil <= horizon {

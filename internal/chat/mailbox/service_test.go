@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 func TestAServiceEndsWithItsBudgetUntilTheNextRequest(t *testing.T) {
@@ -40,5 +42,18 @@ func TestWhatTheLastReleaseHasPostedStaysMailed(t *testing.T) {
 	inv := m.stored.Inventory
 	if want := int64(1000 + letterTTL); inv.Event(demes.EventID{Device: self, Seq: 3}).Until != want || inv.Order.Find(7).Until != want {
 		t.Errorf("the inventory is %+v, want copies until %d", inv, want)
+	}
+}
+
+func TestARepeatedWelcomeRestartsNoBudget(t *testing.T) {
+	log := sessiontest.Chat(t, 2)
+	m, guest := &Mailbox{localLog: localLog{sessiontest.As(log, log.A[0]).Facts}}, log.A[1].ID
+	m.readers = &readers{localLog: m.localLog, stored: &m.stored}
+	m.joinBoxes = joinbox.New(m.facts, nil, nil, &joinbox.Stored{Requests: []joinbox.Request{{Device: guest, Since: day}}}, joinbox.Owner{})
+	for i, want := range []bool{true, true, false} {
+		m.queueGuestAsk(guest, &wire.EnclosureAsk{}, serviceBudget/2)
+		if got := m.readers.recipient(guest).Service.isActive(2 * day); got != want {
+			t.Errorf("after %d repetitions of half the budget, the guest is served: %t", i, got)
+		}
 	}
 }

@@ -42,6 +42,14 @@ func EntryOf(state *ledger.State, entry ledger.Entry, void string) journal.Entry
 // LetterTTL is how long relays are asked to store a letter, in ms.
 const LetterTTL = 14 * dayMs
 
+// These bound every exchange by mail (spec/members.md#answers).
+const (
+	// ServiceTimeout is how long a request and its answer are repeated, in ms.
+	ServiceTimeout = 183 * dayMs
+	// ServiceBudget is how many bytes all members together repeat after a device's request.
+	ServiceBudget = 64 << 20
+)
+
 // CheckpointInterval is the number of entries by which the Raft log grows before its applied entries may be
 // compacted.
 const CheckpointInterval = 512

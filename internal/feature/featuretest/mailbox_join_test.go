@@ -162,6 +162,7 @@ func TestAGuestWhoseWelcomeHasExpiredGetsInWithKeys(t *testing.T) {
 		time.Sleep(16 * day)
 		w.forget()
 		w.visit(ann, func() { time.Sleep(15 * time.Minute) }) // she renews her keys
+		w.forget()                                            // her repeated welcome is lost too
 		w.visit(cy, w.isTold(cy, "The link has expired"), func() { time.Sleep(5 * time.Minute) })
 		w.visit(ann)
 		w.visit(cy, w.sees(cy, "Welcome"), w.says(cy, "Thanks"))

@@ -11,8 +11,9 @@ import (
 	"github.com/demes-chat/demes/internal/storekey"
 )
 
-// DailyFileBytes is how many bytes of files a device posts in one day (UTC), in all its chats together. It covers
-// two albums of ten photos, the largest file, and some voice messages.
+// DailyFileBytes is how many bytes of new files a device posts in one day (UTC), in all its chats together. It covers
+// two albums of ten photos, the largest file, and some voice messages. Repetitions get what new files have left of it so
+// far, and take nothing from later ones.
 const DailyFileBytes = 8 << 20
 
 // FileLimits lets tests lower the limits on files in letters. Sizes are in bytes, and zero means the default.
@@ -35,8 +36,9 @@ type budget struct {
 	limit int64
 	mu    sync.Mutex
 	usage struct {
-		Day   time.Time
-		Bytes int64
+		Day      time.Time
+		Bytes    int64
+		Repeated int64 `json:",omitempty"` // not included in Bytes
 	}
 }
 
@@ -50,30 +52,39 @@ func loadBudget(store Store, limit int64) *budget {
 }
 
 // left returns how many bytes may still be posted today.
-func (b *budget) left() int64 {
+func (b *budget) left(isRepetition bool) int64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.rollOver()
+	if isRepetition {
+		return b.limit - b.usage.Bytes - b.usage.Repeated
+	}
 	return b.limit - b.usage.Bytes
 }
 
 // rollOver resets the usage if it is that of another day. b.mu must be held.
 func (b *budget) rollOver() {
 	if today := time.Now().Truncate(day); !today.Equal(b.usage.Day) {
-		b.usage.Day, b.usage.Bytes = today, 0
+		b.usage.Day, b.usage.Bytes, b.usage.Repeated = today, 0, 0
 	}
 }
 
 // spend charges size bytes to today, and persists that. It returns false if they exceed the budget, or if the
 // charge cannot be persisted.
-func (b *budget) spend(size int64) bool {
+func (b *budget) spend(size int64, isRepetition bool) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.rollOver()
 	charged := b.usage
-	charged.Bytes += size
+	total := charged.Bytes + size
+	if isRepetition {
+		total += charged.Repeated
+		charged.Repeated += size
+	} else {
+		charged.Bytes += size
+	}
 	raw, _ := json.Marshal(charged) // never fails
-	if charged.Bytes > b.limit || b.store.SetValue(valueBudget, raw) != nil {
+	if total > b.limit || b.store.SetValue(valueBudget, raw) != nil {
 		return false
 	}
 	b.usage = charged
@@ -81,9 +92,9 @@ func (b *budget) spend(size int64) bool {
 }
 
 // budgetLeft returns how many bytes of files the chat may still post today. Its own server has a quota instead.
-func (co *Courier) budgetLeft() int64 {
+func (co *Courier) budgetLeft(isRepetition bool) int64 {
 	if co.snapshot().hasNoBudget {
 		return math.MaxInt64
 	}
-	return co.ms.budget.left()
+	return co.ms.budget.left(isRepetition)
 }

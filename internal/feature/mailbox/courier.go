@@ -66,9 +66,10 @@ type state struct {
 	slips   [mailbox.Lanes]*mailbox.Slip // the next of each lane
 	members membershipVersion
 
-	isEnabled    bool
-	allowsPublic bool // the user's consent
-	hasNoBudget  bool // nothing goes to a public relay
+	hasJoinRequests bool // the chat has stored some
+	isEnabled       bool
+	allowsPublic    bool // the user's consent
+	hasNoBudget     bool // nothing goes to a public relay
 }
 
 // hasMailbox reports whether the chat has relays that this device uses.
@@ -142,6 +143,7 @@ func (co *Courier) Update(c *chat.Chat) {
 	}
 	s.isEnabled, s.allowsPublic = m.IsEnabled(), co.ms.Allowed()
 	s.due, s.members = m.IsDue(), membershipVersion{c.Facts().State().Head, c.Facts().Checked()}
+	s.hasJoinRequests = len(m.JoinBoxes().Requests()) > 0
 	s.hasNews = s.due && m.HasUnpostedNews()
 	for lane := range mailbox.Lanes {
 		s.slips[lane] = m.Slips(lane).Next()
@@ -151,6 +153,7 @@ func (co *Courier) Update(c *chat.Chat) {
 	affectsGuests := s.members != before.members && len(s.plan.Invites.Secrets) > 0
 	gotNews := s.hasNews && !before.hasNews
 	hasWork := becameDue || gotNews
+	affectsGuests = affectsGuests || s.hasJoinRequests && !before.hasJoinRequests
 	changed := planChanged || hasWork || affectsGuests
 	hasMailbox := s.hasMailbox()
 	co.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -45,6 +46,7 @@ type fileMail struct {
 type storedFiles struct {
 	Files map[string]*fileRecord `json:",omitempty"` // by id
 	Last  int64                  `json:",omitempty"` // the number of this device's last file letter that a relay took
+	Spent map[demes.DeviceID]int `json:",omitempty"` // bytes of the service budget, since each one's last request
 }
 
 // earlyPart is a received part that is not stored yet.
@@ -140,10 +142,12 @@ func (m *fileMail) apply(l wire.OpenedFileLetter) {
 	var holds, lacks []demes.Hash
 	for _, id := range l.GetHolds() {
 		holds = append(holds, wire.HashOf(id))
+		m.get(wire.HashOf(id)).endService(l.From, number)
 	}
 	for _, raw := range l.GetUnconfirmed() {
 		if id := wire.HashOf(raw); m.drive.Blobs.Has(id) {
 			m.edit(id).Queried = max(m.get(id).Queried, number)
+			m.beginService(id, l.From, fileRequest{At: number, Receipt: true})
 		}
 	}
 	held := make([]uint32, len(l.GetWants())) // earlier releases list none
@@ -153,7 +157,9 @@ func (m *fileMail) apply(l wire.OpenedFileLetter) {
 		if !m.drive.Blobs.Has(id) {
 			continue
 		}
-		if m.edit(id).recordRequest(l.From, number, m.drive.HeldParts(id)&^held[i]) {
+		wanted := m.drive.HeldParts(id) &^ held[i]
+		m.beginService(id, l.From, fileRequest{At: number, Parts: wanted})
+		if m.edit(id).recordRequest(l.From, number, wanted) {
 			lacks = append(lacks, id)
 		}
 	}
@@ -207,6 +213,7 @@ func (m *fileMail) tryStore(f earlyPart) (done bool) {
 	p := r.editPart(f.Index)
 	if f.posted > p.Posted {
 		p.Posted, r.Asks = f.posted, 0
+		m.chargeServices(r, f.Index, len(f.Sealed))
 	}
 	if f.own {
 		r.Confirmed = max(r.Confirmed, f.posted)
@@ -223,13 +230,14 @@ func (m *fileMail) storeEarly(known map[demes.Hash]replicate.SmallFile) {
 }
 
 // checkForLoss forgets what was posted and requested, if the relays no longer have this device's last file letter
-// or any later letter of it. Call it when they have been read to the end.
+// or any later letter of it, before its time. Call it when they have been read to the end.
 func (m *fileMail) checkForLoss() {
 	if m.checked {
 		return
 	}
 	m.checked = true
-	if m.lastOwn >= m.stored.Last {
+	hasExpired := time.Since(time.UnixMilli(m.stored.Last)) > nostr.EventTTL-day
+	if m.lastOwn >= m.stored.Last || hasExpired {
 		return
 	}
 	m.stored.Last = 0

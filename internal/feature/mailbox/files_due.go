@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/platform/timing"
@@ -25,6 +26,8 @@ const (
 	receiptDelay = 3 * time.Second
 	// holderDelay is how long a holder leaves a request to the file's author, at least.
 	holderDelay = 4 * time.Second
+	// maxAsks ends the requests about a file: eight until the backoff has reached a week, and then weekly ones.
+	maxAsks = 8 + session.ServiceTimeout/wire.WeekMs
 )
 
 // requestBackoff spaces the requests for a file of which no part arrives.
@@ -55,7 +58,7 @@ type agenda struct {
 
 // isInvolved reports whether this device may have to post or request a file, so that its origin is needed.
 func (m *fileMail) isInvolved(f replicate.SmallFile) bool {
-	return !f.Here || f.MayBeOwn || slices.ContainsFunc(m.get(f.ID).parts(), partRecord.isRequested)
+	return !f.Here || f.MayBeOwn || m.get(f.ID).isAwaited()
 }
 
 // travels reports whether the mailbox carries a file at all.
@@ -67,7 +70,7 @@ func (m *fileMail) travels(o origin) bool {
 func (m *fileMail) plan(files []replicate.SmallFile, origins map[demes.Hash]origin) (a agenda) {
 	for _, small := range files {
 		f, r := dueFile{SmallFile: small, origin: origins[small.ID]}, m.get(small.ID)
-		if f.Here && r.lastPrompt() > r.Confirmed && len(a.receipts) < wire.MaxFileIDs {
+		if f.Here && m.needsReceipt(f, r) && len(a.receipts) < wire.MaxFileIDs {
 			a.receipts = append(a.receipts, f.ID)
 		}
 		switch {
@@ -109,21 +112,29 @@ func (a *agenda) addRequest(f dueFile) {
 // addPost adds the parts of a stored file that an offline member has requested, or that this device owes one.
 func (m *fileMail) addPost(a *agenda, f dueFile, r fileRecord) {
 	parts := r.parts()[:chunks.Count(f.size)]
-	isRequested := slices.ContainsFunc(parts, partRecord.isRequested)
+	isRequested := r.isAwaited()
 	mayBeOwed := len(f.readers) > 0 && (f.isRecent() || f.isImport)
 	if !isRequested && !mayBeOwed {
 		return
 	}
 	lacking := m.drive.OfflineWithout(m.chat, f.ID, f.original)
+	var repeats []int
 	for i, p := range parts {
 		needs := func(d demes.DeviceID) bool {
 			hasRequested := p.isRequested() && p.Requester == d.String()
-			return hasRequested || f.isOwedTo(d, time.UnixMilli(p.Posted))
+			needsNewCopy := m.awaitsPart(r, d, i) && m.isRunningOut(p.Posted)
+			return hasRequested || needsNewCopy || f.isOwedTo(d, time.UnixMilli(p.Posted))
 		}
-		if slices.ContainsFunc(lacking, needs) {
+		switch {
+		case !slices.ContainsFunc(lacking, needs):
+		case p.Posted != 0 || f.Message.Device != m.self:
+			repeats = append(repeats, i)
+		default:
 			f.parts = append(f.parts, i)
-			f.repeated = p.Posted != 0 || f.Message.Device != m.self
 		}
+	}
+	if len(f.parts) == 0 {
+		f.parts, f.repeated = repeats, true
 	}
 	f.out = f.out || isRequested
 	if len(f.parts) > 0 {
@@ -147,31 +158,59 @@ func (f dueFile) isOwedTo(d demes.DeviceID, posted time.Time) bool {
 
 func weekOf(t time.Time) int64 { return t.UnixMilli() / secretLifetime.Milliseconds() }
 
-// needsQuery reports whether the receipt of a reader is overdue, for a file of this account that went by mail. A
-// device that was added later has not seen the earlier receipts.
+// needsReceipt reports whether this device has to name a stored file in holds: in response to a letter, because its last
+// response is running out, or to confirm the receipts that it has requested.
+func (m *fileMail) needsReceipt(f dueFile, r fileRecord) bool {
+	_, isAwaited := r.openRequests()
+	needsNewCopy := isAwaited && m.isRunningOut(r.ReceiptAt)
+	hasAllReceipts := r.Querying && len(m.unconfirmedReaders(f, r)) == 0
+	return r.lastPrompt() > r.Confirmed || needsNewCopy || hasAllReceipts
+}
+
+// needsQuery reports whether the receipt of a reader is overdue, for a file of this account. A device that was added
+// later has not seen the earlier receipts.
 func (m *fileMail) needsQuery(f dueFile, r fileRecord) bool {
-	wasPosted := f.audience != nil && r.Confirmed != 0
-	if !wasPosted || time.Since(time.UnixMilli(max(r.Confirmed, r.Asked))) < queryBackoff.Delay(r.Asks) {
+	if f.audience == nil || time.Since(time.UnixMilli(max(r.Confirmed, r.Asked))) < queryBackoff.Delay(r.Asks) {
 		return false
 	}
-	return slices.ContainsFunc(m.drive.OfflineWithout(m.chat, f.ID, f.original), func(d demes.DeviceID) bool {
+	return slices.ContainsFunc(m.unconfirmedReaders(f, r), func(reader fileReader) bool {
+		return r.Asks < maxAsks || reader.joined.UnixMilli() > r.Asked
+	})
+}
+
+// unconfirmedReaders returns the readers who may have a file without this device knowing: from the mailbox, or from a
+// backup.
+func (m *fileMail) unconfirmedReaders(f dueFile, r fileRecord) (readers []fileReader) {
+	for _, d := range m.drive.OfflineWithout(m.chat, f.ID, f.original) {
 		reader := f.audience[d]
 		wantsIt := f.isImport || reader.joined.Before(f.sentAt.Add(maxFileAge))
-		return reader.readsMail && reader.limit > demes.MaxMailedFile && wantsIt // earlier releases do not respond
-	})
+		wasMailed := r.Confirmed != 0 && wantsIt
+		mayBeRestored := !reader.joined.IsZero() && reader.person != nil && !m.isHeldBy(reader.person, f)
+		responds := reader.readsMail && reader.limit > demes.MaxMailedFile // earlier releases do not
+		if responds && (wasMailed || mayBeRestored) {
+			readers = append(readers, reader)
+		}
+	}
+	return readers
+}
+
+// isHeldBy reports whether one of some devices is known to hold a file or its original.
+func (m *fileMail) isHeldBy(devices []demes.DeviceID, f dueFile) bool {
+	return m.drive.IsHeldByAny(m.chat, f.ID, devices) || m.drive.IsHeldByAny(m.chat, f.original, devices)
 }
 
 // needsRequest reports whether a missing file has to be requested by mail.
 func (m *fileMail) needsRequest(f dueFile, r fileRecord) bool {
 	isTooSoon := time.Since(time.UnixMilli(r.Asked)) < requestBackoff.Delay(r.Asks-1)
-	if f.NoRoom || isTooSoon || !f.isWanted() {
+	isWanted := f.isWanted() && r.Asks < maxAsks
+	if f.NoRoom || isTooSoon || !isWanted {
 		return false
 	}
 	return !m.drive.Blobs.Has(f.original) && !m.drive.HasSource(m.chat, f.ID)
 }
 
 // postStatus returns what each of this device's small files waits for, if left bytes may still be posted today. It
-// also lists the missing files that do not come by mail.
+// also lists the missing files that do not come by mail. Nobody waits for a repetition.
 func (m *fileMail) postStatus(files []replicate.SmallFile, origins map[demes.Hash]origin, a agenda, left int64) map[demes.Hash]replicate.PostStatus {
 	status := map[demes.Hash]replicate.PostStatus{}
 	for _, f := range files {
@@ -183,9 +222,8 @@ func (m *fileMail) postStatus(files []replicate.SmallFile, origins map[demes.Has
 	}
 	days := forecast{today: left, tomorrow: m.limits.daily()}
 	for _, f := range a.posts {
-		wait := days.book(f)
-		if f.Message.Device == m.self {
-			status[f.ID] = replicate.PostStatus{Waits: wait, Percent: f.postedPercent()}
+		if !f.repeated {
+			status[f.ID] = replicate.PostStatus{Waits: days.book(f), Percent: f.postedPercent()}
 		}
 	}
 	return status
@@ -208,7 +246,7 @@ func (m *fileMail) needsConnection(f replicate.SmallFile, o origin) bool {
 	case !m.travels(o):
 		return true
 	case !f.Here:
-		return !o.isWanted()
+		return !o.isWanted() || m.get(f.ID).Asks >= maxAsks
 	case o.size <= demes.MaxMailedFile || len(o.readers) == 0:
 		return false
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/files/replicate"
 )
 
@@ -32,7 +33,8 @@ type origin struct {
 type fileReader struct {
 	joined    time.Time // zero if it was a member when the message settled
 	readsMail bool
-	limit     int64 // the largest file that its release reads in letters
+	person    []demes.DeviceID // all devices of its person; nil unless that person counts for the message's ticks
+	limit     int64            // the largest file that its release reads in letters
 }
 
 // isRecent reports whether the message is younger than maxFileAge.
@@ -45,10 +47,12 @@ func (o origin) isWanted() bool { return o.isRecent() || o.isImport || !o.isHist
 type originFinder struct {
 	chat     *chat.Chat
 	prologue func() ([]demes.DeviceID, []demes.EventID) // memoized, because it reads the log
+	people   func() receipts.Audience                   // of this account's messages; memoized
 }
 
 func newOriginFinder(c *chat.Chat) originFinder {
-	return originFinder{c, sync.OnceValues(c.Contents().Prologue().Audience)}
+	people := func() receipts.Audience { return c.Receipts().Audience(c.Facts().Self()) }
+	return originFinder{c, sync.OnceValues(c.Contents().Prologue().Audience), sync.OnceValue(people)}
 }
 
 func (of originFinder) find(f replicate.SmallFile) origin {
@@ -70,6 +74,7 @@ func (of originFinder) find(f replicate.SmallFile) origin {
 	o.out = f.Message.Device != facts.Self() || facts.Mail().Has(f.Message.Seq) || v.HeldBy > 1
 	if v.Mine {
 		o.audience = of.readersOf(f.Message, cmp.Or(entry.Index, facts.State().Head.Index))
+		of.markAddressees(o.audience, v.Position)
 	}
 	if f.Message.Device == facts.Self() {
 		o.readers = o.audience
@@ -111,6 +116,21 @@ func (of originFinder) readersOf(message demes.EventID, index uint64) map[demes.
 		}
 	}
 	return readers
+}
+
+// markAddressees marks the readers who count for the ticks of the message at a position, which is nil if it is pending.
+func (of originFinder) markAddressees(readers map[demes.DeviceID]fileReader, position *uint64) {
+	if position == nil {
+		return
+	}
+	for _, person := range of.people() {
+		for _, d := range person.Devices {
+			if reader, isReader := readers[d]; isReader && person.StateAt(*position) != demes.ReceiptJoinedLater {
+				reader.person = person.Devices
+				readers[d] = reader
+			}
+		}
+	}
 }
 
 func (of originFinder) isInPrologueOf(d demes.DeviceID, message demes.EventID) bool {

@@ -31,6 +31,7 @@ type filePoster struct {
 
 	cancel  context.CancelFunc // of the running post; nil: there is none
 	posting demes.Hash         // its file; zero for receipts and requests
+	repeats bool               // the running or last post is a repetition
 
 	backoff    time.Duration
 	retryAt    time.Time
@@ -70,8 +71,10 @@ func (co *Courier) reviewFiles(ctx context.Context) {
 	if !ok || !co.loadOrigins(ctx, files) {
 		return
 	}
+	m.expireServices()
 	a := m.plan(files, p.origins)
-	m.drive.SetPostStatus(co.id, m.postStatus(files, p.origins, a, co.budgetLeft()))
+	co.preemptRepetition(a)
+	m.drive.SetPostStatus(co.id, m.postStatus(files, p.origins, a, co.budgetLeft(false)))
 	m.save()
 	if len(files) == 0 {
 		return
@@ -86,6 +89,24 @@ func (co *Courier) reviewFiles(ctx context.Context) {
 	if len(wakeAt) > 0 {
 		p.timer.Reset(time.Until(slices.MinFunc(wakeAt, time.Time.Compare)))
 	}
+}
+
+// preemptRepetition cancels a running repetition, or the backoff after a failed one, if a new file can be posted.
+func (co *Courier) preemptRepetition(a agenda) {
+	p := &co.poster
+	isNew := func(f dueFile) bool { return !f.repeated && co.mayPost(f) }
+	if !p.repeats || !slices.ContainsFunc(a.posts, isNew) {
+		return
+	}
+	p.repeats, p.backoff, p.retryAt = false, 0, time.Time{}
+	if p.cancel != nil {
+		p.cancel()
+	}
+}
+
+// mayPost reports whether a file's message is out, and its next part fits into today's budget.
+func (co *Courier) mayPost(f dueFile) bool {
+	return f.out && f.partSize(f.parts[0]) <= co.budgetLeft(f.repeated)
 }
 
 // currentFiles stores the received files that can be stored now, and returns the chat's small files. It drops the
@@ -152,19 +173,21 @@ func (co *Courier) isReadyForFiles() bool {
 // postNextFileLetter starts posting the agenda's receipts and requests if their delay has passed, or else its first
 // file that may go now.
 func (co *Courier) postNextFileLetter(ctx context.Context, a agenda) {
-	p, left := &co.poster, co.budgetLeft()
+	p := &co.poster
 	if hasElapsed(&p.receiptsAt, len(a.receipts)+len(a.requests)+len(a.queries) > 0, receiptDelay) {
-		co.postReceipts(ctx, a)
+		if co.verifyAskers(ctx, a.receipts...) {
+			co.postReceipts(ctx, a)
+		}
 		return
 	}
 	isForeign := func(f dueFile) bool { return f.Message.Device != co.files.self }
 	mayRespond := hasElapsed(&p.respondAt, slices.ContainsFunc(a.posts, isForeign), holderDelay+rand.N(holderDelay))
 	for _, f := range a.posts {
 		isMyTurn := mayRespond || !isForeign(f)
-		if !f.out || f.partSize(f.parts[0]) > left || !isMyTurn {
+		if !co.mayPost(f) || !isMyTurn {
 			continue
 		}
-		if co.postPart(ctx, f, f.parts[0]) {
+		if !co.verifyAskers(ctx, f.ID) || co.postPart(ctx, f, f.parts[0]) {
 			return
 		}
 	}
@@ -195,9 +218,13 @@ func (co *Courier) postReceipts(ctx context.Context, a agenda) {
 		body.Unconfirmed = append(body.Unconfirmed, id[:])
 	}
 	co.poster.receiptsAt = time.Time{}
-	co.postFileLetter(ctx, demes.Hash{}, body, func(number int64) {
+	co.postFileLetter(ctx, dueFile{}, body, func(number int64) {
 		for id, posted := range confirmed {
-			m.edit(id).Confirmed = posted
+			r := m.edit(id)
+			r.Confirmed, r.ReceiptAt, r.Querying = posted, number, false
+		}
+		for _, id := range a.queries {
+			m.edit(id).Querying = true
 		}
 		for _, id := range slices.Concat(a.requests, a.queries) {
 			r := m.edit(id)
@@ -220,30 +247,35 @@ func (co *Courier) postPart(ctx context.Context, f dueFile, index int) bool {
 		m.log.Debug("a file was not posted", "chat", co.id.Short(), "err", err)
 		return false
 	}
-	if !co.snapshot().hasNoBudget && !co.ms.budget.spend(f.partSize(index)) {
+	if !co.snapshot().hasNoBudget && !co.ms.budget.spend(f.partSize(index), f.repeated) {
 		return false
 	}
-	co.postFileLetter(ctx, f.ID, letterWith(part), func(number int64) {
+	co.postFileLetter(ctx, f, letterWith(part), func(number int64) {
 		r := m.edit(f.ID)
 		p := r.editPart(index)
 		p.Posted = max(p.Posted, p.Requested, number)
 		r.Confirmed = r.lastPrompt()
+		m.chargeServices(r, index, len(part.Sealed))
 	})
 	return true
 }
 
 // postFileLetter signs a file letter and posts it to the chat's newest box in the background, beside any letter of
 // the chat's core. Once a relay has it, the courier's goroutine calls posted with its number.
-func (co *Courier) postFileLetter(ctx context.Context, file demes.Hash, body *wire.FileLetter, posted func(number int64)) {
+func (co *Courier) postFileLetter(ctx context.Context, file dueFile, body *wire.FileLetter, posted func(number int64)) {
 	m, p, box := co.files, &co.poster, co.boxes[len(co.boxes)-1]
 	number := max(time.Now().UnixMilli(), m.stored.Last+1)
 	body.Chat, body.Number = co.id[:], uint64(number)
 	raw := wire.SealFileLetter(co.ms.cfg.Key, body)
 	secret := box.Secrets[max(0, len(box.Secrets)-2)] // the last one is next week's
 	ctx, p.cancel = context.WithCancel(ctx)
-	p.posting = file
+	p.posting, p.repeats = file.ID, file.repeated
+	post := box.mail.PostBulk
+	if file.repeated {
+		post = box.mail.PostRepetition
+	}
 	co.work.Go(func() {
-		err := box.mail.PostBulk(ctx, nostr.Secret(secret), raw)
+		err := post(ctx, nostr.Secret(secret), raw)
 		wasCanceled := ctx.Err() != nil
 		p.results <- func() {
 			p.cancel()

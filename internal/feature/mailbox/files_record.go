@@ -1,6 +1,7 @@
 package mailbox
 
 import (
+	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -23,6 +24,10 @@ type fileRecord struct {
 	Queried   int64 `json:",omitempty"` // the author's newest request for receipts
 	Asked     int64 `json:",omitempty"` // this device's last request: for the file or, as its author, for receipts
 	Asks      int   `json:",omitempty"` // its requests since a part last arrived
+
+	Requests  map[demes.DeviceID]fileRequest `json:",omitempty"`
+	ReceiptAt int64                          `json:",omitempty"` // this device's last receipt
+	Querying  bool                           `json:",omitempty"` // the holders repeat their receipts until this device posts its own
 }
 
 // partRecord is what the mailbox has carried about one part of a file.
@@ -34,6 +39,12 @@ type partRecord struct {
 
 // isRequested reports whether a request for the part has no response yet.
 func (p partRecord) isRequested() bool { return p.Requested > p.Posted+crossingTime.Milliseconds() }
+
+// isAwaited reports whether some device has requested parts of the file, and may still lack them.
+func (r fileRecord) isAwaited() bool {
+	isOpen, _ := r.openRequests()
+	return isOpen || slices.ContainsFunc(r.parts(), partRecord.isRequested)
+}
 
 // parts returns a copy of the records of all parts that a file can have.
 func (r fileRecord) parts() []partRecord {
@@ -77,7 +88,7 @@ func (r *fileRecord) recordRequest(from demes.DeviceID, number int64, wanted uin
 
 // forgetLetters resets what was posted and what this device has requested, after the relays have lost it.
 func (r *fileRecord) forgetLetters() {
-	r.Asked = 0
+	r.Asked, r.ReceiptAt = 0, 0
 	for i := range 1 + len(r.Rest) {
 		r.editPart(i).Posted = 0
 	}

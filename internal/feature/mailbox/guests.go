@@ -40,12 +40,13 @@ var resubmitBackoff = timing.Backoff[time.Duration]{Min: time.Second, Max: 2 * t
 // guests holds the join requests that guests and further devices of members have posted to Nostr relays.
 type guests struct {
 	open         map[demes.DeviceID]*guest // the newest of each device
-	responses    map[response]uint64       // the number of the newest request that each covers
-	ownPosts     int                       // how many of the responses are this device's
-	submittedAt  membershipVersion         // the version at which the requests were last submitted to the chat
-	readingSince time.Time                 // since when the chat waits for the requests; zero: it does not
-	failed       bool                      // no relay has accepted the last response
-	waiting      atomic.Bool               // a response is not posted yet
+	responses    map[response]heldResponse
+	reopenedAt   time.Time         // when the stored requests were last added to open
+	ownPosts     int               // how many of the responses are this device's
+	submittedAt  membershipVersion // the version at which the requests were last submitted to the chat
+	readingSince time.Time         // since when the chat waits for the requests; zero: it does not
+	failed       bool              // no relay has accepted the last response
+	waiting      atomic.Bool       // a response is not posted yet
 }
 
 // response identifies a response that the relays hold.
@@ -53,6 +54,12 @@ type response struct {
 	key   demes.Hash // of the key in the request
 	from  demes.DeviceID
 	final bool // a welcome or a refusal
+}
+
+// heldResponse describes the newest copy of a response.
+type heldResponse struct {
+	covers   uint64 // the number of the newest request that it answers
+	postedAt time.Time
 }
 
 type guest struct {
@@ -106,7 +113,7 @@ func (g *guests) handleLetter(l nostr.Letter, id demes.ChatID, self demes.Device
 	hasRoom := g.open[from] != nil || len(g.open) < maxGuests
 	switch {
 	case !isRequest:
-		g.recordResponse(body, from, from == self)
+		g.recordResponse(body, from, from == self, l.WrittenAt())
 	case from != self && hasRoom:
 		g.open[from] = withRequest(g.open[from], &guest{letter: body, box: l.Secret})
 	}
@@ -140,21 +147,23 @@ func hasReplyKey(body *wire.LetterBody) bool {
 
 // recordResponse records that the relays hold a letter with a response. A response of an earlier release has no
 // number, and covers all requests with its key.
-func (g *guests) recordResponse(body *wire.LetterBody, from demes.DeviceID, own bool) {
+func (g *guests) recordResponse(body *wire.LetterBody, from demes.DeviceID, own bool, postedAt time.Time) {
 	if len(body.GetEnclosures()) == 0 || !own && len(g.responses) >= maxResponses {
 		return
 	}
 	if g.responses == nil {
-		g.responses = map[response]uint64{}
+		g.responses = map[response]heldResponse{}
 	}
 	r, covers := response{wire.HashOf(body.GetEnclosures()[0].GetKeyHash()), from, !body.GetMore()}, body.GetNumber()
 	if covers == 0 {
 		covers = math.MaxUint64
 	}
-	if own && g.responses[r] == 0 {
+	held, exists := g.responses[r]
+	if own && !exists {
 		g.ownPosts++
 	}
-	g.responses[r] = max(g.responses[r], covers)
+	posted := max(held.postedAt.UnixMilli(), min(postedAt.UnixMilli(), time.Now().UnixMilli()))
+	g.responses[r] = heldResponse{max(held.covers, covers), time.UnixMilli(posted)}
 }
 
 // isAnswered reports whether the relays hold a response to the request, from one of the given devices. final selects
@@ -162,8 +171,8 @@ func (g *guests) recordResponse(body *wire.LetterBody, from demes.DeviceID, own 
 func (g *guests) isAnswered(one *guest, by []demes.DeviceID, final bool) bool {
 	key := demes.Sum(one.letter.GetAsk().GetKey())
 	return slices.ContainsFunc(by, func(from demes.DeviceID) bool {
-		covers, exists := g.responses[response{key, from, final}]
-		return exists && covers >= one.letter.GetNumber()
+		held, exists := g.responses[response{key, from, final}]
+		return exists && held.covers >= one.letter.GetNumber()
 	})
 }
 
@@ -234,6 +243,7 @@ func (co *Courier) reportRead(ctx context.Context, status readStatus) {
 	}
 	var due []demes.DeviceID
 	if caughtUp && status.read && s.plan.Version == status.version {
+		co.reopenRequests(ctx)
 		due = g.due(s.members)
 	}
 	report := func(c *chat.Chat) {
@@ -290,7 +300,7 @@ func (co *Courier) postJoinResponse(ctx context.Context) bool {
 		co.inBackground(func() func() {
 			if box.Ready(ctx) == nil && box.Post(ctx, one.box, raw) == nil {
 				return func() {
-					co.guests.recordResponse(one.answer, co.ms.self(), true)
+					co.guests.recordResponse(one.answer, co.ms.self(), true, time.Now())
 					one.answer = nil
 				}
 			}

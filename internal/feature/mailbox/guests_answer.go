@@ -101,10 +101,22 @@ func (co *Courier) answerJoin(c *chat.Chat, d demes.DeviceID, one *guest) (answe
 		return nil, true
 	}
 	c.Membership().JoinServer().PersistBase(d)
+	if !retainIfAdmitted(c, d, one, join) {
+		return nil, true
+	}
+	boxes := c.Mailbox().JoinBoxes()
+	if boxes.RequestedAt(d) != 0 {
+		co.guests.expireResponses(one, responders)
+	}
 	if co.guests.isAnswered(one, responders, true) {
 		return nil, true
 	}
 	reply := decide(c, d, ask, join)
+	if reply.GetState() == wire.JoinAnswer_WAITING {
+		boxes.Retain(d, one.letter, join)
+	} else if reply.GetState() == wire.JoinAnswer_REFUSED && !c.Facts().State().IsMember(d) {
+		boxes.Forget(d)
+	}
 	isBelieved := slices.Contains(believes, self) || len(believes) == 0 && join.OwnInvite
 	switch {
 	case !isBelieved:
@@ -137,7 +149,7 @@ func (co *Courier) welcome(c *chat.Chat, d demes.DeviceID, one *guest, reply *wi
 	}
 	answer, isDone = encloseAsMember(c, one.letter, reply)
 	if answer != nil {
-		c.Mailbox().Welcomed(d, one.letter.GetAsk(), reply.GetBase().GetState().GetIndex())
+		c.Mailbox().Welcomed(d, one.letter.GetAsk(), reply.GetBase().GetState().GetIndex(), len(answer.GetEnclosures()[0].GetSealed()))
 	}
 	return answer, isDone
 }

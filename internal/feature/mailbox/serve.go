@@ -80,7 +80,7 @@ func (s *server) answerAll(ctx context.Context, box *nostr.Box) error {
 		if err := box.Post(ctx, one.box, wire.SealLetter(s.ms.cfg.Key, answer)); err != nil {
 			return err
 		}
-		g.recordResponse(answer, self, true)
+		g.recordResponse(answer, self, true, time.Now())
 		s.onPosted(reply)
 	}
 	return nil

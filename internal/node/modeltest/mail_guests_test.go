@@ -19,6 +19,8 @@ func (w *mailWorld) loseWelcome(guests int) (di *device, missed *message) {
 		w.takeTurns(1, w.devicesExcept(di)...)
 		w.pass(9 * day)
 	}
+	w.pass(150 * day) // the members stop repeating the welcome
+	w.takeTurns(2, w.devicesExcept(di)...)
 	return di, missed
 }
 

@@ -62,7 +62,7 @@ func (b *Boxes) openInvite(d demes.DeviceID) *invite {
 		return nil
 	}
 	isClosed := used.Settled && state.Invites[wire.HashOf(used.Key)] == nil
-	if isClosed || used.NotAfter < state.LogMs {
+	if isClosed || used.NotAfter < state.LogMs || b.isTooOld(*used) {
 		return nil
 	}
 	return used

@@ -38,6 +38,7 @@ type Boxes struct {
 type Stored struct {
 	Invites     []invite
 	Acceptances map[demes.DeviceID]acceptance `json:",omitempty"`
+	Requests    []Request                     `json:",omitempty"`
 }
 
 // Owner has the callbacks of the mailbox that reads the boxes.
@@ -81,6 +82,7 @@ func (b *Boxes) ReadsAll() bool {
 // Update refreshes the list of invites whose boxes this device reads. It adds new invites, and drops those
 // that expired long ago. lastOwn is this device's last sequence number.
 func (b *Boxes) Update(lastOwn uint64) {
+	b.deleteRequests(b.isOver)
 	version := invitesVersion{lastOwn, b.facts.State().Head, b.facts.Pending().Len(), b.facts.Now().Wall / wire.WeekMs, !b.ReadsAll()}
 	if b.invitesAt == version {
 		return
@@ -147,10 +149,9 @@ func (b *Boxes) watchInvite(one invite) {
 		}
 		return
 	}
-	isTooOld := one.NotAfter+wire.InviteBoxMs < b.facts.Now().Wall
 	isCrowdedOut := b.countLater(one) >= maxInvites
 	isLeftToOthers := one.Foreign && !b.ReadsAll()
-	if isTooOld || isCrowdedOut || isLeftToOthers {
+	if b.isTooOld(one) || isCrowdedOut || isLeftToOthers {
 		return
 	}
 	at, _ := slices.BinarySearchFunc(b.stored.Invites, one, compareInvites)
@@ -159,10 +160,12 @@ func (b *Boxes) watchInvite(one invite) {
 	b.owner.Replan()
 }
 
-// evictInvites stops reading the boxes of invites that expired long ago, or exceed maxInvites.
+func (b *Boxes) isTooOld(i invite) bool { return i.NotAfter+wire.InviteBoxMs < b.facts.Now().Wall }
+
+// evictInvites stops reading the boxes of invites that expired long ago, or exceed maxInvites, unless a guest waits there.
 func (b *Boxes) evictInvites() {
 	rest := slices.DeleteFunc(slices.Clone(b.stored.Invites), func(i invite) bool {
-		return i.NotAfter+wire.InviteBoxMs < b.facts.Now().Wall || b.countLater(i) >= maxInvites
+		return !b.hasRequest(i) && (b.isTooOld(i) || b.countLater(i) >= maxInvites)
 	})
 	if len(rest) != len(b.stored.Invites) {
 		b.stored.Invites = rest
@@ -233,6 +236,9 @@ func (b *Boxes) CheckJoin(from demes.DeviceID, box demes.Hash, ask *wire.JoinAsk
 	}
 	used := b.findInvite(key)
 	if used == nil || box != wire.InviteSecret(b.facts.ChatID(), key) {
+		return MailedJoin{}, false
+	}
+	if b.isTooOld(*used) && !b.facts.State().IsMember(from) { // the box is read only for those who are admitted
 		return MailedJoin{}, false
 	}
 	spent := used.Settled && b.membership.JoinServer().IsSpent(key, from)

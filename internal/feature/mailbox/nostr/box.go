@@ -39,7 +39,12 @@ type Letter struct {
 	author      string
 	fingerprint [16]byte
 	stamps      stamps
+
+	written int64 // Unix ns
 }
+
+// WrittenAt returns when a received letter was posted, by its sender's clock.
+func (l Letter) WrittenAt() time.Time { return time.Unix(0, l.written) }
 
 // A Batch holds the letters that have arrived since the last Drain.
 type Batch struct {
@@ -172,14 +177,20 @@ func (b *Box) wakeSenders() {
 
 // PostBulk posts like [Box.Post], but after all other letters, and leaves them a quarter of each relay's burst.
 func (b *Box) PostBulk(ctx context.Context, secret Secret, letter []byte) error {
-	_, err := b.post(ctx, outgoing{Letter: Letter{Secret: secret, Body: letter}, isBulk: true})
+	_, err := b.post(ctx, outgoing{Letter: Letter{Secret: secret, Body: letter}, class: bulk})
+	return err
+}
+
+// PostRepetition posts like [Box.PostBulk], but also after the letters of that method, and leaves half of the burst.
+func (b *Box) PostRepetition(ctx context.Context, secret Secret, letter []byte) error {
+	_, err := b.post(ctx, outgoing{Letter: Letter{Secret: secret, Body: letter}, class: repetition})
 	return err
 }
 
 // outgoing is a letter to post, with its priority.
 type outgoing struct {
 	Letter
-	isBulk   bool
+	class    class           // see post
 	yielding context.Context // see PostRoutine; may be nil
 }
 
@@ -204,7 +215,7 @@ func (b *Box) postTo(ctx context.Context, spares bool, letter outgoing) error {
 	})
 	p := &post{
 		keys: newKeys(letter.Secret), label: newLabel(letter.Body, written), body: slices.Clone(letter.Body),
-		isBulk: letter.isBulk, yielding: letter.yielding, deadline: wallClock().Add(postTimeout),
+		class: letter.class, yielding: letter.yielding, deadline: wallClock().Add(postTimeout),
 	}
 	c.mu.Lock()
 	if b.closed {

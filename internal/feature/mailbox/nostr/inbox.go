@@ -17,14 +17,9 @@ const (
 
 // An inbox queues the complete letters of a box, without duplicates.
 type inbox struct {
-	letters      []arrival
+	letters      []Letter
 	cost         int
 	seen, former map[[16]byte]bool
-}
-
-type arrival struct {
-	Letter
-	written int64
 }
 
 // fingerprint returns a short hash for deduplicating messages. It is the same for all events that carry fragments
@@ -49,7 +44,7 @@ func (in *inbox) add(n *relayEvent, body []byte, at stamps) {
 		in.seen, in.former = map[[16]byte]bool{}, in.seen
 	}
 	in.seen[n.fingerprint()] = true
-	in.letters = append(in.letters, arrival{Letter{n.keys.secret, body, n.keys.signer.Author, n.fingerprint(), at}, n.Label.Written})
+	in.letters = append(in.letters, Letter{n.keys.secret, body, n.keys.signer.Author, n.fingerprint(), at, n.Label.Written})
 	in.cost += len(body) + paddingStep
 }
 
@@ -57,10 +52,8 @@ func (in *inbox) full() bool { return in.cost >= maxInboxBytes }
 
 // drain empties the inbox and returns its messages, oldest first by their senders' clocks.
 func (in *inbox) drain() (letters []Letter) {
-	slices.SortStableFunc(in.letters, func(a, b arrival) int { return cmp.Compare(a.written, b.written) })
-	for _, a := range in.letters {
-		letters = append(letters, a.Letter)
-	}
+	slices.SortStableFunc(in.letters, func(a, b Letter) int { return cmp.Compare(a.written, b.written) })
+	letters = in.letters
 	in.letters, in.cost = nil, 0
 	return letters
 }

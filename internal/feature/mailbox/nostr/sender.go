@@ -22,7 +22,7 @@ type post struct {
 	keys     *keys
 	label    label
 	body     []byte
-	isBulk   bool
+	class    class           // bulk or repetition; otherwise zero, and classOf decides
 	yielding context.Context // see Box.PostRoutine; may be nil
 	deadline time.Time
 	readBack int  // length of the prefix that relays have returned
@@ -172,7 +172,7 @@ func (s *sender) next(c *conn) (*delivery, time.Duration) {
 	if s.stamper.last == c.clock.now() {
 		return nil, time.Second
 	}
-	first := bulk
+	first := repetition
 	for _, e := range s.queue {
 		first = min(first, s.classOf(c, e))
 	}
@@ -201,8 +201,8 @@ func (s *sender) limitOvertaking(next *delivery) *delivery {
 func (s *sender) classOf(c *conn, e *delivery) class {
 	isLong := len(e.body) > s.pieceSize(c)
 	switch {
-	case e.isBulk:
-		return bulk
+	case e.class >= bulk:
+		return e.class
 	case e.isRoutine() && isLong:
 		return backlog
 	case e.isRoutine():

@@ -28,11 +28,12 @@ const (
 type class int
 
 const (
-	short   class = iota // a letter of one event
-	long                 // it leaves an eighth of the burst to short ones
-	routine              // one event that no user waits for; it leaves a fifth
-	backlog              // several such events; they leave a quarter
-	bulk                 // it leaves a quarter too
+	short      class = iota // a letter of one event
+	long                    // it leaves an eighth of the burst to short ones
+	routine                 // one event that no user waits for; it leaves a fifth
+	backlog                 // several such events; they leave a quarter
+	bulk                    // it leaves a quarter too
+	repetition              // bulk that the relays have had before; it leaves half
 )
 
 // A throttle rate-limits the events that are posted to one relay. It learns the relay's own token bucket from its
@@ -77,6 +78,8 @@ func (t *throttle) waitForClass(c class) time.Duration {
 		reserve = max(1, size/5)
 	case backlog, bulk:
 		reserve = max(1, size/4)
+	case repetition:
+		reserve = max(1, size/2)
 	}
 	return t.waitFor(min(1+reserve, size))
 }

@@ -1,0 +1,35 @@
+package mailbox
+
+import (
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+)
+
+func TestAFileServiceEndsWithItsBudgetAndOnlyANewRequestRestartsIt(t *testing.T) {
+	m, id, asker := &fileMail{stored: storedFiles{Files: map[string]*fileRecord{}}}, demes.Hash{1}, demes.DeviceID{1}
+	request := func(at int64) func() {
+		return func() { m.beginService(id, asker, fileRequest{At: at, Parts: 1}) }
+	}
+	postHalf := func() { m.chargeServices(m.edit(id), 0, session.ServiceBudget/2) }
+	for _, step := range []struct {
+		name string
+		do   func()
+		want bool
+	}{
+		{"a request", request(1), true},
+		{"half the budget", postHalf, true},
+		{"the whole budget", postHalf, false},
+		{"a replay", request(1), false},
+		{"a new request", request(3), true},
+		{"an older receipt", func() { m.get(id).endService(asker, 2) }, true},
+		{"a receipt", func() { m.get(id).endService(asker, 4) }, false},
+		{"another replay", request(3), false},
+	} {
+		step.do()
+		if got := m.awaitsPart(m.get(id), asker, 0); got != step.want {
+			t.Fatalf("after %s, the device is served: %t", step.name, got)
+		}
+	}
+}
