@@ -47,6 +47,8 @@ type JoinView struct {
 	Mailed     bool       `json:"mailed,omitempty" doc:"A relay has taken the request. A member finds it there, even if this device goes offline."`
 
 	Unreachable bool `json:"unreachable,omitempty" doc:"A member is online, but its network and this one cannot connect. The join goes on."`
+
+	AwaitedDevices []string `json:"awaited_devices,omitempty" doc:"The user's own devices without which the members cannot admit this one. The user starts them, or revokes them if they are lost."`
 }
 
 // InviteView is an invite that was just made. The link holds a secret.

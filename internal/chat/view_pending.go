@@ -7,16 +7,25 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// joiningPeople returns the new people whom a pending MLS commit adds to the chat.
+// joiningPeople returns the people whom a pending MLS commit adds to the chat, and the members who wait with a further
+// device.
 func joiningPeople(c *Chat) (people []demes.PersonView) {
+	state, added := c.facts.State(), map[demes.AccountID]bool{}
 	for _, author := range demes.SortedDevices(c.facts.Pending().Commits) {
 		for _, e := range c.facts.Pending().Logs[author] {
-			for _, body := range addedBy(e, c.facts.State().Epoch) {
+			for _, body := range addedBy(e, state.Epoch) {
 				account := demes.AccountID(wire.HashOf(body.GetCert().GetAccount()))
-				if c.facts.State().DevicesOf(account) == 0 && wire.ValidName(body.GetName()) {
+				added[account] = true
+				if state.DevicesOf(account) == 0 && wire.ValidName(body.GetName()) {
 					people = appendPerson(people, account, body.GetName())
 				}
 			}
+		}
+	}
+	for _, d := range demes.SortedDevices(state.Members) {
+		account := state.AccountOf(d)
+		if added[account] || c.membership.JoinServer().IsReturning(account) {
+			people = appendPerson(people, account, c.roster.Name(d))
 		}
 	}
 	return people

@@ -81,7 +81,7 @@ func (a *announcer) run(ctx context.Context) {
 func (a *announcer) handleRevocation() {
 	a.chats.wakeAll()
 	if joins := a.joins.Load(); joins != nil {
-		joins.RetryReturns()
+		joins.SendRevocations()
 	}
 }
 

@@ -88,17 +88,22 @@ type ownDevice struct {
 
 // ownDevices returns all known devices of the user's account. Besides this device, these are the ones found in its
 // chats and the ones that peers have reported.
-func (cs *chats) ownDevices(ctx context.Context) (map[demes.DeviceID]*ownDevice, error) {
-	known := map[demes.DeviceID]*ownDevice{cs.me.Device: {cert: cs.me.Cert, online: true}}
-	for _, r := range cs.runners() {
-		_, err := submitToChat(ctx, cs, r.id, nil, func(c *chat.Chat) (bool, error) { cs.collectOwnDevices(c, known); return true, nil })
+func (n *Node) ownDevices(ctx context.Context) (map[demes.DeviceID]*ownDevice, error) {
+	known := map[demes.DeviceID]*ownDevice{n.me.Device: {cert: n.me.Cert, online: true}}
+	for _, r := range n.runners() {
+		_, err := submitToChat(ctx, n.chats, r.id, nil, func(c *chat.Chat) (bool, error) { n.collectOwnDevices(c, known); return true, nil })
 		if ctx.Err() != nil {
 			return nil, cmp.Or(err, ctx.Err())
 		}
 	}
-	for _, cert := range cs.deviceUpdates.ReportedDevices() {
+	for _, cert := range n.deviceUpdates.ReportedDevices() {
 		if d := wire.Device(cert.GetDevice()); known[d] == nil {
 			known[d] = &ownDevice{cert: cert}
+		}
+	}
+	for _, cert := range n.joins.OwnVoters() {
+		if d := wire.Device(cert.GetDevice()); known[d] == nil {
+			known[d] = &ownDevice{cert: cert, chats: 1}
 		}
 	}
 	return known, nil
@@ -122,15 +127,15 @@ func (cs *chats) collectOwnDevices(c *chat.Chat, known map[demes.DeviceID]*ownDe
 
 // ownCert returns the certificate of one of the user's devices. It returns a user-facing error if the requested
 // device is unknown, or if the local device has been revoked.
-func (cs *chats) ownCert(ctx context.Context, device demes.DeviceID) (*wire.DeviceCert, error) {
-	if cs.isRevoked() {
+func (n *Node) ownCert(ctx context.Context, device demes.DeviceID) (*wire.DeviceCert, error) {
+	if n.isRevoked() {
 		return nil, session.RevokedProblem()
 	}
-	known, err := cs.ownDevices(ctx)
+	known, err := n.ownDevices(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if known[device] == nil && slices.ContainsFunc(cs.runners(), func(r *runner) bool { return r.stopped.Load() }) {
+	if known[device] == nil && slices.ContainsFunc(n.runners(), func(r *runner) bool { return r.stopped.Load() }) {
 		return nil, demes.Problem(demes.CodeUnknownDevice, "This device is in none of your chats that are running",
 			"It may be in a chat that has stopped. See what to do about that with: demes status")
 	}

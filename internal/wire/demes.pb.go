@@ -12798,14 +12798,17 @@ type JoinAnswer struct {
 	Base     *Base                  `protobuf:"bytes,4,opt,name=base,proto3" json:"base,omitempty"`
 	Contacts []*Contact             `protobuf:"bytes,5,rep,name=contacts,proto3" json:"contacts,omitempty"` // whom else to ask; only for a device with a valid invite
 	// The answer to an empty JoinAsk: the chat that accepts knocks here.
-	Chat          []byte       `protobuf:"bytes,6,opt,name=chat,proto3" json:"chat,omitempty"`
-	Title         string       `protobuf:"bytes,7,opt,name=title,proto3" json:"title,omitempty"`
-	Device        []byte       `protobuf:"bytes,8,opt,name=device,proto3" json:"device,omitempty"`
-	Suite         uint32       `protobuf:"varint,9,opt,name=suite,proto3" json:"suite,omitempty"`
-	Added         *DeviceAdded `protobuf:"bytes,10,opt,name=added,proto3" json:"added,omitempty"` // WELCOME to a DeviceAsk
-	Card          *Card        `protobuf:"bytes,11,opt,name=card,proto3" json:"card,omitempty"`   // the answer to a card
-	Out           bool         `protobuf:"varint,12,opt,name=out,proto3" json:"out,omitempty"`    // REFUSED to a device that returns: its person has left or was removed. To others, also with WELCOME: they left after began_ms
-	Cert          *DeviceCert  `protobuf:"bytes,13,opt,name=cert,proto3" json:"cert,omitempty"`   // of the sender, in answer to a letter with believes_accounts
+	Chat   []byte       `protobuf:"bytes,6,opt,name=chat,proto3" json:"chat,omitempty"`
+	Title  string       `protobuf:"bytes,7,opt,name=title,proto3" json:"title,omitempty"`
+	Device []byte       `protobuf:"bytes,8,opt,name=device,proto3" json:"device,omitempty"`
+	Suite  uint32       `protobuf:"varint,9,opt,name=suite,proto3" json:"suite,omitempty"`
+	Added  *DeviceAdded `protobuf:"bytes,10,opt,name=added,proto3" json:"added,omitempty"` // WELCOME to a DeviceAsk
+	Card   *Card        `protobuf:"bytes,11,opt,name=card,proto3" json:"card,omitempty"`   // the answer to a card
+	Out    bool         `protobuf:"varint,12,opt,name=out,proto3" json:"out,omitempty"`    // REFUSED to a device that returns: its person has left or was removed. To others, also with WELCOME: they left after began_ms
+	Cert   *DeviceCert  `protobuf:"bytes,13,opt,name=cert,proto3" json:"cert,omitempty"`   // of the sender, in answer to a letter with believes_accounts
+	// WAITING without a host, to a further device of a member (spec/members.md#revocations):
+	OwnVoters     []*DeviceCert `protobuf:"bytes,14,rep,name=own_voters,json=ownVoters,proto3" json:"own_voters,omitempty"` // the voters of its account
+	NeedsOwn      bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12929,6 +12932,20 @@ func (x *JoinAnswer) GetCert() *DeviceCert {
 		return x.Cert
 	}
 	return nil
+}
+
+func (x *JoinAnswer) GetOwnVoters() []*DeviceCert {
+	if x != nil {
+		return x.OwnVoters
+	}
+	return nil
+}
+
+func (x *JoinAnswer) GetNeedsOwn() bool {
+	if x != nil {
+		return x.NeedsOwn
+	}
+	return false
 }
 
 // DeviceAdded makes the receiver a device of the sender's account.
@@ -15698,7 +15715,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12!\n" +
-	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xff\x03\n" +
+	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xd1\x04\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -15714,7 +15731,10 @@ const file_demes_proto_rawDesc = "" +
 	" \x01(\v2\x15.demes.v1.DeviceAddedR\x05added\x12\"\n" +
 	"\x04card\x18\v \x01(\v2\x0e.demes.v1.CardR\x04card\x12\x10\n" +
 	"\x03out\x18\f \x01(\bR\x03out\x12(\n" +
-	"\x04cert\x18\r \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\"[\n" +
+	"\x04cert\x18\r \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x123\n" +
+	"\n" +
+	"own_voters\x18\x0e \x03(\v2\x14.demes.v1.DeviceCertR\townVoters\x12\x1b\n" +
+	"\tneeds_own\x18\x0f \x01(\bR\bneedsOwn\"[\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
@@ -16325,35 +16345,36 @@ var file_demes_proto_depIdxs = []int32{
 	163, // 226: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
 	158, // 227: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
 	15,  // 228: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	15,  // 229: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	164, // 230: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	165, // 231: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 232: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 233: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	173, // 234: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	181, // 235: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	174, // 236: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	177, // 237: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	169, // 238: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	169, // 239: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	170, // 240: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 241: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 242: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 243: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 244: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 245: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	180, // 246: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 247: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	179, // 248: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	182, // 249: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	184, // 250: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	165, // 251: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	165, // 252: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	253, // [253:253] is the sub-list for method output_type
-	253, // [253:253] is the sub-list for method input_type
-	253, // [253:253] is the sub-list for extension type_name
-	253, // [253:253] is the sub-list for extension extendee
-	0,   // [0:253] is the sub-list for field type_name
+	15,  // 229: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	15,  // 230: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	164, // 231: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	165, // 232: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 233: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 234: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	173, // 235: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	181, // 236: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	174, // 237: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	177, // 238: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	169, // 239: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	169, // 240: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	170, // 241: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 242: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 243: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 244: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 245: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 246: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	180, // 247: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 248: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	179, // 249: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	182, // 250: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	184, // 251: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	165, // 252: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	165, // 253: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	254, // [254:254] is the sub-list for method output_type
+	254, // [254:254] is the sub-list for method input_type
+	254, // [254:254] is the sub-list for extension type_name
+	254, // [254:254] is the sub-list for extension extendee
+	0,   // [0:254] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }

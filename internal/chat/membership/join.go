@@ -31,6 +31,7 @@ type JoinServer struct {
 	keepers         map[demes.DeviceID]uint64         // keepers that this device is adding: the sequence number of the event
 	keeperAddresses map[demes.DeviceID]*advertisement // the addresses that keepers advertise
 	bases           map[demes.DeviceID]*joinBase      // join snapshots of newly added devices, until these have connected
+	returning       map[demes.AccountID]returnRequest // by member
 	admission       *wire.Admission                   // of this device; nil: it founded the chat, or an older release admitted it
 }
 
@@ -67,7 +68,11 @@ func (js *JoinServer) HandleJoin(from demes.DeviceID, address string, ask *wire.
 		isPending = js.isKeeperBeingAdded
 	}
 	if answer.GetState() == wire.JoinAnswer_REFUSED && isPending(device) {
-		return js.addWaitReason(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING}) // after a refusal it would give up, and become a member anyway
+		answer = js.addWaitReason(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING}) // after a refusal it would give up, and become a member anyway
+	}
+	isNewDevice := ask.GetCard() == nil && !body.GetKeeper()
+	if answer.GetState() == wire.JoinAnswer_WAITING && isNewDevice && !js.isOut(accountOf(body)) {
+		js.explainToMember(device, accountOf(body), answer)
 	}
 	answer.Out = ask.GetReturns() && answer.GetState() == wire.JoinAnswer_REFUSED && js.isOut(accountOf(body))
 	return answer

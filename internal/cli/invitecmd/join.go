@@ -112,6 +112,10 @@ func awaitJoin(ctx context.Context, t *task.Task, id string, wait, byMail bool) 
 		if hasEnded(join.State) {
 			return endJoin(t, join)
 		}
+		if len(join.AwaitedDevices) > 0 && join.Problem != nil && !wait {
+			t.PrintResult(join, "")
+			return demes.Problem(demes.CodeUnreachable, "This chat waits for your other device", "The join goes on by itself. To see how far it is: demes chat joins")
+		}
 		pause := task.PollInterval
 		if join.Unanswered || join.Mailed && !mailMayHelp {
 			pause = unansweredPollInterval

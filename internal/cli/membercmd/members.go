@@ -273,8 +273,9 @@ you are asked first.`,
 			return err
 		}
 		t.PrintResult(who, "%s is being removed. All open invite links are cancelled. For a new one, use demes invite.\n", console.Plain(who.Name))
-		if len(t.Chat.Joining) > 0 && !t.JSON {
-			t.Warn("Let in before this, and still joining: "+console.Plain(demes.NamesTitle(t.Chat.Joining)), "You can remove them once they are listed as members.")
+		guests := choose.Only(t.Chat.Joining, func(p demes.PersonView) bool { return !wording.IsMember(t.Chat, p) })
+		if len(guests) > 0 && !t.JSON {
+			t.Warn("Let in before this, and still joining: "+console.Plain(demes.NamesTitle(guests)), "You can remove them once they are listed as members.")
 		}
 		t.WarnOfWaiting()
 		return awaitRemovalMailed(ctx, t)

@@ -42,7 +42,7 @@ func Status(p *task.Program) *cobra.Command {
 		problems = append(problems, checkMailedJoins(waiting.Failed)...)
 		settings := t.NetworkSettings(ctx)
 		problems = append(problems, checkMailboxConsent(settings, list)...)
-		problems = append(problems, checkUnmailedRevocations(ctx, t.Node, list)...)
+		problems = append(problems, checkUnmailedRevocations(ctx, t.Node, list, waiting.Joins)...)
 		for _, chat := range list.Chats {
 			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat), checkServerOffer(chat))
 			problems = append(problems, checkUnsent(ctx, t.Node, chat, settings)...)
@@ -134,9 +134,9 @@ func checkUnsent(ctx context.Context, node *client.Client, chat demes.ChatView, 
 }
 
 // checkUnmailedRevocations returns a problem if a mailbox still lacks the news of a revoked device.
-func checkUnmailedRevocations(ctx context.Context, node *client.Client, list task.ChatList) []check {
+func checkUnmailedRevocations(ctx context.Context, node *client.Client, list task.ChatList, joins []demes.JoinView) []check {
 	hasMailbox := slices.ContainsFunc(list.Chats, func(chat demes.ChatView) bool { return chat.Mailbox })
-	if !hasMailbox && len(list.Returning) == 0 {
+	if !hasMailbox && len(list.Returning)+len(joins) == 0 {
 		return nil
 	}
 	devices, err := client.Get[demes.DevicesView](ctx, node, "/account/devices")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/console"
@@ -158,6 +159,9 @@ func JoinProgress(join demes.JoinView) string {
 	case join.State == demes.JoinWaiting && join.Waits != "":
 		line = "accepted; waiting for " + join.Waits
 	}
+	for _, device := range join.AwaitedDevices {
+		line = strings.TrimSuffix(line, ".") + ". Only if it is lost: demes device revoke " + Short(device)
+	}
 	if join.Code != "" {
 		line += "; both of you must see the code " + join.Code
 	}
@@ -167,7 +171,7 @@ func JoinProgress(join demes.JoinView) string {
 // JoinSummary is JoinProgress for a table.
 func JoinSummary(join demes.JoinView) string {
 	switch {
-	case IsMailed(join):
+	case IsMailed(join), join.State == demes.JoinWaiting && join.Waits == "":
 		return JoinProgress(join)
 	case join.Unreachable && join.Problem != nil:
 		return join.Problem.Title

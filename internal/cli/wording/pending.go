@@ -12,7 +12,11 @@ import (
 func PendingChanges(chat demes.ChatView) string {
 	var parts []string
 	for _, p := range chat.Joining {
-		parts = append(parts, p.Name+" is joining")
+		if IsMember(chat, p) {
+			parts = append(parts, p.Name+" is joining with a new device")
+		} else {
+			parts = append(parts, p.Name+" is joining")
+		}
 	}
 	for _, p := range chat.Removing {
 		if isUser(chat, p.Account) {
@@ -27,6 +31,11 @@ func PendingChanges(chat demes.ChatView) string {
 // IsBeingRemoved reports whether the user's own removal from a chat waits.
 func IsBeingRemoved(chat demes.ChatView) bool {
 	return slices.ContainsFunc(chat.Removing, func(p demes.PersonView) bool { return isUser(chat, p.Account) })
+}
+
+// IsMember reports whether a person has a device in a chat.
+func IsMember(chat demes.ChatView, p demes.PersonView) bool {
+	return slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Account == p.Account })
 }
 
 func isUser(chat demes.ChatView, account string) bool {

@@ -133,7 +133,9 @@ func (co *Courier) answerJoin(c *chat.Chat, d demes.DeviceID, one *guest) (answe
 	if !isDue || reply.GetState() != wire.JoinAnswer_WAITING {
 		return nil, false
 	}
-	return encloseAsMember(c, one.letter, &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Contacts: voters(c)})
+	return encloseAsMember(c, one.letter, &wire.JoinAnswer{
+		State: wire.JoinAnswer_WAITING, Contacts: voters(c), OwnVoters: reply.GetOwnVoters(), NeedsOwn: reply.GetNeedsOwn(),
+	})
 }
 
 // welcome returns the letter with the welcome of the device d, and schedules the history that follows it. It returns

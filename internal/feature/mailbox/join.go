@@ -19,8 +19,8 @@ const requestCheckInterval = 24 * time.Hour
 // returns the response and its sender, who is one that the route believes.
 //
 // The seed argument determines the key that decrypts the response. The onProgress callback is told whether any relay
-// has stored the request, and which voters it waits for if a member has named them.
-func (ms *Mailboxes) Join(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk, seed []byte, onProgress func(posted bool, voters []*wire.Contact)) (*wire.JoinAnswer, demes.DeviceID, error) {
+// has stored the request, and gets the newest response that says to wait, or nil.
+func (ms *Mailboxes) Join(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk, seed []byte, onProgress func(posted bool, waiting *wire.JoinAnswer)) (*wire.JoinAnswer, demes.DeviceID, error) {
 	j := &joining{ms: ms, route: route, request: request, key: wire.EnvelopeKey(seed), onProgress: onProgress}
 	for ctx.Err() == nil {
 		ms.whileAllowed(ctx, route.Relays, requestCheckInterval, j.awaitResponse)
@@ -63,12 +63,12 @@ type joining struct {
 	route      wire.MailRoute
 	request    *wire.JoinAsk
 	key        hpke.PrivateKey
-	onProgress func(bool, []*wire.Contact)
+	onProgress func(bool, *wire.JoinAnswer)
 
-	voters []*wire.Contact // from the newest response that says to wait
-	answer *wire.JoinAnswer
-	from   demes.DeviceID
-	isOver bool // the answer counts
+	waiting *wire.JoinAnswer // the newest response that says to wait
+	answer  *wire.JoinAnswer
+	from    demes.DeviceID
+	isOver  bool // the answer counts
 }
 
 // awaitResponse reads from the route's Nostr relays until j.isOver is set, or ctx ends. It posts the request if the
@@ -94,7 +94,7 @@ func (j *joining) awaitResponse(ctx context.Context) {
 			}
 		}
 		if isThere || batch.CaughtUp {
-			j.onProgress(isThere, j.voters)
+			j.onProgress(isThere, j.waiting)
 		}
 		select {
 		case <-ctx.Done():
@@ -132,7 +132,7 @@ func (j *joining) handleLetter(raw []byte) (isRequest bool) {
 		switch {
 		case !decrypted || !j.route.Accepts(from, answer.GetCert()):
 		case answer.GetState() == wire.JoinAnswer_WAITING:
-			j.voters = answer.GetContacts()
+			j.waiting = answer
 		case j.answer.GetState() != wire.JoinAnswer_WELCOME: // an acceptance is never overwritten by a later response
 			j.answer, j.from = answer, from
 		}

@@ -92,7 +92,7 @@ func (r *Request) sendByMail(ctx context.Context, mail join.Mail, onPosted func(
 		return nil
 	}
 	seed := wire.JoinSeed(slices.Concat(r.key.Seed(), r.link.GetSecret()))
-	answer, _, _ := mail.Join(ctx, wire.DeviceRoute(r.link), r.ask, seed, func(posted bool, _ []*wire.Contact) { // after an error the answer is nil
+	answer, _, _ := mail.Join(ctx, wire.DeviceRoute(r.link), r.ask, seed, func(posted bool, _ *wire.JoinAnswer) { // after an error the answer is nil
 		if posted {
 			onPosted()
 		}

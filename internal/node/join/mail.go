@@ -24,7 +24,7 @@ type Mail interface {
 	MayUse(relays []string) bool
 	HasServer(relays []string) bool
 	TrustServers(relays []string)
-	Join(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk, seed []byte, onProgress func(posted bool, voters []*wire.Contact)) (*wire.JoinAnswer, demes.DeviceID, error)
+	Join(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk, seed []byte, onProgress func(posted bool, waiting *wire.JoinAnswer)) (*wire.JoinAnswer, demes.DeviceID, error)
 }
 
 // hasMailbox reports whether the request of a join by invite link can be left at relays, which store it until a
@@ -57,10 +57,14 @@ func (j *join) requestByMail(ctx context.Context) {
 		return
 	}
 	j.setVoters(j.link.GetContacts())
-	if refusal := j.exchangeByMail(ctx, route, j.datedRequest()); refusal != nil {
-		j.refuse(parseAnswer(refusal))
-		j.retryNow()
-	}
+	request := j.datedRequest()
+	j.withRevocations(ctx, request, func(ctx context.Context) {
+		route.Believes = slices.DeleteFunc(route.Believes, j.joins.isRevoked)
+		if refusal := j.exchangeByMail(ctx, route, request); refusal != nil {
+			j.refuse(parseAnswer(refusal))
+			j.retryNow()
+		}
+	})
 }
 
 // exchangeByMail posts a join request and waits for the response. After a welcome it enters the chat. It returns a
@@ -70,11 +74,11 @@ func (j *join) exchangeByMail(ctx context.Context, route wire.MailRoute, request
 	if !timing.Sleep(ctx, MailDelay) {
 		return nil
 	}
-	onProgress := func(posted bool, voters []*wire.Contact) {
+	onProgress := func(posted bool, waiting *wire.JoinAnswer) {
 		if posted {
 			j.mailedRevocations.Store(int64(len(request.GetRevocations())))
 		}
-		j.handleMailProgress(posted, voters)
+		j.handleMailProgress(posted, waiting)
 	}
 	answer, from, err := j.joins.cfg.Mail.Join(ctx, route, request, wire.JoinSeed(j.secrets), onProgress)
 	if err != nil || answer.GetState() != wire.JoinAnswer_WELCOME {
@@ -94,10 +98,13 @@ func (j *join) refuse(said answer) {
 	}
 }
 
-// handleMailProgress shows whether a relay stores the request, and whom the join waits for. voters is empty unless a
-// member has named them.
-func (j *join) handleMailProgress(posted bool, voters []*wire.Contact) {
-	j.setVoters(voters)
+// handleMailProgress shows whether a relay stores the request, and whom the join waits for. waiting is nil unless a
+// member has answered.
+func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
+	j.setVoters(waiting.GetContacts())
+	if waiting != nil && j.recordOwnVoters(waiting) {
+		j.retryNow() // the next round persists them
+	}
 	isInTime := j.link != nil && j.joins.cfg.Now().Wall <= j.until
 	if posted && isInTime && j.mailedInTime.CompareAndSwap(false, true) {
 		j.retryNow() // the next round persists it
@@ -111,27 +118,15 @@ func (j *join) handleMailProgress(posted bool, voters []*wire.Contact) {
 	j.explainReturn(j.joins.ctx)
 }
 
-// setVoters stores the names of those contacts that vote, if there are any. A contact without a valid name is a
-// device of the user.
-func (j *join) setVoters(all []*wire.Contact) {
-	var names []string
-	var own demes.DeviceID
-	for _, c := range all {
-		name := c.GetName()
-		if !wire.ValidName(name) {
-			name = j.name
-		}
-		if c.GetVotes() && name == j.name {
-			own = wire.Device(c.GetDevice())
-		}
-		if c.GetVotes() && len(names) < maxVoters {
-			names = append(names, name)
-		}
-	}
+// setVoters stores those contacts that vote, if there are any.
+func (j *join) setVoters(all contacts) {
+	voters := slices.DeleteFunc(slices.Clone(all), func(c *wire.Contact) bool {
+		return !c.GetVotes() || !wire.ValidName(c.GetName()) && !j.isOwn(c)
+	})
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if len(names) > 0 {
-		j.voters, j.ownVoter = names, own
+	if len(voters) > 0 {
+		j.voters = voters[:min(len(voters), maxVoters)]
 	}
 }
 
@@ -156,28 +151,26 @@ func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 // awaitedByMail returns the sentence that names who has to come online. A link of an earlier release names no voters,
 // and only its maker answers. j.mu must be held.
 func (j *join) awaitedByMail(inviter string) string {
+	var others []string // the user's other device may be lost, and most of the remaining two or four are still a quorum
+	for _, c := range j.withoutOwn(j.voters) {
+		others = append(others, c.GetName())
+	}
+	needsOwn := len(j.voters) > 0 && 2*len(others) <= len(j.voters)
+	isAwaited := func(c *wire.Contact) bool { return j.isOwn(c) && !j.joins.isRevoked(wire.Device(c.GetDevice())) }
 	switch {
-	case len(j.voters) > 1:
-		return "You will join when most of these members have opened DeMes, some of them more than once: " + strings.Join(j.otherVoters(), ", ") + "."
-	case j.returns && j.joins.cfg.Revoked.Has(j.joins.cfg.Profile.Account, j.ownVoter): // any member goes on without it
-	case j.returns && slices.Contains(j.voters, j.name):
+	case needsOwn && !slices.ContainsFunc(j.voters, isAwaited): // any member goes on without it
+	case needsOwn && (j.returns || j.own.Load().GetNeedsOwn()):
 		return "You will join when your other device next opens DeMes. If it is lost, revoke it, or ask a member of this chat to go on without it."
-	case len(j.voters) == 1:
-		return "You will join when " + j.voters[0] + " next opens DeMes."
+	case needsOwn:
+		return "This chat seems to wait for your other device. If it is lost, look here again after a member has opened DeMes, or ask one to go on without it."
+	case len(others) > 1:
+		return "You will join when most of these members have opened DeMes, some of them more than once: " + strings.Join(others, ", ") + "."
+	case len(others) == 1:
+		return "You will join when " + others[0] + " next opens DeMes."
 	case inviter != "":
 		return "You will join when " + inviter + " next opens DeMes."
 	}
 	return "You will join when a member next opens DeMes."
-}
-
-// otherVoters returns the names of several voters. A return leaves out the user's other device, which may be lost: most
-// of the remaining two or four are still a quorum. j.mu must be held.
-func (j *join) otherVoters() []string {
-	at := slices.Index(j.voters, j.name)
-	if !j.returns || at < 0 || len(j.voters) < 3 {
-		return j.voters
-	}
-	return slices.Delete(slices.Clone(j.voters), at, at+1)
 }
 
 // formatTime formats a time in Unix ms for a user-facing sentence.

@@ -76,13 +76,19 @@ func (j *join) startMailingReturn(ctx context.Context, one profile.Return) (stop
 	}
 	request, route := j.signedRequest(nil, addresses), j.returnRoute(one)
 	return runUntilStopped(ctx, func(ctx context.Context) {
-		for ctx.Err() == nil {
-			request.Revocations = j.joins.ownRevocations()
-			stopExchange := runUntilStopped(ctx, func(ctx context.Context) { j.mailReturn(ctx, route, request) })
-			j.awaitRevocation(ctx, len(request.Revocations))
-			stopExchange()
-		}
+		j.withRevocations(ctx, request, func(ctx context.Context) { j.mailReturn(ctx, route, request) })
 	})
+}
+
+// withRevocations attaches the user's revocations to a request and runs exchange, anew after each further revocation,
+// until ctx ends.
+func (j *join) withRevocations(ctx context.Context, request *wire.JoinAsk, exchange func(context.Context)) {
+	for ctx.Err() == nil {
+		request.Revocations = j.revocations()
+		stop := runUntilStopped(ctx, exchange)
+		j.awaitRevocation(ctx, len(request.Revocations))
+		stop()
+	}
 }
 
 // runUntilStopped calls do in a goroutine. stop cancels it, and waits for it to return.
@@ -98,7 +104,7 @@ func runUntilStopped(ctx context.Context, do func(context.Context)) (stop func()
 
 // awaitRevocation returns when the number of the user's revocations differs from known, or ctx ends.
 func (j *join) awaitRevocation(ctx context.Context, known int) {
-	for len(j.joins.ownRevocations()) == known {
+	for len(j.revocations()) == known {
 		select {
 		case <-j.revoked:
 		case <-ctx.Done():
@@ -117,12 +123,11 @@ func (j *join) mailReturn(ctx context.Context, route wire.MailRoute, request *wi
 	}
 }
 
-// CountUnmailedRevocations returns the number of chats to which this device returns by mail, and whose relays lack one
+// CountUnmailedRevocations returns the number of chats that this device is joining by mail, and whose relays lack one
 // of the user's revocations.
 func (s *Joins) CountUnmailedRevocations() (chats int) {
-	own := len(s.ownRevocations())
-	for _, j := range s.returning() {
-		if j.state().Mailbox && int(j.mailedRevocations.Load()) < own {
+	for _, j := range s.pending() {
+		if j.state().Mailbox && int(j.mailedRevocations.Load()) < len(j.revocations()) {
 			chats++
 		}
 	}

@@ -122,7 +122,6 @@ func (j *join) runReturn(ctx context.Context, slots chan struct{}, one profile.R
 		if len(rounds) > 0 {
 			j.targets = rounds[n%len(rounds)]
 		}
-		j.request.Revocations = j.joins.ownRevocations()
 		best := j.round(ctx, nil)
 		<-slots
 		if best.verdict != before {
@@ -178,30 +177,6 @@ func (j *join) adoptOrFinish(ctx context.Context) bool {
 	return j.finishIfMember(ctx)
 }
 
-// ownRevocations returns the newest revocations of the user's own devices, to attach to a request to rejoin a
-// chat. The chat's members may have no other way to learn that the user's lost device is revoked.
-func (s *Joins) ownRevocations() (own []*wire.Revocation) {
-	for _, one := range s.cfg.Revoked.All() {
-		if wire.Certified(one.GetRevoked()).Account == s.cfg.Profile.Account {
-			own = append(own, one)
-		}
-	}
-	return own[max(0, len(own)-maxRequestRevocations):]
-}
-
-// RetryReturns immediately retries all pending attempts to rejoin the account's chats, and resets their backoff.
-// It is called after a new device revocation.
-func (s *Joins) RetryReturns() {
-	for _, j := range s.returning() {
-		select {
-		case j.revoked <- struct{}{}:
-		default:
-		}
-		j.resetBackoff.Store(true)
-		j.retryNow()
-	}
-}
-
 // updateReturnView sets the UI status of an attempt to rejoin a chat, after a round of requests. The status shows
 // a refusal, or whom the attempt is waiting for. best is the round's most favourable response.
 func (j *join) updateReturnView(ctx context.Context, best answer) {
@@ -218,10 +193,8 @@ func (j *join) updateReturnView(ctx context.Context, best answer) {
 		return
 	case best.verdict == silent && j.state().State == demes.JoinRefused:
 		return // keep showing the refusal
-	case all.best.verdict == admitted && all.best.waits == j.name: // in a chat of two, its lost device may have been the host
-		state, waits = demes.JoinWaiting, ""
-		problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "Your other device has to be online",
-			Detail: "Start DeMes there. If it is lost, revoke it, or ask a member of this chat to go on without it."}
+	case j.awaitsOwn():
+		state, waits, problem = demes.JoinWaiting, "", j.ownDeviceProblem()
 	case all.best.verdict == admitted:
 		state, waits = demes.JoinWaiting, all.best.waits
 	case best.verdict == declined:

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -101,10 +103,11 @@ func (j *join) attempt(ctx context.Context, target wire.Target) answer {
 func (j *join) sendRequest(ctx context.Context, target wire.Target) answer {
 	asking, cancel := context.WithTimeout(ctx, AttemptTimeout)
 	defer cancel()
-	request := j.request
+	request := proto.CloneOf(j.request)
 	if j.unattended.Load() || j.offered && !j.returns { // undated in the first round: a wrong clock must not lock anybody out
 		request = j.datedRequest()
 	}
+	request.Revocations = j.revocations()
 	raw, from, err := j.joins.cfg.Network.Join(asking, target, wire.Marshal(request))
 	if err != nil {
 		if ctx.Err() == nil {
@@ -128,6 +131,9 @@ func (j *join) sendRequest(ctx context.Context, target wire.Target) answer {
 		j.addContacts(a.GetContacts()[:min(len(a.GetContacts()), maxContacts/2)])
 	}
 	said := parseAnswer(a)
+	if said.verdict == admitted {
+		j.recordOwnVoters(a)
+	}
 	if said.verdict != welcomed {
 		j.recordAttempt(target, strings.ToLower(a.GetState().String()))
 		return said

@@ -44,6 +44,7 @@ type record struct {
 	Hopeful []string `json:"hopeful,omitempty"`
 	State   string   `json:"state"`
 	Waits   string   `json:"waits,omitempty"`
+	Own     []byte   `json:"own,omitempty"` // a wire.JoinAnswer with the user's voters
 }
 
 // save persists the state of the join attempt, if it has changed since the last save.
@@ -53,6 +54,9 @@ func (j *join) save() error {
 		Account: me.Account.String(), Device: me.Device.String(), Keys: j.secrets, Name: j.name, Address: j.address,
 		Offered: j.offered, WasMember: j.wasMember, Since: j.requestedAt(), Until: j.until, Code: v.Code, State: string(v.State), Waits: j.responses.best.waits,
 		Known: wire.Marshal(&wire.Link{Chat: j.chat[:], Suite: j.suite, Contacts: j.currentContacts()}), Mailed: j.mailedInTime.Load(),
+	}
+	if own := j.own.Load(); own != nil {
+		r.Own = wire.Marshal(own)
 	}
 	if j.link != nil {
 		r.Link = wire.PutLink(j.link)
@@ -138,9 +142,11 @@ func (s *Joins) restore(id string, r record) (*join, error) {
 	j.address, j.offered, j.wasMember, j.since, j.until = r.Address, r.Offered, r.WasMember, r.Since, r.Until
 	j.unattended.Store(true)
 	j.mailedInTime.Store(r.Mailed)
-	if err := wire.Unmarshal(r.Known, known); err != nil {
+	own := &wire.JoinAnswer{}
+	if err := errors.Join(wire.Unmarshal(r.Known, known), wire.Unmarshal(r.Own, own)); err != nil {
 		return nil, err
 	}
+	j.own.Store(own)
 	if r.Link != "" {
 		link, err := wire.GetLink(r.Link)
 		if err != nil {
@@ -158,9 +164,12 @@ func (s *Joins) restore(id string, r record) (*join, error) {
 			j.responses.positive[d] = true
 		}
 	}
-	j.view.State, j.view.Code, j.view.Waits = demes.JoinConnecting, r.Code, cmp.Or(r.Waits, j.contacts.names())
+	j.view.State, j.view.Code, j.view.Waits = demes.JoinConnecting, r.Code, cmp.Or(r.Waits, j.withoutOwn(j.contacts).names())
 	if verdict, hoped := map[demes.JoinState]verdict{demes.JoinKnocking: knocking, demes.JoinWaiting: admitted}[demes.JoinState(r.State)]; hoped {
 		j.view.State, j.responses.best = demes.JoinState(r.State), answer{verdict: verdict, waits: r.Waits}
+	}
+	if j.awaitsOwn() {
+		j.view.Waits, j.view.Problem = "", j.ownDeviceProblem()
 	}
 	hasOwnKeys := len(r.Keys) > 0 && r.Device == s.cfg.Profile.Device.String()
 	if hasOwnKeys && !s.cfg.Restored && !s.cfg.Keeper {

@@ -202,10 +202,13 @@ func (j *join) updateProgress(best answer, unreachable bool) {
 	state, problem := j.responses.status(best)
 	waits := j.responses.best.waits
 	if best.verdict == silent && j.responses.best.verdict != admitted {
-		waits = j.currentContacts().names()
+		waits = j.withoutOwn(j.currentContacts()).names()
 	}
 	if unreachable {
 		problem = unansweredProblem(waits)
+	}
+	if j.awaitsOwn() {
+		waits, problem = "", j.ownDeviceProblem()
 	}
 	isUnreachable := j.isMemberUnreachable(best)
 	j.updateView(func(v *demes.JoinView) {
