@@ -48,7 +48,8 @@ type JoinView struct {
 
 	Unreachable bool `json:"unreachable,omitempty" doc:"A member is online, but its network and this one cannot connect. The join goes on."`
 
-	AwaitedDevices []string `json:"awaited_devices,omitempty" doc:"The user's own devices without which the members cannot admit this one. The user starts them, or revokes them if they are lost."`
+	AwaitedDevices []string    `json:"awaited_devices,omitempty" doc:"The user's own devices without which the members cannot admit this one. The user starts them, or revokes them if they are lost."`
+	PrivateWith    *PersonView `json:"private_with,omitempty" doc:"Who has begun this private chat with the user. Show it among the chats."`
 }
 
 // InviteView is an invite that was just made. The link holds a secret.

@@ -20,11 +20,12 @@ import (
 func (cs *chats) Blocked(context.Context) []demes.BlockedView { return cs.consent.Blocked() }
 
 // SetBlocked blocks or unblocks an account, with all its devices.
-func (cs *chats) SetBlocked(ctx context.Context, account demes.AccountID, blocked bool) error {
-	if err := cs.consent.SetBlocked(account, cs.lastNameOf(account.String()), blocked, cs.now()); err != nil {
+func (n *Node) SetBlocked(ctx context.Context, account demes.AccountID, blocked bool) error {
+	if err := n.consent.SetBlocked(account, n.lastNameOf(account.String()), blocked, n.now()); err != nil {
 		return err
 	}
-	cs.refreshAllChats(ctx)
+	n.refreshAllChats(ctx)
+	n.joins.PublishOffers(account)
 	return nil
 }
 

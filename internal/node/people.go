@@ -4,8 +4,10 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
 // forEachMember runs the callback for every member of every chat that this device is in, so a device can be
@@ -51,8 +53,41 @@ func (cs *chats) nameOf(account string) (name string) {
 
 // Message starts a conversation: it creates a chat and invites people whom the user knows from other chats. With
 // an empty title, the chat is named after its members, and an existing untitled chat with the same people is
-// reused.
-func (cs *chats) Message(ctx context.Context, title string, people []demes.AccountID) (demes.ChatView, error) {
+// reused. It fails while this device is still joining a private chat that the only person has offered.
+func (n *Node) Message(ctx context.Context, title string, people []demes.AccountID) (demes.ChatView, error) {
+	if title == "" && len(people) == 1 {
+		if err := n.awaitOfferedChat(ctx, people[0]); err != nil {
+			return demes.ChatView{}, err
+		}
+	}
+	return n.openChatWith(ctx, title, people)
+}
+
+const (
+	// offeredChatTimeout is how long Message waits to be let into a chat whose founder is connected.
+	offeredChatTimeout = 5 * time.Second
+	offeredChatPoll    = 50 * time.Millisecond
+)
+
+// awaitOfferedChat returns a user-facing error if the only private chat with an account is one that this device is
+// still joining. While the account is connected, it first waits for that join.
+func (n *Node) awaitOfferedChat(ctx context.Context, with demes.AccountID) error {
+	n.announcer.acceptMailedOffers(context.WithoutCancel(ctx)) // one may have been read a moment ago
+	ctx, cancel := context.WithTimeout(ctx, offeredChatTimeout)
+	defer cancel()
+	isTheirs := func(j demes.JoinView) bool { return j.PrivateWith.Account == with.String() }
+	for slices.ContainsFunc(n.OfferedChats(), isTheirs) && n.untitledChatWith([]demes.AccountID{with}) == nil {
+		if len(n.onlineDevicesOf(with)) == 0 || !timing.Sleep(ctx, offeredChatPoll) {
+			return demes.Problem(demes.CodeWrongPhase, "This person has already begun a chat with you",
+				"It is in your list of chats. You can write there after they have opened DeMes again.")
+		}
+	}
+	return nil
+}
+
+// openChatWith returns the untitled chat with these people if title is empty and there is one, and otherwise founds a
+// chat and invites them.
+func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.AccountID) (demes.ChatView, error) {
 	if title == "" {
 		if r := cs.untitledChatWith(people); r != nil {
 			return cs.Chat(ctx, r.id)

@@ -131,7 +131,7 @@ func (n *Node) start(stored *resumeState) {
 		n.drive.Start(!n.loadFailed)
 	}
 	n.joins = join.New(join.Config{
-		Profile: n.me, Returns: n.returns, Revoked: n.revocations, Store: n.store, Restored: n.cfg.Restored,
+		Profile: n.me, Returns: n.returns, Revoked: n.revocations, Consent: n.consent, Store: n.store, Restored: n.cfg.Restored,
 		Chats: &joinChats{chats: n.chats}, ChatConfig: n.chatConfig(), Network: n.transport, Mail: n.mail,
 		Publish: n.hub.Publish, Now: n.now, Log: n.log, Keeper: n.keeper, Browser: n.cfg.Browser, Server: n.cfg.Server,
 	}, stored.returning)

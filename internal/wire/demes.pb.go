@@ -14552,6 +14552,7 @@ type Link struct {
 	NotAfterMs    int64                  `protobuf:"varint,5,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
 	Suite         uint32                 `protobuf:"varint,6,opt,name=suite,proto3" json:"suite,omitempty"`                         // of the chat; the joiner's key package must use it
 	ServerTag     string                 `protobuf:"bytes,7,opt,name=server_tag,json=serverTag,proto3" json:"server_tag,omitempty"` // only for a keeper: the chat's name at servers (spec/server.md#paths)
+	Private       bool                   `protobuf:"varint,8,opt,name=private,proto3" json:"private,omitempty"`                     // only in an offer: the chat is private (spec/members.md#offers)
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14633,6 +14634,13 @@ func (x *Link) GetServerTag() string {
 		return x.ServerTag
 	}
 	return ""
+}
+
+func (x *Link) GetPrivate() bool {
+	if x != nil {
+		return x.Private
+	}
+	return false
 }
 
 // DeviceLink is the content of a device link.
@@ -15893,7 +15901,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04held\x18\x02 \x03(\rR\x04held\x12\x12\n" +
 	"\x04size\x18\x03 \x01(\x04R\x04size\x12\x16\n" +
 	"\x06wanted\x18\x04 \x03(\rR\x06wanted\x12\x12\n" +
-	"\x04gone\x18\x05 \x03(\rR\x04gone\"\xd2\x01\n" +
+	"\x04gone\x18\x05 \x03(\rR\x04gone\"\xec\x01\n" +
 	"\x04Link\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\fR\aaccount\x12\x16\n" +
@@ -15903,7 +15911,8 @@ const file_demes_proto_rawDesc = "" +
 	"notAfterMs\x12\x14\n" +
 	"\x05suite\x18\x06 \x01(\rR\x05suite\x12\x1d\n" +
 	"\n" +
-	"server_tag\x18\a \x01(\tR\tserverTag\"\x8f\x01\n" +
+	"server_tag\x18\a \x01(\tR\tserverTag\x12\x18\n" +
+	"\aprivate\x18\b \x01(\bR\aprivate\"\x8f\x01\n" +
 	"\n" +
 	"DeviceLink\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\fR\aaccount\x12\x16\n" +

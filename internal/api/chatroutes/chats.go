@@ -85,11 +85,12 @@ func onChat(act func(*node.Node, context.Context, demes.ChatID) error) func(cont
 type chatsOutput struct {
 	Chats     []demes.ChatView `json:"chats"`
 	Returning []demes.JoinView `json:"returning" doc:"The chats that this new device is still rejoining."`
+	Offered   []demes.JoinView `json:"offered,omitempty" doc:"The private chats that others have begun with the user, and that this device is still joining."`
 }
 
 func listChats(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[chatsOutput], error) {
 	chats, err := n.Chats(ctx)
-	out := chatsOutput{Chats: make([]demes.ChatView, 0, len(chats)), Returning: route.List(n.Returns(ctx))}
+	out := chatsOutput{Chats: make([]demes.ChatView, 0, len(chats)), Returning: route.List(n.Returns(ctx)), Offered: n.OfferedChats()}
 	for _, chat := range chats {
 		out.Chats = append(out.Chats, route.WholeChat(chat))
 	}
@@ -100,7 +101,7 @@ type foundInput struct {
 	Body struct {
 		Title   string   `json:"title,omitempty" doc:"One line, at most 100 characters. With people, it can be empty: then the chat has their names."`
 		Lobby   bool     `json:"lobby,omitempty" doc:"Wait in a lobby until the founder starts the chat. Without it, the founder can write at once."`
-		With    []string `json:"with,omitempty" maxItems:"64" doc:"The accounts of people who share another chat with this user. They join by themselves when they are online."`
+		With    []string `json:"with,omitempty" maxItems:"64" doc:"The accounts of people who share another chat with this user. They join by themselves when they are online. Without a title, one person whose own chat is still in offered gives wrong-phase: wait for that join, or cancel it."`
 		Notes   bool     `json:"notes,omitempty" doc:"Open the user's notes to self, a chat of their own devices alone. It is created if there is none. Not with other fields."`
 		History *bool    `json:"history,omitempty" doc:"The chat's setting: by default, an invite shares all earlier messages (true) or none (false). Without it, an invite shares the imports and what the founder wrote alone. The people in with get everything."`
 	}

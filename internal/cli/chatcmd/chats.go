@@ -84,7 +84,7 @@ func List(p *task.Program) *cobra.Command {
 		}
 		if folder != "" {
 			list.Chats = slices.DeleteFunc(list.Chats, func(chat demes.ChatView) bool { return tokenize.Key(chat.Desk.Folder) != tokenize.Key(folder) })
-			list.Returning = list.Returning[:0]
+			list.Returning, list.Offered = list.Returning[:0], nil
 		}
 		rows := [][]string{{"ID", "TITLE", "UNREAD", "MEMBERS", "STATE"}}
 		for _, chat := range list.Chats {
@@ -92,6 +92,9 @@ func List(p *task.Program) *cobra.Command {
 		}
 		for _, join := range list.Returning {
 			rows = append(rows, []string{wording.Short(join.Chat), join.Title, "-", "-", wording.RejoinState(join)})
+		}
+		for _, join := range list.Offered {
+			rows = append(rows, []string{wording.Short(join.Chat), join.PrivateWith.Name, "-", "2", wording.JoinSummary(join)})
 		}
 		if slices.ContainsFunc(list.Chats, func(chat demes.ChatView) bool { return chat.Desk.Folder != "" }) {
 			rows[0] = append(rows[0], "FOLDER")

@@ -18,7 +18,8 @@ import (
 // ChatList is how the API and --json list chats.
 type ChatList struct {
 	Chats     []demes.ChatView `json:"chats"`
-	Returning []demes.JoinView `json:"returning"` // those that this device is still rejoining
+	Returning []demes.JoinView `json:"returning"`         // those that this device is still rejoining
+	Offered   []demes.JoinView `json:"offered,omitempty"` // private chats that it is still joining
 }
 
 // JoinList is the API's list of the joins that have not ended.

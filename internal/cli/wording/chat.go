@@ -171,6 +171,10 @@ func JoinProgress(join demes.JoinView) string {
 // JoinSummary is JoinProgress for a table.
 func JoinSummary(join demes.JoinView) string {
 	switch {
+	case join.PrivateWith != nil && IsMailed(join):
+		return join.PrivateWith.Name + " has begun a chat with you: it opens after their next visit"
+	case join.PrivateWith != nil && !join.Unreachable:
+		return join.PrivateWith.Name + " has begun a chat with you: connecting"
 	case IsMailed(join), join.State == demes.JoinWaiting && join.Waits == "":
 		return JoinProgress(join)
 	case join.Unreachable && join.Problem != nil:

@@ -1,6 +1,7 @@
 package featuretest
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -46,10 +47,12 @@ func TestTwoWhoWriteToEachOtherAtOnceGoOnInOneChat(t *testing.T) {
 					look(ann)
 					look(bo)
 				} else {
+					w.setDown(true) // so that neither has the other's offer
 					for _, p := range people {
 						w.visit(p, func() { begin(p) }, func() { time.Sleep(longVisit) })
 					}
-					w.visitInTurn(3, ann, bo)
+					w.setDown(false)
+					w.visitInTurn(4, ann, bo)
 					for _, p := range people {
 						w.visit(p, func() { look(p) })
 					}
@@ -60,4 +63,75 @@ func TestTwoWhoWriteToEachOtherAtOnceGoOnInOneChat(t *testing.T) {
 			})
 		})
 	}
+}
+
+// cannotBegin checks why p gets no new private chat with another person.
+func (w *mailWorld) cannotBegin(p, other *nodetest.Person, want string) func() {
+	return func() {
+		w.t.Helper()
+		if _, err := p.Message(ctx, "", []demes.AccountID{other.AccountID}); err == nil || !strings.Contains(err.Error(), want) {
+			w.t.Fatalf("%s begins a chat with %s: %v, want %q", p.Name, other.Name, err, want)
+		}
+	}
+}
+
+// inOfferedWorld runs a test after Ann has written privately to Bo, who has not been online since.
+func inOfferedWorld(t *testing.T, test func(w *mailWorld, ann, bo *nodetest.Person)) {
+	inMailWorld(t, func(w *mailWorld) {
+		people := w.apart("Ann", "Bo")
+		ann, bo := people[0], people[1]
+		w.visit(ann, func() { w.chat = w.privateChat(ann, bo) }, w.says(ann, "Hello"), pause(longVisit))
+		test(w, ann, bo)
+	})
+}
+
+func TestAnOfferedPrivateChatIsNotBegunAgain(t *testing.T) {
+	longtest.OrRace(t)
+	inOfferedWorld(t, func(w *mailWorld, ann, bo *nodetest.Person) {
+		for range 2 { // also after a restart
+			w.visit(bo, w.cannotBegin(bo, ann, "already begun"), w.hasChats(bo, 1), func() {
+				if offered := bo.OfferedChats(); len(offered) != 1 || offered[0].PrivateWith.Name != "Ann" {
+					t.Errorf("Bo is shown %+v, want the chat of Ann", offered)
+				}
+			})
+		}
+		w.visit(ann, pause(longVisit))
+		w.visit(bo, w.sees(bo, "Hello"), func() {
+			if got := w.privateChat(bo, ann); got != w.chat {
+				t.Errorf("Bo would write in %s, and Ann in %s", got.Short(), w.chat.Short())
+			}
+			if bo.View(w.chat).Request == nil {
+				t.Error("the chat is accepted, although Bo has not written")
+			}
+		})
+	})
+}
+
+func TestAnOfferedPrivateChatYieldsToABlockOrACancellation(t *testing.T) {
+	longtest.OrRace(t)
+	inOfferedWorld(t, func(w *mailWorld, ann, bo *nodetest.Person) {
+		w.visit(bo, func() {
+			w.must(bo.SetBlocked(ctx, ann.AccountID, true))
+			if joins := bo.WaitingJoins(ctx); len(joins) > 0 {
+				t.Errorf("Bo is shown the offer of a blocked person: %+v", joins)
+			}
+			w.cannotBegin(bo, ann, "blocked")()
+			w.must(bo.SetBlocked(ctx, ann.AccountID, false))
+			w.must(bo.CancelJoin(ctx, bo.WaitingJoins(ctx)[0].Join))
+			w.privateChat(bo, ann)
+		}, w.hasChats(bo, 2))
+	})
+}
+
+func TestAnOfferedGroupIsNoPrivateChat(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		people := w.apart("Ann", "Bo", "Cy")
+		ann, bo := people[0], people[1]
+		w.visit(ann, func() {
+			_, err := ann.Message(ctx, "", []demes.AccountID{bo.AccountID, people[2].AccountID})
+			w.must(err)
+		}, pause(longVisit))
+		w.visit(bo, func() { w.privateChat(bo, ann) }, w.hasChats(bo, 2))
+	})
 }

@@ -286,7 +286,7 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, one offer, isPriv
 	case err != nil:
 		return true
 	case status == Valid:
-		return one.isInherited() || !o.sendOffer(ctx, account, one)
+		return one.isInherited() || !o.sendOffer(ctx, account, one, isPrivate)
 	case status == Renewable:
 		if err := o.renew(ctx, id, one, lifetime); err != nil {
 			o.cfg.Log.Warn("an offer has no new link yet", "err", err)
@@ -339,11 +339,12 @@ func (o *Offers) renew(ctx context.Context, id demes.ChatID, one offer, lifetime
 
 // sendOffer sends an invitation to an online device of the invitee, unless it was delivered recently. It returns
 // true only if that device refuses it.
-func (o *Offers) sendOffer(ctx context.Context, to demes.AccountID, one offer) bool {
+func (o *Offers) sendOffer(ctx context.Context, to demes.AccountID, one offer, isPrivate bool) bool {
 	if !o.sent.IsDue(one.Link, o.cfg.Now().Mono, offerRetryInterval, o.cfg.Sleeps(to)) {
 		return false
 	}
 	link, _ := wire.GetLink(one.Link) // status has validated it
+	link.Private = isPrivate
 	answer := o.cfg.Chats.Offer(ctx, to, wire.Marshal(&wire.JoinAsk{Offer: link}))
 	if answer == nil { // the next Send retries
 		o.mail(ctx, to, one, link)

@@ -15,7 +15,7 @@ import (
 
 // WaitingJoins returns the status of the pending attempts to join chats, oldest first. Attempts to rejoin the
 // account's existing chats are excluded.
-func (s *Joins) WaitingJoins(context.Context) []demes.JoinView { return views(s.waiting()) }
+func (s *Joins) WaitingJoins(context.Context) []demes.JoinView { return views(s.shown()) }
 
 // FailedJoins returns the user's attempts to join chats that have failed or been refused, oldest first. The user
 // may have missed the failure when it happened. Only those whose link names relays outlast a restart.
@@ -52,6 +52,9 @@ func (s *Joins) CancelJoin(_ context.Context, id string) error {
 		return demes.Problem(demes.CodeWrongPhase, "You have joined this chat already", "Leave the chat if you do not want to be in it.")
 	}
 	s.withdraw(j)
+	for _, earlier := range s.list(j.isSamePrivateOffer) {
+		s.withdraw(earlier)
+	}
 	return nil
 }
 
