@@ -23,8 +23,20 @@ func CheckText(text string) error {
 
 // AdminsOnly returns the error for an operation that only the founder and admins may perform.
 func AdminsOnly() error {
-	return demes.Problem(demes.CodeNotAllowed, "Only the founder and admins may do this", "Ask one of them. The member list shows who they are.")
+	return NeedsRole(demes.RoleAdmin, demes.Problem(demes.CodeNotAllowed, "Only the founder and admins may do this", "Ask one of them. The member list shows who they are."))
 }
+
+// RoleError is a refusal that sends the user to the holders of a role. The node replaces that advice if they are gone.
+type RoleError struct {
+	Role    demes.Role // the lowest that suffices
+	Problem *demes.Error
+}
+
+// NeedsRole returns a RoleError.
+func NeedsRole(role demes.Role, problem *demes.Error) error { return &RoleError{role, problem} }
+
+func (e *RoleError) Error() string { return e.Problem.Error() }
+func (e *RoleError) Unwrap() error { return e.Problem }
 
 // StateMissing returns the error for using a poll or a mini app whose earlier actions this device lacks.
 func StateMissing() *demes.Error {

@@ -83,7 +83,7 @@ func withRunner[T any](cs *chats, id demes.ChatID, use func(*runner) (T, error))
 			return got, err
 		}
 		if got, err = use(r); !errors.Is(err, errRunnerExited) {
-			return got, err
+			return got, r.adviseOnRole(err)
 		}
 		ended = r
 	}

@@ -350,5 +350,13 @@ func (cs *chats) SetSettings(ctx context.Context, id demes.ChatID, change demes.
 
 // SetRole sets an account's role in a chat, which determines what its devices may do.
 func (cs *chats) SetRole(ctx context.Context, id demes.ChatID, account demes.AccountID, role demes.Role) error {
-	return cs.mutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().SetRole(account, role) })
+	err := cs.mutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Outbox().SetRole(account, role) })
+	if err != nil {
+		return err
+	}
+	// The change may take days to settle, and answers the question about a second admin already.
+	if _, err := cs.SetDesk(ctx, id, demes.DeskChange{AdminAsked: new(true)}); err != nil {
+		cs.log.Warn("the question about a second admin stays open", "chat", id.Short(), "err", err)
+	}
+	return nil
 }

@@ -206,6 +206,7 @@ type deskInput struct {
 		MarkedUnread *bool              `json:"marked_unread,omitempty" doc:"Whether the chat is marked as unread. Read receipts stay. The mark ends when the read position moves on."`
 		Folder       *string            `json:"folder,omitempty" doc:"The name of its folder: one line of up to 40 characters. Empty takes it out."`
 		PastName     *string            `json:"past_name,omitempty" maxLength:"100" doc:"A name in the imported messages, exactly as they have it. They are then shown as the user's own, on the user's devices. Empty: as their importers say."`
+		AdminAsked   *bool              `json:"admin_asked,omitempty" doc:"Whether the user has answered the question about a second admin. It ends suggests_admin on all their devices."`
 	}
 }
 
@@ -223,7 +224,7 @@ func setPrefs(ctx context.Context, n *node.Node, in *deskInput) (*route.Answer[d
 	}
 	return route.Answered(n.SetDesk(ctx, in.ChatID(), demes.DeskChange{
 		Draft: b.Draft, Notify: b.Notify, MutedUntil: b.MutedUntil.orNil(), Pinned: b.Pinned, Archived: b.Archived, MarkedUnread: b.MarkedUnread, Folder: b.Folder,
-		PastName: b.PastName,
+		PastName: b.PastName, AdminAsked: b.AdminAsked,
 	}))
 }
 

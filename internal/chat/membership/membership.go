@@ -20,6 +20,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -120,9 +121,9 @@ func (m *Membership) Remove(device demes.DeviceID) error {
 	case target.Account != me.Account && target.Role == demes.RoleFounder:
 		return demes.Problem(demes.CodeNotAllowed, "Nobody can remove the founder", "You can leave the chat yourself.")
 	case !ledger.MayRemove(me, target) && target.Role == demes.RoleAdmin:
-		return demes.Problem(demes.CodeNotAllowed, "Only the founder can remove an admin", "Ask the founder.")
+		return feature.NeedsRole(demes.RoleFounder, demes.Problem(demes.CodeNotAllowed, "Only the founder can remove an admin", "Ask the founder."))
 	case !ledger.MayRemove(me, target):
-		return demes.Problem(demes.CodeNotAllowed, "You may not remove this member", "Ask the founder or an admin.")
+		return feature.NeedsRole(demes.RoleAdmin, demes.Problem(demes.CodeNotAllowed, "You may not remove this member", "Ask the founder or an admin."))
 	}
 	if err := m.outbox.CheckWritable(); err != nil {
 		return err

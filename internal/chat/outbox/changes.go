@@ -67,7 +67,7 @@ func (o *Outbox) SetRole(account demes.AccountID, role demes.Role) error {
 	case role != demes.RoleAdmin && role != demes.RoleMember:
 		return demes.Problem(demes.CodeBadInput, "There is no such role", `Choose "admin" or "member".`)
 	case me == nil || me.Role != demes.RoleFounder:
-		return demes.Problem(demes.CodeNotAllowed, "Only the founder can change roles", "Ask "+o.roster.Name(o.facts.State().Founder)+".")
+		return feature.NeedsRole(demes.RoleFounder, demes.Problem(demes.CodeNotAllowed, "Only the founder can change roles", "Ask "+o.roster.Name(o.facts.State().Founder)+"."))
 	case account == me.Account:
 		return demes.Problem(demes.CodeBadInput, "The founder's own role cannot change", "Choose another member.")
 	case o.facts.State().DevicesOf(account) == 0:

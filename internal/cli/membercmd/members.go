@@ -50,6 +50,9 @@ a server is named, with what it can learn.`,
 		if text := wording.NoHost(t.Chat); text != "" && !t.JSON {
 			t.Say(text)
 		}
+		if t.Chat.SuggestsAdmin && !t.JSON {
+			t.Say(wording.AdminQuestion(t.Chat))
+		}
 		t.WarnOfUnreachable(ctx)
 		t.WarnOfPendingChanges()
 		return nil
@@ -223,25 +226,45 @@ func decideCommand(p *task.Program, admit bool, use, short, long string) *cobra.
 
 // Role makes "demes member role".
 func Role(p *task.Program) *cobra.Command {
-	return p.ChatCommand(&cobra.Command{
+	var onlyMe bool
+	command := p.ChatCommand(&cobra.Command{
 		Use:   "role NAME admin|member",
 		Short: "Make a member an admin, or an admin a member",
 		Long: `Make a member an admin, or an admin a member. Only the founder can do that.
 Admins change the title and the settings, delete anyone's messages and remove
-members.`,
+members.
+
+A group whose only admin is gone cannot get another, so demes status asks you to
+name a second. To decline: demes member role --only-me`,
 		Args: func(cmd *cobra.Command, args []string) error {
+			if onlyMe && len(args) > 0 {
+				return console.Usagef("--only-me takes no name or role; see: %s --help", cmd.CommandPath())
+			}
+			if onlyMe {
+				return nil
+			}
 			if len(args) == 2 && args[1] != string(demes.RoleAdmin) && args[1] != string(demes.RoleMember) {
 				return console.Usagef("a role is admin or member, not %q; see: %s --help", console.Plain(args[1]), cmd.CommandPath())
 			}
 			return cmdline.Needs("a name", "a role")(cmd, args)
 		},
 	}, func(ctx context.Context, t *task.Task) error {
+		if onlyMe {
+			desk := demes.DeskView{}
+			if err := t.Node.Call(ctx, "PATCH", t.InChat("desk"), demes.DeskChange{AdminAsked: new(true)}, &desk); err != nil {
+				return err
+			}
+			t.PrintResult(desk, "You will not be asked again in this chat.\n")
+			return nil
+		}
 		who, err := choose.Person(t.Chat, t.Args[0])
 		if err != nil {
 			return err
 		}
 		return t.CallInOrder(ctx, "PUT", t.InChat("members", who.Account, "role"), map[string]string{"role": t.Args[1]})
 	})
+	command.Flags().BoolVar(&onlyMe, "only-me", false, "change no role, and stop asking for a second admin")
+	return command
 }
 
 // Remove makes "demes member remove".

@@ -66,6 +66,11 @@ func Status(p *task.Program) *cobra.Command {
 		for _, join := range waiting.Joins {
 			t.Printf("\nJoining a chat: %s (see demes chat joins)\n", console.Plain(wording.JoinSummary(join)))
 		}
+		for _, chat := range list.Chats {
+			if chat.SuggestsAdmin {
+				t.Printf("\n%s\n", wording.AdminQuestion(chat))
+			}
+		}
 		for _, c := range problems {
 			t.Printf("\n! %s.\n  %s\n", console.Plain(c.Detail), console.Plain(c.Advice))
 		}

@@ -48,6 +48,14 @@ func StateOf(chat demes.ChatView) string {
 	return state + consentState(chat) + preferencesState(chat.Desk)
 }
 
+// AdminQuestion asks a group's only admin to name a second.
+func AdminQuestion(chat demes.ChatView) string {
+	role := commandFor(chat, "member role")
+	return "You are the only admin of " + console.InQuotes(chat.Title) + ". Without you, nobody could remove a member.\n" +
+		"  To name a second: " + role + " NAME admin\n" +
+		"  To decline:       " + role + " --only-me"
+}
+
 // consentState continues a chat's state with what the user has not agreed to.
 func consentState(chat demes.ChatView) string {
 	switch {

@@ -40,6 +40,7 @@ type Preferences struct {
 	Folder       string            `json:"folder,omitempty"`
 	Later        map[string]Later  `json:"later,omitempty"` // by id
 	PastName     string            `json:"past_name,omitempty"`
+	AdminAsked   bool              `json:"admin_asked,omitempty"`
 }
 
 // stamps hold the time of the last change of each field.
@@ -51,7 +52,8 @@ type stamps struct {
 	Unread Stamp `json:"unread,omitempty"`
 	Folder Stamp `json:"folder,omitempty"`
 
-	PastName Stamp `json:"past_name,omitempty"`
+	PastName   Stamp `json:"past_name,omitempty"`
+	AdminAsked Stamp `json:"admin_asked,omitempty"`
 }
 
 // Star is the latest starring or unstarring of a message.
@@ -91,6 +93,7 @@ func (d Preferences) With(change demes.DeskChange, now Stamp) Preferences {
 	put(&d.MarkedUnread, change.MarkedUnread, &d.At.Unread, now)
 	put(&d.Folder, change.Folder, &d.At.Folder, now)
 	put(&d.PastName, change.PastName, &d.At.PastName, now)
+	put(&d.AdminAsked, change.AdminAsked, &d.At.AdminAsked, now)
 	if change.MutedUntil != nil {
 		put(&d.MutedUntil, new(change.MutedUntil.UTC()), &d.At.Muted, now)
 	}
@@ -141,6 +144,9 @@ func (d Preferences) Merged(other Preferences) Preferences {
 	}
 	if other.At.PastName > d.At.PastName {
 		d.PastName, d.At.PastName = other.PastName, other.At.PastName
+	}
+	if other.At.AdminAsked > d.At.AdminAsked {
+		d.AdminAsked, d.At.AdminAsked = other.AdminAsked, other.At.AdminAsked
 	}
 	return d.WithStars(other.Stars).WithLater(other.Later)
 }
@@ -213,6 +219,9 @@ func (d Preferences) Version() Version {
 	if d.At.PastName != 0 {
 		all = append(all, d.At.PastName)
 	}
+	if d.At.AdminAsked != 0 {
+		all = append(all, d.At.AdminAsked)
+	}
 	var raw []byte
 	for _, at := range all {
 		raw = binary.BigEndian.AppendUint64(raw, uint64(at))
@@ -233,7 +242,7 @@ func Read(raw []byte) (d Preferences, err error) {
 		return d, errors.New("a name or a scheduled message is beyond the limits")
 	case !slices.Contains(levels, d.Notify) || d.Pinned && d.Archived:
 		return d, errors.New("an unknown level or place")
-	case max(d.At.Draft, d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread, d.At.Folder, d.At.PastName) > maxStamp:
+	case max(d.At.Draft, d.At.Notify, d.At.Muted, d.At.Place, d.At.Unread, d.At.Folder, d.At.PastName, d.At.AdminAsked) > maxStamp:
 		return d, errors.New("a stamp is out of range")
 	}
 	for text, s := range d.Stars {

@@ -43,6 +43,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	} else if changed {
 		f.send(c, demes.LiveEvent{Type: eventPrefs, Detail: v.Desk})
 	}
+	v.SuggestsAdmin = v.Problem == nil && f.suggestsAdmin(c)
 	f.shown.stale = true
 	f.SetLast(v)
 	f.built(c)

@@ -202,6 +202,9 @@ func (f *Feed) replacePrefs(c *chat.Chat, next preferences.Preferences) error {
 		}
 	}
 	f.Build(c)
+	if next.AdminAsked != before.AdminAsked { // it shows in the chat, not in its desk
+		f.ShowMembers(c)
+	}
 	return nil
 }
 
