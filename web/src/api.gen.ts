@@ -2422,7 +2422,7 @@ export interface components {
             id: string;
             invited?: components["schemas"]["Person"][];
             invited_by_mail?: boolean;
-            /** @description People whom a member has let in. That takes effect with those in waiting_for. */
+            /** @description People whom a member has let in, and members who come with a new device. That takes effect with those in waiting_for. */
             joining?: components["schemas"]["Person"][];
             keys: components["schemas"]["Keys"];
             knocks?: components["schemas"]["Knock"][];
@@ -2472,6 +2472,8 @@ export interface components {
             server_offer?: components["schemas"]["Server"];
             settings: components["schemas"]["Settings"];
             succession: components["schemas"]["Rank"][];
+            /** @description The user is the only admin of this group. Ask them to name a second, until they do or set admin_asked in the desk. */
+            suggests_admin?: boolean;
             suite: string;
             /** Format: int64 */
             term: number;
@@ -2511,6 +2513,8 @@ export interface components {
         };
         ChatsOutput: {
             chats: components["schemas"]["Chat"][];
+            /** @description The private chats that others have begun with the user, and that this device is still joining. */
+            offered?: components["schemas"]["Join"][];
             /** @description The chats that this new device is still rejoining. */
             returning: components["schemas"]["Join"][];
         };
@@ -2615,6 +2619,8 @@ export interface components {
             type: "desk";
         };
         DeskInputBody: {
+            /** @description Whether the user has answered the question about a second admin. It ends suggests_admin on all their devices. */
+            admin_asked?: boolean;
             /** @description Whether the chat is in the archive. Its next notification moves it back to the list. */
             archived?: boolean;
             /** @description The text that is typed but not sent. Empty removes the draft. */
@@ -2808,7 +2814,7 @@ export interface components {
             notes?: boolean;
             /** @description One line, at most 100 characters. With people, it can be empty: then the chat has their names. */
             title?: string;
-            /** @description The accounts of people who share another chat with this user. They join by themselves when they are online. */
+            /** @description The accounts of people who share another chat with this user. They join by themselves when they are online. Without a title, one person whose own chat is still in offered gives wrong-phase: wait for that join, or cancel it. */
             with?: string[];
         };
         Frame: {
@@ -3107,6 +3113,8 @@ export interface components {
             invites: components["schemas"]["OpenInvite"][];
         };
         Join: {
+            /** @description The user's own devices without which the members cannot admit this one. The user starts them, or revokes them if they are lost. */
+            awaited_devices?: string[];
             chat?: string;
             code?: string;
             /**
@@ -3123,6 +3131,8 @@ export interface components {
             mailed?: boolean;
             /** @description The link names the chat's own server, which needs no consent to public relays. */
             own_mailbox?: boolean;
+            /** @description Who has begun this private chat with the user. Show it among the chats. */
+            private_with?: components["schemas"]["Person"];
             problem?: components["schemas"]["ProblemNote"];
             /** @enum {string} */
             state: "connecting" | "knocking" | "waiting" | "joined" | "refused" | "failed";

@@ -2,6 +2,7 @@ package task
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -75,6 +76,18 @@ func (t *Task) FindChat(ctx context.Context, all []demes.ChatView, word string) 
 		t.Warn(fmt.Sprintf("This is for %s, not the request %s", console.InQuotes(chat.Title), titles(asGood)), "To choose a request, use its id.")
 	}
 	return chat, nil
+}
+
+// explainOffered replaces the error about an unknown chat if the word means one that is offered.
+func explainOffered(err error, offered []demes.JoinView, word string) error {
+	var chats []demes.ChatView
+	for _, join := range offered {
+		chats = append(chats, demes.ChatView{ID: join.Chat, Title: join.PrivateWith.Name, Phase: demes.PhaseLive})
+	}
+	if !errors.Is(err, &demes.Error{Code: demes.CodeUnknownChat}) || len(chatsMeant(chats, word)) == 0 {
+		return err
+	}
+	return demes.Problem(demes.CodeWrongPhase, "This chat is not open yet", "It opens after the other person's next visit. To see how far it is: demes chat joins")
 }
 
 // displaced returns the other chats that fit a word, and that the user had before somebody else retitled the chosen one.

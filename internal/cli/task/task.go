@@ -106,7 +106,7 @@ func (p *Program) GuessingChatCommand(command *cobra.Command, guess func(context
 			named = guess(ctx, t)
 		}
 		if t.Chat, err = t.FindChat(ctx, chats, named); err != nil {
-			return err
+			return explainOffered(err, list.Offered, named)
 		}
 		return run(ctx, t)
 	})

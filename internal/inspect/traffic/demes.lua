@@ -1046,6 +1046,8 @@ schema = {
     [11] = { name = "card", form = "message", encoding = 2, inner = "card" },
     [12] = { name = "out", form = "bool", encoding = 0 },
     [13] = { name = "cert", form = "message", encoding = 2, inner = "device_cert" },
+    [14] = { name = "own_voters", form = "message", encoding = 2, repeated = true, inner = "device_cert" },
+    [15] = { name = "needs_own", form = "bool", encoding = 0 },
   },
   ["join_ask"] = {
     [1] = { name = "request", form = "message", encoding = 2, inner = "join_request" },
@@ -1136,6 +1138,7 @@ schema = {
     [5] = { name = "not_after_ms", form = "int", encoding = 0 },
     [6] = { name = "suite", form = "uint", encoding = 0 },
     [7] = { name = "server_tag", form = "size", encoding = 2 },
+    [8] = { name = "private", form = "bool", encoding = 0 },
   },
   ["list_changes"] = {
     [1] = { name = "rows", form = "message", encoding = 2, repeated = true, inner = "list_row" },

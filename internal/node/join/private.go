@@ -16,6 +16,8 @@ func (j *join) inviter() demes.AccountID { return demes.AccountID(wire.HashOf(j.
 
 func (j *join) isPrivateOffer() bool { return j.offered && j.link.GetPrivate() }
 
+func (j *join) isBlockedOffer() bool { return j.offered && j.joins.cfg.Consent.IsBlocked(j.inviter()) }
+
 // privatePartner returns who has offered this private chat, or nil for any other join. It prefers the name that the
 // user knows to the link's.
 func (j *join) privatePartner() *demes.PersonView {
@@ -38,9 +40,8 @@ func (j *join) isSamePrivateOffer(other *join) bool {
 // whose maker is revoked, and all but the newest of one private chat.
 func (s *Joins) shown() (out []*join) {
 	for _, j := range s.waiting() {
-		isBlocked := j.offered && s.cfg.Consent.IsBlocked(j.inviter())
 		isVoid := j.isPrivateOffer() && s.cfg.Revoked.Has(j.inviter(), wire.Device(j.link.GetContacts()[0].GetDevice()))
-		if !isBlocked && !isVoid {
+		if !j.isBlockedOffer() && !isVoid {
 			out = append(slices.DeleteFunc(out, j.isSamePrivateOffer), j)
 		}
 	}

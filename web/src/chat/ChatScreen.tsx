@@ -29,6 +29,7 @@ import { whyOver } from './over'
 import { useComposerTarget } from './useComposerTarget'
 
 const KeeperHint = soon(async () => (await import('../keeper/KeeperHint')).KeeperHint)
+const AdminHint = later(async () => (await import('../members/AdminHint')).AdminHint)
 const WakingHint = soon(async () => (await import('../notifications/NotifyHint')).WakingHint)
 const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine)
 const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
@@ -106,7 +107,9 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.notes !== true && chat.server_offer === undefined && (
           <UnreachableLine chat={chat} names={names}>
-            <MailboxHint room={room}><KeeperHint room={room} names={names} me={me} /></MailboxHint>
+            <MailboxHint room={room}>
+              {chat.suggests_admin === true ? <AdminHint chat={chat} names={names} /> : <KeeperHint room={room} names={names} me={me} />}
+            </MailboxHint>
           </UnreachableLine>
         )}
         {hidesList && <WakingHint />}

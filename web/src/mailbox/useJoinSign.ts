@@ -9,5 +9,5 @@ export const ANSWER_MS = 10_000
 export function useJoinSign(join: Join): { mailed: string | null; isEarly: boolean } {
   const mailed = mailedJoinSign(join)
   const isOverdue = useLasting(mailed !== null, ANSWER_MS)
-  return { mailed, isEarly: mailed !== null && !isOverdue }
+  return { mailed, isEarly: mailed !== null && !isOverdue && join.awaited_devices === undefined }
 }

@@ -1,11 +1,12 @@
 import { useMemo, useState } from 'react'
 import { FolderRow } from '../folders/FolderRow'
 import { chosenFolder, inFolder, shownFolder } from '../folders/folders'
+import { openedOffer } from '../state/offered'
 import { looksUnread, sortedRooms, unarchivedRooms } from '../state/state'
 import { formatNumber } from '../text/time'
 import { Button, IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
-import { soon } from '../ui/later'
+import { later, soon } from '../ui/later'
 import { Logo } from '../ui/Logo'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
@@ -17,6 +18,8 @@ import type { DialogName } from './useShortcuts'
 
 const Returning = soon(async () => (await import('../welcome/Returning')).Returning)
 const ListStaleness = soon(async () => (await import('../mailbox/Staleness')).ListStaleness)
+const OfferedChats = later(async () => (await import('./OfferedChats')).OfferedChats)
+const OpenedOffer = later(async () => (await import('./OfferedChats')).OpenedOffer)
 const WaitingJoins = soon(async () => (await import('../welcome/WaitingJoins')).WaitingJoins)
 
 export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (dialog: DialogName) => void }) {
@@ -24,6 +27,7 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
   const selected = useStore((state) => state.selected)
   const isRejoining = useStore((state) => state.returning.length > 0)
   const hasJoins = useStore((state) => state.joins.length > 0)
+  const offer = openedOffer.useValue()
   const mayBeStale = isWebapp() || Object.values(rooms).some(({ chat }) => chat.mail !== undefined)
   const [showArchived, setShowArchived] = useState(false)
   const chosen = chosenFolder.useValue()
@@ -41,6 +45,7 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
       <ListSearch focusCount={focusCount}>
         <FolderRow shown={folder} />
         <ul className="list-chats">
+          {hasJoins && <OfferedChats />}
           {shown.map((room) => <ChatListItem key={room.chat.id} room={room} selected={room.chat.id === selected} />)}
           {archived.length > 0 && (
             <li>
@@ -54,6 +59,7 @@ export function ChatList({ focusCount, onOpen }: { focusCount: number; onOpen: (
       </ListSearch>
       {isRejoining && <Returning />}
       {hasJoins && <WaitingJoins />}
+      {offer !== null && <OpenedOffer key={offer} chat={offer} />}
       <UserMenu onOpen={onOpen} />
     </nav>
   )

@@ -119,10 +119,12 @@ export function isChanging({ members_changing: changing, joining = [] }: Chat): 
 /** Names who is joining, and who is being removed. */
 function aboutPeople(chat: Chat, names: ReadonlyMap<string, string>): string[] {
   const own = accountOf(chat, chat.me)
-  const joining = (chat.joining ?? []).map((person) => displayName(names, person))
+  const returning = (chat.joining ?? []).filter(({ account }) => chat.members.some((member) => member.account === account))
+  const joining = (chat.joining ?? []).filter((person) => !returning.includes(person)).map((person) => displayName(names, person))
   const removing = (chat.removing ?? []).filter(({ account }) => account !== own).map((person) => displayName(names, person))
   return [
     ...(joining.length > 0 ? [t('{who} are joining.', { n: joining.length, who: formatList(joining) })] : []),
+    ...returning.map((person) => t('{name} is joining with a new device.', { name: displayName(names, person) })),
     ...(removing.length > 0 ? [t('{who} are being removed.', { n: removing.length, who: formatList(removing) })] : []),
     ...(isBeingRemoved(chat) ? [t('You are being removed from this chat.')] : []),
   ]

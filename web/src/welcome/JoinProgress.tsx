@@ -8,8 +8,11 @@ import { harmlessLine } from '../text/harmless'
 import { useCan, useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { later } from '../ui/later'
 import { fromNode, namesFromNode } from '../words/fromNode'
 import { t, type Text } from '../words/words'
+
+const LostDevices = later(async () => (await import('./LostDevices')).LostDevices)
 
 const STEPS = ['connecting', 'knocking', 'waiting', 'joined'] as const
 
@@ -84,6 +87,7 @@ export function JoinProgress({ join }: { join: Join }) {
       )}
       {asks && <Question takesFocus onAnswer={() => leaveButton.current?.focus()} />}
       {join.state === 'knocking' && join.code !== undefined && join.code !== '' && <Code code={join.code} />}
+      {join.awaited_devices !== undefined && <LostDevices awaited={join.awaited_devices} />}
       <Addresses join={join} />
       <div className="join-buttons">
         <Button ref={leaveButton} onClick={leave}>{over ? t('Back') : t('Continue in the background')}</Button>

@@ -6,6 +6,7 @@ import { Button } from '../ui/Button'
 import { fromNode, namesFromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { useSession, useStore } from '../state/context'
+import { LostDevices } from './LostDevices'
 
 function ReturningChat({ join }: { join: Join }) {
   const session = useSession()
@@ -17,6 +18,7 @@ function ReturningChat({ join }: { join: Join }) {
         {problem !== undefined && `${fromNode(problem.title)}. ${fromNode(problem.detail)}`}
         {problem === undefined && (names ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(names)) }) : t('Rejoining…'))}
       </span>
+      {join.awaited_devices !== undefined && <LostDevices awaited={join.awaited_devices} />}
       {problem !== undefined && chat !== undefined && (
         <Button look="quiet" onClick={() => void session.forgetReturning(chat)}>{t('Remove from the list')}</Button>
       )}

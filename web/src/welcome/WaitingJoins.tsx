@@ -3,14 +3,16 @@ import { Question, useUnasked } from '../mailbox/Question'
 import { useJoinSign } from '../mailbox/useJoinSign'
 import { cancelJoin, hasFailed } from '../state/joining'
 import { needsConsent } from '../state/mailbox'
+import { isOffered } from '../state/offered'
 import { harmlessLine, harmlessName } from '../text/harmless'
 import { formatDate } from '../text/time'
 import { Button } from '../ui/Button'
 import { fromNode, namesFromNode } from '../words/fromNode'
 import { t, tRich } from '../words/words'
 import { useSession, useStore } from '../state/context'
+import { LostDevices } from './LostDevices'
 
-function progressOf({ state, code, problem, unreachable, waits_for: names }: Join): string {
+export function progressOf({ state, code, problem, unreachable, waits_for: names }: Join): string {
   if (state === 'knocking') return `${t('Waiting for a member to let you in.')} ${code ? t('code {code}', { code }) : ''}`
   const isOnlyAbsent = unreachable !== true && (problem === undefined || problem.code === 'unreachable')
   if (names && isOnlyAbsent) return t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(names)) })
@@ -41,6 +43,7 @@ function WaitingJoin({ join }: { join: Join }) {
     <li className="returning">
       <Title join={join} />
       <span className="hint" role="status">{isEarly ? t('Waiting for a member to let you in.') : mailed ?? progressOf(join)}</span>
+      {join.awaited_devices !== undefined && <LostDevices awaited={join.awaited_devices} />}
       {until !== undefined && mailed === null && <span className="hint">{t('DeMes keeps trying until {date}.', { date: formatDate(until) })}</span>}
       <Button look="quiet" onClick={() => cancelJoin(session, join.join)}>{t('Cancel')}</Button>
     </li>
@@ -51,7 +54,7 @@ function WaitingJoin({ join }: { join: Join }) {
 export function WaitingJoins({ beside }: { beside?: string }) {
   const joins = useStore((state) => state.joins).filter(({ join }) => join !== beside)
   const failed = joins.filter(hasFailed)
-  const waiting = joins.filter((join) => !hasFailed(join))
+  const waiting = joins.filter((join) => !hasFailed(join) && !isOffered(join))
   const unasked = useUnasked()
   const followed = useStore((state) => needsConsent(state.join)) // its progress asks already
   return (
