@@ -1,6 +1,8 @@
 package featuretest
 
 import (
+	"context"
+	"crypto/ed25519"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +13,9 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 func TestAGuestIsInAfterTheInvitersNextVisitWithTheHistory(t *testing.T) {
@@ -318,5 +322,40 @@ func TestAGuestReadsAtOnceWhatWasWrittenWhileItWaited(t *testing.T) {
 		w.visit(bo, w.says(bo, "Between"))
 		w.visit(ann)
 		w.visit(cy, w.sees(cy, "Between"))
+	})
+}
+
+// slowJoins is a transport whose join requests time out, as those to an offline address do.
+type slowJoins struct{ node.Transport }
+
+func (slowJoins) Join(ctx context.Context, _ wire.Target, _ []byte) ([]byte, demes.DeviceID, error) {
+	<-ctx.Done()
+	return nil, demes.DeviceID{}, ctx.Err()
+}
+
+func withSlowJoins(c *node.Config) {
+	open := c.OpenTransport
+	c.OpenTransport = func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
+		transport, err := open(key, handler)
+		return slowJoins{transport}, err
+	}
+}
+
+func TestAGuestWhoQuitsAtOnceRemembersThatTheRequestWasInTime(t *testing.T) {
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.founder("Ann"), w.Add("Bo", w.withRelays, withSlowJoins)
+		w.agree(bo, true)
+		var link string
+		w.visit(ann, func() { link = w.invite(ann, 1) })
+		w.join(bo, link)
+		w.Until("the request is posted", func() bool { return bo.WaitingJoins(ctx)[0].Mailed })
+		time.Sleep(time.Millisecond)
+		bo.Stop()
+		time.Sleep(10 * day)
+		w.visit(bo, pause(3*time.Minute), func() {
+			if failed := bo.FailedJoins(ctx); len(failed) > 0 {
+				t.Errorf("Bo has given up: %+v", failed[0].Problem)
+			}
+		})
 	})
 }

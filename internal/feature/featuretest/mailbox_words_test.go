@@ -68,8 +68,9 @@ func (w *mailWorld) isFounder(p *nodetest.Person) func() {
 
 func TestAFounderReturnsWithHerWordsByMail(t *testing.T) {
 	longtest.OrRace(t)
-	for name, tc := range map[string]struct{ isGroup, isLost bool }{
-		"two": {false, true}, "group": {true, true}, "only switched off": {false, false},
+	for name, tc := range map[string]struct{ isGroup, isLost, isLate bool }{
+		"two": {isLost: true}, "group": {isGroup: true, isLost: true}, "only switched off": {},
+		"after the link has expired": {isLost: true, isLate: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inMailWorld(t, func(w *mailWorld) {
@@ -87,7 +88,10 @@ func TestAFounderReturnsWithHerWordsByMail(t *testing.T) {
 				w.visit(phone, func() { w.join(phone, link) }, pause(5*time.Second), w.joinSays(phone, "your other device"))
 				w.visit(bo, pause(time.Minute), w.seesWaiting(bo, ann))
 				w.visit(reader, w.seesWaiting(reader, ann))
-				w.visit(phone, w.joinSays(phone, "If it is lost, revoke it"))
+				if tc.isLate {
+					time.Sleep(10 * day)
+				}
+				w.visit(phone, pause(2*time.Minute), w.joinSays(phone, "If it is lost, revoke it"))
 				if tc.isLost {
 					w.visit(phone, func() { w.must(phone.RevokeDevice(ctx, ann.DeviceID)) }, pause(5*time.Second), w.joinSays(phone, "when a member next opens"))
 					w.visit(bo, pause(time.Minute))

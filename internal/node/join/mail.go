@@ -103,11 +103,11 @@ func (j *join) refuse(said answer) {
 func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
 	j.setVoters(waiting.GetContacts())
 	if waiting != nil && j.recordOwnVoters(waiting) {
-		j.retryNow() // the next round persists them
+		j.retryNow() // the join's goroutine persists them
 	}
 	isInTime := j.link != nil && j.joins.cfg.Now().Wall <= j.until
 	if posted && isInTime && j.mailedInTime.CompareAndSwap(false, true) {
-		j.retryNow() // the next round persists it
+		j.retryNow() // the join's goroutine persists it
 	}
 	j.updateView(func(v *demes.JoinView) {
 		v.Mailed = posted
@@ -140,6 +140,7 @@ func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 	case j.offered: // the user has never seen a link
 	case j.joins.cfg.Now().Wall > j.until+wire.InviteBoxMs: // no member reads the box any more
 		return &demes.ProblemView{Code: demes.CodeInviteExpired, Title: expiredTitle, Detail: expiredDetail}
+	case j.own.Load().GetNeedsOwn(): // a member has seen the request in time
 	case j.joins.cfg.Now().Wall > j.until:
 		detail = "The link has expired. If a member has seen your request before that, you will join when a member next opens DeMes."
 	default:

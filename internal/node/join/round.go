@@ -57,6 +57,7 @@ func (j *join) round(ctx context.Context, wake <-chan struct{}) (best answer) {
 			if j.ended() || j.finishIfMember(ctx) {
 				return answer{verdict: welcomed}
 			}
+			j.saveOrLog() // the user may quit as soon as the request is in the mailbox
 			j.targets = slices.Insert(j.targets, next, j.newTargets()...)
 			pause.Reset(0)
 		case r := <-replies:
