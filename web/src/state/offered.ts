@@ -12,8 +12,10 @@ export const isOffered = (join: Join): join is Offered => join.private_with !== 
 /** The id of the offered chat that the user has opened. */
 export const openedOffer = shared<string | null>(null)
 
-/** Returns the chat that a person has offered, unless the user has a private chat with them already. */
-export function offerFrom({ joins, rooms }: State, account: string | undefined): Offered | undefined {
-  if (Object.values(rooms).some(({ chat }) => chat.phase === 'live' && partnerOf(chat)?.account === account)) return undefined
-  return joins.filter(isOffered).find((join) => join.private_with.account === account)
+/** Opens the chat that a person has offered, unless the user has a private chat with them already. Returns whether it did. */
+export function openOfferFrom({ joins, rooms }: State, account: string | undefined): boolean {
+  if (Object.values(rooms).some(({ chat }) => chat.phase === 'live' && partnerOf(chat)?.account === account)) return false
+  const offered = joins.filter(isOffered).find((join) => join.private_with.account === account)
+  if (offered !== undefined) openedOffer.set(offered.chat)
+  return offered !== undefined
 }

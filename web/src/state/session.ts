@@ -13,7 +13,7 @@ import { forgetDeleted } from './forgetDeleted'
 import { type GuestsRead, Invites } from './invites'
 import { followJoin, joinChanged, loadJoins } from './joining'
 import { loadNetwork, turnOnIfNew } from './mailbox'
-import { offerFrom, openedOffer } from './offered'
+import { openOfferFrom } from './offered'
 import { storedChat, storedToken } from './storage'
 import { forgetInvite, noteWishes, openFirstChat, openWantedChat } from './opening'
 import { Outbox } from './outbox'
@@ -238,11 +238,7 @@ export class Session {
 
   /** Creates a chat and opens it. People of other chats join by themselves. */
   async createChat(title: string, people?: string[], history?: boolean): Promise<boolean> {
-    const offered = title === '' && people?.length === 1 ? offerFrom(this.store.get(), people[0]) : undefined
-    if (offered !== undefined) {
-      openedOffer.set(offered.chat)
-      return true
-    }
+    if (title === '' && people?.length === 1 && openOfferFrom(this.store.get(), people[0])) return true
     const created = this.api.createChat(title, people, history)
     const needsMailbox = (people ?? []).length > 0 || !can(this.store.get(), 'connections')
     if (needsMailbox) this.inBackground(created.then((chat) => turnOnIfNew(this, chat)))

@@ -40,7 +40,8 @@ function nameOf(chat: Chat, names: ReadonlyMap<string, string>, me: string, devi
   const name = displayName(names, device)
   if (device.device === chat.host?.device) return { name: t('{name}’s device', { name }), isDevice: true }
   const isHere = chat.members.some((other) => other.online && other.device !== device.device && isSamePerson(chat, other.device, device.device))
-  return isHere ? { name: t('{name}’s other device', { name }), isDevice: true } : { name, isDevice: false }
+  const isReturning = chat.joining?.some(({ account }) => account === accountOf(chat, device.device)) === true
+  return isHere || isReturning ? { name: t('{name}’s other device', { name }), isDevice: true } : { name, isDevice: false }
 }
 
 /** How many of the missing devices have to come back: a majority of the council decides. */
@@ -79,7 +80,7 @@ export function absences(missing: Missing, knowsPresence = true): string {
   return [
     ...say('older', (values) => t('{who} have to update DeMes.', values)),
     ...say('newer', (values) => t('{who} use a newer DeMes: update yours.', values)),
-    ...say('mail', (values) => t('{who} are reached by mailbox.', values)),
+    ...say('mail', (values) => (missing.overdue ? t('Waiting for {who}.', values) : t('{who} are reached by mailbox.', values))),
     ...say('unreachable', (values) => t('{who} can’t be reached from this network.', values)),
     ...say('offline', (values) => (knowsPresence ? t('{who} are offline.', values) : t('Waiting for {who}.', values))),
   ].join(' ')

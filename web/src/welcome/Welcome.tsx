@@ -110,9 +110,9 @@ export function Welcome() {
         <h1>DeMes</h1>
         <p>{canConnect ? t('Private group chat, hosted by its members. No server, no sign-up.') : t('DeMes is a private group chat that needs no sign-up.')}</p>
       </header>
+      <WaitingJoins beside={join?.join} />
       <Recovered />
       <Returning />
-      <WaitingJoins beside={join?.join} />
       {isGuestInBrowser ? (
         <div className="card"><JoinProgress join={join} /></div>
       ) : choosing ? (
