@@ -29,9 +29,7 @@ func (r *runner) adviseOnRole(err error) error {
 	case len(holders) == 0:
 		return demes.Problem(why.Code, why.Title, "Nobody who may do this has been here for a month. If they are gone for good, start a new group with the others.")
 	case !slices.ContainsFunc(holders, func(m demes.MemberView) bool { return m.Online }):
-		detail := why.Detail
-		detail += " If they are gone for good, start a new group with the others."
-		return demes.Problem(why.Code, why.Title, detail)
+		return demes.Problem(why.Code, why.Title, why.Detail+" If they are gone for good, start a new group with the others.")
 	}
 	return why
 }

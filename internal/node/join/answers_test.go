@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -71,7 +72,7 @@ func (d deaf) Join(context.Context, wire.Target, []byte) ([]byte, demes.DeviceID
 // TestWhoIsTooBusyToAnswerCanBeReached: the join goes on, and blames no router.
 func TestWhoIsTooBusyToAnswerCanBeReached(t *testing.T) {
 	for want, err := range map[verdict]error{silent: errors.New("no route"), busy: wire.ErrBusy} {
-		j := &join{joins: &Joins{cfg: Config{Network: deaf{err: err}}}}
+		j := &join{request: &wire.JoinAsk{}, joins: &Joins{cfg: Config{Revoked: &profile.Revocations{}, Network: deaf{err: err}}}}
 		if got := j.attempt(t.Context(), wire.Target{}); got.verdict != want {
 			t.Errorf("%v counts as %d, want %d", err, got.verdict, want)
 		}
@@ -109,8 +110,9 @@ func (closing) Enter(context.Context, demes.ChatID, demes.DeviceID, *wire.Base, 
 }
 
 func TestAWelcomeDuringShutdownDoesNotEndTheJoin(t *testing.T) {
-	s := &Joins{cfg: Config{Network: closing{}, Chats: closing{}, Publish: func(demes.LiveEvent) {}, Log: slog.New(slog.DiscardHandler)}}
+	s := &Joins{cfg: Config{Revoked: &profile.Revocations{}, Network: closing{}, Chats: closing{}, Publish: func(demes.LiveEvent) {}, Log: slog.New(slog.DiscardHandler)}}
 	j := s.newJoin("1", "Dee")
+	j.request = &wire.JoinAsk{}
 	if got := j.attempt(t.Context(), wire.Target{}); got.verdict != admitted || j.ended() {
 		t.Errorf("the answer counts as %d, and the join is %s", got.verdict, j.state().State)
 	}
