@@ -71,6 +71,7 @@ func (co *Courier) reviewFiles(ctx context.Context) {
 	if !ok || !co.loadOrigins(ctx, files) {
 		return
 	}
+	m.discardFuture()
 	m.expireServices()
 	a := m.plan(files, p.origins)
 	co.preemptRepetition(a)

@@ -2,6 +2,7 @@ package mailbox
 
 import (
 	"testing"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -30,6 +31,21 @@ func TestAFileServiceEndsWithItsBudgetAndOnlyANewRequestRestartsIt(t *testing.T)
 		step.do()
 		if got := m.awaitsPart(m.get(id), asker, 0); got != step.want {
 			t.Fatalf("after %s, the device is served: %t", step.name, got)
+		}
+	}
+}
+
+func TestFilesThatWerePostedWithADateAheadArePostedAgain(t *testing.T) {
+	for ahead, isKept := range map[time.Duration]bool{time.Hour: true, 31 * day: false} {
+		m, id := &fileMail{stored: storedFiles{Files: map[string]*fileRecord{}}}, demes.Hash{1}
+		number := time.Now().Add(ahead).UnixMilli()
+		m.stored.Last, m.lastOwn = number, number
+		m.edit(id).editPart(0).Posted, m.edit(id).Confirmed = number, number
+		m.discardFuture()
+		for _, kept := range []int64{m.stored.Last, m.get(id).lastPrompt(), m.get(id).Confirmed} {
+			if (kept == number) != isKept {
+				t.Errorf("%v ahead: a number is %d, and was %d", ahead, kept, number)
+			}
 		}
 	}
 }
