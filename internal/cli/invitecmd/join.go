@@ -114,7 +114,8 @@ func awaitJoin(ctx context.Context, t *task.Task, id string, wait, byMail bool) 
 		}
 		if len(join.AwaitedDevices) > 0 && join.Problem != nil && !wait {
 			t.PrintResult(join, "")
-			return demes.Problem(demes.CodeUnreachable, "This chat waits for your other device", "The join goes on by itself. To see how far it is: demes chat joins")
+			return demes.Problem(demes.CodeUnreachable, "This chat waits for your other device",
+				"Start DeMes there. Only if it is lost: demes device revoke "+wording.Short(join.AwaitedDevices[0]))
 		}
 		pause := task.PollInterval
 		if join.Unanswered || join.Mailed && !mailMayHelp {
