@@ -11,6 +11,8 @@ type ServerView struct {
 	Origin    string `json:"origin" doc:"Such as https://chat.example.org."`
 	ServesApp bool   `json:"serves_app" doc:"It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat."`
 	InUse     bool   `json:"in_use" doc:"The chat's mailbox is there."`
+
+	TakesChats bool `json:"takes_chats,omitempty" doc:"This chat's members may add it to further chats."`
 }
 
 // ServerCheck is one result of a server's test of itself.
@@ -33,3 +35,17 @@ func IsServerRelay(url string) bool {
 
 // HasServerRelay reports whether any of the relays is spelled like that.
 func HasServerRelay(urls []string) bool { return slices.ContainsFunc(urls, IsServerRelay) }
+
+// HomeServerView describes the server that takes the user's new chats.
+type HomeServerView struct {
+	ServerView
+	Chat  string `json:"chat" doc:"The chat whose members it serves."`
+	Title string `json:"title" doc:"Of that chat."`
+	Use   *bool  `json:"use,omitempty" doc:"Whether new chats get it. Missing until the user has answered; they then do not."`
+}
+
+// ServerRequestView describes a server that this device has asked to join a chat.
+type ServerRequestView struct {
+	Origin  string       `json:"origin"`
+	Problem *ProblemView `json:"problem,omitempty" doc:"Why it has failed. Without one, it waits for the server or for the chat's voters."`
+}

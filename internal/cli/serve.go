@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/invitecmd"
+	"github.com/demes-chat/demes/internal/cli/nodecmd"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/node"
@@ -48,7 +49,8 @@ With --web NAME, the keeper is also its chats' mailbox, and connects members who
 use a browser. NAME must lead to this computer, with TCP port 443 open. DeMes
 gets the certificate from Let's Encrypt, whose terms you accept with that. With
 --site it also serves the browser app. Whoever controls it could then take the
-keys of those who use that, and read their chats.
+keys of those who use that, and read their chats. While it has no chat and no
+LINK, it prints a setup link, with which a phone or an admin gives it one.
 
 LINK is from demes invite --keeper. The node tries it until a member is online,
 and goes on running if it does not work. It does no harm at the next start. For
@@ -118,7 +120,7 @@ func (p *program) serve(ctx context.Context, flags runFlags, web webFlags, keepe
 	cfg.Ready = func(page daemon.Page) {
 		p.printPage(page)
 		if cfg.Server.Origin != "" {
-			p.Warn("This server's address is "+cfg.Server.Origin, "A chat uses it once an admin has agreed, in the page or with: demes chat server on")
+			p.printOrigin(cfg.Server.Origin, target != "")
 		}
 		if err := notifySystemd(&p.Program.Profile); err != nil {
 			cfg.Log.Warn("systemd was not told that the node is ready", "error", err)
@@ -128,11 +130,30 @@ func (p *program) serve(ctx context.Context, flags runFlags, web webFlags, keepe
 			invitecmd.WarnOfRole(joinCtx, t, cfg.IfNew.Keeper)
 			if target != "" {
 				invitecmd.JoinWithRetry(joinCtx, t, target)
+			} else if cfg.Server.Origin != "" {
+				p.offerSetup(joinCtx, t.Node, cfg.Server.SiteDir != "")
 			}
 		})
 	}
 	ifRunning := "To change its options, stop it first. To add a chat: demes join " + p.Place().Flag() + " LINK"
 	return p.explainInUse(ctx, p.runDaemon(ctx, cfg), ifRunning)
+}
+
+func (p *program) printOrigin(origin string, hasLink bool) {
+	var next string
+	if hasLink {
+		next = "A chat uses it once an admin has agreed, in the page or with: demes chat server on"
+	}
+	p.Warn("This server's address is "+origin, next)
+}
+
+// offerSetup prints a setup link if the server has no chat.
+func (p *program) offerSetup(ctx context.Context, node *client.Client, hasSite bool) {
+	t := &task.Task{Console: &console.Console{Stdout: p.Stdout, Stderr: p.Stderr}, Node: node}
+	err := nodecmd.OfferSetup(ctx, t, hasSite)
+	if err != nil && ctx.Err() == nil {
+		p.Warn("No setup link was made: "+err.Error(), "To try again: demes node setup-link")
+	}
 }
 
 // freeOrAny returns a port for the page if it is free, and otherwise 0, for which the system chooses.

@@ -94,6 +94,7 @@ func (a *announcer) isDue(name string, to demes.DeviceID, pause time.Duration) b
 // announce runs one round of the periodic work that brings devices into chats. It accepts and delivers queued
 // invitations, and prompts devices to join the chats that they are missing.
 func (a *announcer) announce(ctx context.Context) {
+	a.chats.serverRequests.Review(ctx)
 	a.applyMailedSyncs(ctx)
 	a.acceptMailedOffers(ctx)
 	if err := a.chats.offers.Send(ctx); err != nil {

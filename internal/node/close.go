@@ -31,6 +31,7 @@ func (n *Node) Close(ctx context.Context) error {
 	n.StopSchedule()
 	n.power.close()
 	n.announcer.close()
+	n.serverRequests.Close()
 	n.deviceUpdates.Close()
 	n.linker.Close()
 	n.joins.Close()

@@ -88,6 +88,9 @@ func (s *services) cleanUpDeleted(id demes.ChatID) {
 // with the chat's.
 func (s *services) deleteProfileData(id demes.ChatID) {
 	s.forgetRequest(id)
+	if err := s.serverRequests.Forget(id); err != nil {
+		s.log.Warn("a deleted chat's request to a server is still stored", "chat", id.Short(), "err", err)
+	}
 	if err := s.mail.Forget(id); err != nil {
 		s.log.Warn("which files of a deleted chat were mailed is still stored", "chat", id.Short(), "err", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/mailbox"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 var errNeedsMailbox = demes.Problem(demes.CodeUnreachable, "Somebody who uses a browser can join only through a mailbox",
@@ -18,20 +19,30 @@ func (cs *chats) inheritMailbox(ctx context.Context, id demes.ChatID, people []d
 	for _, account := range people {
 		carriers := cs.carriersTo(account)
 		if devices := demes.SortedDevices(carriers); len(devices) > 0 {
-			relays, spares := cs.mail.RelaysToInherit(carriers[devices[0]])
-			return cs.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Mailbox().SetRelays(relays, spares...) })
+			return cs.inheritFrom(ctx, id, carriers[devices[0]])
 		}
 	}
 	return nil
 }
 
+// inheritFrom gives a chat the relays and spares of another, unless it has some.
+func (cs *chats) inheritFrom(ctx context.Context, id, other demes.ChatID) error {
+	relays, spares := cs.mail.RelaysToInherit(other)
+	return cs.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		if len(mailbox.Chosen(c)) > 0 {
+			return nil
+		}
+		return c.At(now).Mailbox().SetRelays(relays, spares...)
+	})
+}
+
 // mailboxStatus is what decides whether adding a person turns on a chat's mailbox.
 type mailboxStatus struct{ isOn, wasOn, mayChange bool }
 
-// ensureMailboxFor turns on a chat's mailbox for an invitee who is not connected, unless somebody has turned it off.
+// ensureMailboxFor turns on a chat's mailbox for an invitee who cannot join over a link now, unless somebody has turned it off.
 // It returns an error if the invitee could never join.
 func (cs *chats) ensureMailboxFor(ctx context.Context, id demes.ChatID, account demes.AccountID) error {
-	if len(cs.onlineDevicesOf(account)) > 0 {
+	if cs.canJoinByLink(account) {
 		return nil
 	}
 	status, err := readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) (mailboxStatus, error) {
@@ -48,6 +59,13 @@ func (cs *chats) ensureMailboxFor(ctx context.Context, id demes.ChatID, account 
 		return errNeedsMailbox
 	}
 	return nil
+}
+
+// canJoinByLink reports whether a person has an installed device online that could dial this one. A browser joins only
+// by mail, and has no address.
+func (cs *chats) canJoinByLink(account demes.AccountID) bool {
+	isLinked := func(d memberDevice) bool { return !d.isBrowser && cs.links.IsUp(d.id) }
+	return !wire.IsBrowser(cs.addresses()) && slices.ContainsFunc(slices.Collect(cs.sharedDevices(account)), isLinked)
 }
 
 // usesOnlyBrowsers reports whether all known devices of a person run in a browser.

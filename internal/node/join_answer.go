@@ -65,6 +65,9 @@ func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, addres
 	if request.GetDevice() != nil {
 		return wire.Marshal(d.linker.HandleRequest(ctx, hold, from, address, request.GetDevice()))
 	}
+	if ask := request.GetServe(); ask != nil {
+		return d.announcer.handleServe(ctx, hold, from, ask)
+	}
 	if link := request.GetOffer(); link != nil {
 		return d.announcer.handleOffer(ctx, from, link)
 	}

@@ -12,7 +12,7 @@ import (
 // with keys, if it was once started without the flag.
 var valueKeeper = storekey.NewProfile("keeper", storekey.NotInBackup, storekey.KeptOnRestore)
 
-// maxKeeperChats limits the chats of a keeper. At each chat's storage limit, that is 4 GiB.
+// maxKeeperChats limits the chats of a keeper that is no server. At each chat's storage limit, that is 4 GiB.
 const maxKeeperChats = 32
 
 // Role is the initial role of a new profile. The zero Role is a member with its user's name.

@@ -149,7 +149,7 @@ func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *
 	}
 	mayOffer := shared > 0 && shared < MaxBrought && !a.chats.consent.IsBlocked(by)
 	wasLeft := r != nil && !r.isLive() || a.chats.isDeleted(id)
-	if !mayOffer || wasLeft {
+	if !mayOffer || wasLeft || a.chats.keeper {
 		return refusal(demes.CodeRefused)
 	}
 	joins := a.joins.Load()

@@ -55,12 +55,17 @@ func (cs *chats) nameOf(account string) (name string) {
 // an empty title, the chat is named after its members, and an existing untitled chat with the same people is
 // reused. It fails while this device is still joining a private chat that the only person has offered.
 func (n *Node) Message(ctx context.Context, title string, people []demes.AccountID) (demes.ChatView, error) {
+	return n.StartWith(ctx, title, people, true)
+}
+
+// StartWith is Message. Without withServer, a new chat does not get the user's home server.
+func (n *Node) StartWith(ctx context.Context, title string, people []demes.AccountID, withServer bool) (demes.ChatView, error) {
 	if title == "" && len(people) == 1 {
 		if err := n.awaitOfferedChat(ctx, people[0]); err != nil {
 			return demes.ChatView{}, err
 		}
 	}
-	return n.openChatWith(ctx, title, people)
+	return n.openChatWith(ctx, title, people, withServer)
 }
 
 const (
@@ -87,7 +92,7 @@ func (n *Node) awaitOfferedChat(ctx context.Context, with demes.AccountID) error
 
 // openChatWith returns the untitled chat with these people if title is empty and there is one, and otherwise founds a
 // chat and invites them.
-func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.AccountID) (demes.ChatView, error) {
+func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.AccountID, withServer bool) (demes.ChatView, error) {
 	if title == "" {
 		if r := cs.untitledChatWith(people); r != nil {
 			return cs.Chat(ctx, r.id)
@@ -108,6 +113,11 @@ func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.
 	id, err := demes.ParseChatID(v.ID)
 	if err != nil {
 		return v, err
+	}
+	if withServer {
+		if err := cs.AddHomeServer(ctx, id); err != nil {
+			return v, err
+		}
 	}
 	if err := cs.inheritMailbox(ctx, id, people); err != nil {
 		return v, err

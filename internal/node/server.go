@@ -27,14 +27,20 @@ func (s *services) serverOffer() session.Server {
 	if s.server == nil {
 		return session.Server{}
 	}
-	return s.server.Offer()
+	offer := s.server.Offer()
+	offer.Homes = s.admissions
+	return offer
 }
 
 // setAccess passes a chat's access to the node's server, if there is one.
 func (s *services) setAccess(id demes.ChatID, access server.Access) {
-	if s.server != nil {
-		s.server.SetAccess(id, access)
+	if s.server == nil {
+		return
 	}
+	if !s.admissions.ClaimTag(id, access.Tag) {
+		access = server.Access{}
+	}
+	s.server.SetAccess(id, access)
 }
 
 // revokeAccess closes a chat's mailbox at the node's server.

@@ -15,6 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/links"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/node/view"
 )
 
@@ -186,6 +187,11 @@ func (n *Node) openComponents() (err error) {
 	if err != nil {
 		return fmt.Errorf("open offers: %w", err)
 	}
+	n.serverRequests = servers.OpenRequests(servers.Config{Values: n.store, Chats: serverChooser{offerer{n.chats}}, Now: n.now, Log: n.log})
+	n.admissions, err = servers.OpenAdmissions(n.store, keptChats{n}, n.now)
+	if err != nil && n.server != nil {
+		return fmt.Errorf("open the server's admissions: %w", err)
+	}
 	if err := n.openFeatures(); err != nil {
 		return err
 	}
@@ -196,7 +202,7 @@ func (n *Node) openComponents() (err error) {
 	n.drive = openDrive(n.chats, n.Exports, n.cfg.Files, n.cfg.MaxFiles, n.cfg.Browser)
 	n.feeds, err = view.Open(view.Config{
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
-		Invited: n.offers.Of, InvitedByMail: n.offers.AreMailed,
+		Invited: n.offers.Of, InvitedByMail: n.offers.AreMailed, ServerRequest: n.serverRequests.View,
 		IsKnown: n.sharesAcceptedChat, IsUp: n.links.IsUp, Path: n.relayOf, IsUnreachable: n.isUnreachable,
 		StayAwake: n.cfg.StayAwake, Now: n.now, Log: n.log,
 	})

@@ -40,7 +40,8 @@ func newFeedReader(t *testing.T, title string) *feedReader {
 	me := orPanic(profile.Open(r.store, "Ann", r.now))
 	r.cfg = view.Config{
 		Store: r.store, Me: me, Verified: orPanic(profile.OpenVerified(r.store)), Consent: orPanic(profile.OpenConsent(r.store, me.Account, nil)),
-		Hub: live.NewHub(), Invited: func(demes.ChatID) []demes.PersonView { return r.invited },
+		ServerRequest: func(demes.ChatID) *demes.ServerRequestView { return nil },
+		Hub:           live.NewHub(), Invited: func(demes.ChatID) []demes.PersonView { return r.invited },
 		InvitedByMail: func(demes.ChatID) bool { return false },
 		Now:           func() demes.Now { return r.now }, Log: slog.New(slog.DiscardHandler),
 	}

@@ -221,7 +221,7 @@ func (t *Transport) resolveTarget(ctx context.Context, contact wire.Target) (pee
 		expected = id
 	}
 	if contact.Address == "" && expected != "" {
-		return expected, nil, nil
+		return expected, address.ParseAll(contact.Addresses, expected), nil
 	}
 	addrs, named, err := address.Parse(contact.Address)
 	if err != nil {

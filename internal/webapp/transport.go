@@ -16,8 +16,13 @@ type membersOnly struct{ *p2p.Transport }
 
 var errJoinsByMail = errors.New("the browser app joins only by mail")
 
-func (membersOnly) Join(context.Context, wire.Target, []byte) ([]byte, demes.DeviceID, error) {
-	return nil, demes.DeviceID{}, errJoinsByMail
+// Join lets only a request to a server pass.
+func (t membersOnly) Join(ctx context.Context, to wire.Target, raw []byte) ([]byte, demes.DeviceID, error) {
+	ask := &wire.JoinAsk{}
+	if wire.Unmarshal(raw, ask) != nil || ask.GetServe() == nil {
+		return nil, demes.DeviceID{}, errJoinsByMail
+	}
+	return t.Transport.Join(ctx, to, raw)
 }
 
 // Network reports nothing: a browser has no port or router.

@@ -185,7 +185,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74, 0}
+	return file_demes_proto_rawDescGZIP(), []int{76, 0}
 }
 
 type CallPresence_Picture int32
@@ -234,7 +234,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74, 1}
+	return file_demes_proto_rawDescGZIP(), []int{76, 1}
 }
 
 type Cells_Column int32
@@ -295,7 +295,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111, 0}
+	return file_demes_proto_rawDescGZIP(), []int{113, 0}
 }
 
 type Slip_Farewell int32
@@ -344,7 +344,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130, 0}
+	return file_demes_proto_rawDescGZIP(), []int{132, 0}
 }
 
 type VoterState_Role int32
@@ -396,7 +396,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135, 0}
+	return file_demes_proto_rawDescGZIP(), []int{137, 0}
 }
 
 type JoinAnswer_State int32
@@ -454,7 +454,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151, 0}
+	return file_demes_proto_rawDescGZIP(), []int{153, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -504,7 +504,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155, 0}
+	return file_demes_proto_rawDescGZIP(), []int{157, 0}
 }
 
 type Sleep_Minder int32
@@ -553,7 +553,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156, 0}
+	return file_demes_proto_rawDescGZIP(), []int{158, 0}
 }
 
 // Why there are no notes, or not all.
@@ -618,7 +618,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167, 0}
+	return file_demes_proto_rawDescGZIP(), []int{169, 0}
 }
 
 type Event struct {
@@ -6990,9 +6990,10 @@ func (*Frame_Hint) isFrame_Kind() {}
 // ServerOffer is what a keeper with a name on the web offers to a member (spec/server.md#the-offer).
 type ServerOffer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Origin        string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`                         // such as https://chat.example.org
-	Pass          string                 `protobuf:"bytes,2,opt,name=pass,proto3" json:"pass,omitempty"`                             // the last segment of its mailbox's path
-	ServesApp     bool                   `protobuf:"varint,3,opt,name=serves_app,json=servesApp,proto3" json:"serves_app,omitempty"` // the origin also serves the browser app
+	Origin        string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`                            // such as https://chat.example.org
+	Pass          string                 `protobuf:"bytes,2,opt,name=pass,proto3" json:"pass,omitempty"`                                // the last segment of its mailbox's path
+	ServesApp     bool                   `protobuf:"varint,3,opt,name=serves_app,json=servesApp,proto3" json:"serves_app,omitempty"`    // the origin also serves the browser app
+	TakesChats    bool                   `protobuf:"varint,4,opt,name=takes_chats,json=takesChats,proto3" json:"takes_chats,omitempty"` // this is a home chat, whose members may bring further chats
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7048,6 +7049,135 @@ func (x *ServerOffer) GetServesApp() bool {
 	return false
 }
 
+func (x *ServerOffer) GetTakesChats() bool {
+	if x != nil {
+		return x.TakesChats
+	}
+	return false
+}
+
+// ServeAsk asks a server to join a chat (spec/server.md#adding-a-server).
+type ServeAsk struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Link          *Link                  `protobuf:"bytes,1,opt,name=link,proto3" json:"link,omitempty"`   // for a keeper, without contacts; without it, the server only says whether it would
+	Setup         []byte                 `protobuf:"bytes,2,opt,name=setup,proto3" json:"setup,omitempty"` // the secret of a setup link; without it, the sender brings the chat
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ServeAsk) Reset() {
+	*x = ServeAsk{}
+	mi := &file_demes_proto_msgTypes[74]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ServeAsk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ServeAsk) ProtoMessage() {}
+
+func (x *ServeAsk) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[74]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
+func (*ServeAsk) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{74}
+}
+
+func (x *ServeAsk) GetLink() *Link {
+	if x != nil {
+		return x.Link
+	}
+	return nil
+}
+
+func (x *ServeAsk) GetSetup() []byte {
+	if x != nil {
+		return x.Setup
+	}
+	return nil
+}
+
+// SetupLink is the content of a setup link.
+type SetupLink struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`   // the server
+	Secret        []byte                 `protobuf:"bytes,2,opt,name=secret,proto3" json:"secret,omitempty"`   // 16 bytes
+	Contact       *Contact               `protobuf:"bytes,3,opt,name=contact,proto3" json:"contact,omitempty"` // only its addresses
+	NotAfterMs    int64                  `protobuf:"varint,4,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetupLink) Reset() {
+	*x = SetupLink{}
+	mi := &file_demes_proto_msgTypes[75]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetupLink) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetupLink) ProtoMessage() {}
+
+func (x *SetupLink) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[75]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
+func (*SetupLink) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{75}
+}
+
+func (x *SetupLink) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *SetupLink) GetSecret() []byte {
+	if x != nil {
+		return x.Secret
+	}
+	return nil
+}
+
+func (x *SetupLink) GetContact() *Contact {
+	if x != nil {
+		return x.Contact
+	}
+	return nil
+}
+
+func (x *SetupLink) GetNotAfterMs() int64 {
+	if x != nil {
+		return x.NotAfterMs
+	}
+	return 0
+}
+
 // CallPresence is what a device does in the call of a chat (spec/contents.md#calls).
 type CallPresence struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
@@ -7073,7 +7203,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7085,7 +7215,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7098,7 +7228,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -7227,7 +7357,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7239,7 +7369,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7252,7 +7382,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -7350,7 +7480,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7362,7 +7492,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7375,7 +7505,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -7405,7 +7535,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7417,7 +7547,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7430,7 +7560,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -7473,7 +7603,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7485,7 +7615,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7498,7 +7628,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -7533,7 +7663,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7545,7 +7675,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7558,7 +7688,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -7593,7 +7723,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7605,7 +7735,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7618,7 +7748,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -7646,7 +7776,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7658,7 +7788,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7671,7 +7801,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -7702,7 +7832,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7714,7 +7844,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7727,7 +7857,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -7771,7 +7901,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7783,7 +7913,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7796,7 +7926,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -7846,7 +7976,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7858,7 +7988,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7871,7 +8001,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -7905,7 +8035,7 @@ type Signers struct {
 
 func (x *Signers) Reset() {
 	*x = Signers{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7917,7 +8047,7 @@ func (x *Signers) String() string {
 func (*Signers) ProtoMessage() {}
 
 func (x *Signers) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7930,7 +8060,7 @@ func (x *Signers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signers.ProtoReflect.Descriptor instead.
 func (*Signers) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Signers) GetExcept() [][]byte {
@@ -7950,7 +8080,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7962,7 +8092,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7975,7 +8105,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -7988,7 +8118,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8000,7 +8130,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8013,7 +8143,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -8033,7 +8163,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8045,7 +8175,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8058,7 +8188,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -8086,7 +8216,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8098,7 +8228,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8111,7 +8241,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -8139,7 +8269,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8151,7 +8281,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8164,7 +8294,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -8194,7 +8324,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8206,7 +8336,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8219,7 +8349,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -8263,7 +8393,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8275,7 +8405,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8288,7 +8418,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -8338,7 +8468,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8350,7 +8480,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8363,7 +8493,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -8399,7 +8529,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8411,7 +8541,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8424,7 +8554,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -8450,7 +8580,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8462,7 +8592,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8475,7 +8605,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -8496,7 +8626,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8508,7 +8638,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8521,7 +8651,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -8548,7 +8678,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8560,7 +8690,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8573,7 +8703,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -8651,7 +8781,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8663,7 +8793,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8676,7 +8806,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -8784,7 +8914,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8796,7 +8926,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8809,7 +8939,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Have) GetHead() *Head {
@@ -8910,7 +9040,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8922,7 +9052,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8935,7 +9065,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -8983,7 +9113,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8995,7 +9125,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9008,7 +9138,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -9030,7 +9160,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9042,7 +9172,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9055,7 +9185,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -9089,7 +9219,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9101,7 +9231,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9114,7 +9244,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -9135,7 +9265,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9147,7 +9277,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9160,7 +9290,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -9195,7 +9325,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9207,7 +9337,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9220,7 +9350,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -9249,7 +9379,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9261,7 +9391,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9274,7 +9404,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -9309,7 +9439,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9321,7 +9451,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9334,7 +9464,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -9359,7 +9489,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9371,7 +9501,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9384,7 +9514,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -9452,7 +9582,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9464,7 +9594,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9477,7 +9607,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -9543,7 +9673,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9555,7 +9685,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9568,7 +9698,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -9611,7 +9741,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9623,7 +9753,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9636,7 +9766,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -9673,7 +9803,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9685,7 +9815,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9698,7 +9828,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -9740,7 +9870,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9752,7 +9882,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9765,7 +9895,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -9796,7 +9926,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9808,7 +9938,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9821,7 +9951,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -9870,7 +10000,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9882,7 +10012,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9895,7 +10025,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -9923,7 +10053,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9935,7 +10065,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9948,7 +10078,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -9985,7 +10115,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9997,7 +10127,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10010,7 +10140,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -10095,7 +10225,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10107,7 +10237,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10120,7 +10250,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -10153,7 +10283,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10165,7 +10295,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10178,7 +10308,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -10193,7 +10323,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10205,7 +10335,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10218,7 +10348,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -10255,7 +10385,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10267,7 +10397,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10280,7 +10410,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -10326,7 +10456,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10338,7 +10468,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10351,7 +10481,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -10365,7 +10495,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10377,7 +10507,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10390,7 +10520,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -10418,7 +10548,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10430,7 +10560,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10443,7 +10573,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -10470,7 +10600,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10482,7 +10612,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10495,7 +10625,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -10522,7 +10652,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10534,7 +10664,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10547,7 +10677,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -10618,7 +10748,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10630,7 +10760,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10643,7 +10773,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -10707,7 +10837,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10719,7 +10849,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10732,7 +10862,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -10970,7 +11100,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10982,7 +11112,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10995,7 +11125,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -11032,7 +11162,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11044,7 +11174,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11057,7 +11187,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -11188,7 +11318,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11200,7 +11330,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11213,7 +11343,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -11255,7 +11385,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11267,7 +11397,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11280,7 +11410,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -11311,7 +11441,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11323,7 +11453,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11336,7 +11466,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -11388,7 +11518,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11400,7 +11530,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11413,7 +11543,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -11465,7 +11595,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11477,7 +11607,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11490,7 +11620,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -11581,7 +11711,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11593,7 +11723,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11606,7 +11736,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -11634,7 +11764,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11646,7 +11776,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11659,7 +11789,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -11693,7 +11823,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11705,7 +11835,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11718,7 +11848,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -11790,7 +11920,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11802,7 +11932,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11815,7 +11945,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -11861,7 +11991,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11873,7 +12003,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11886,7 +12016,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -11942,7 +12072,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11954,7 +12084,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11967,7 +12097,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -11998,7 +12128,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12010,7 +12140,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12023,7 +12153,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -12074,7 +12204,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12086,7 +12216,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12099,7 +12229,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -12153,7 +12283,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12165,7 +12295,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12178,7 +12308,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -12237,7 +12367,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12249,7 +12379,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12262,7 +12392,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -12322,13 +12452,14 @@ type JoinAsk struct {
 	Card          *Card                  `protobuf:"bytes,9,opt,name=card,proto3" json:"card,omitempty"`                        // alone, or with the request of a device that enters again
 	Revocations   []*Revocation          `protobuf:"bytes,10,rep,name=revocations,proto3" json:"revocations,omitempty"`         // with the request of a device that returns: those of its account
 	BeganMs       int64                  `protobuf:"varint,11,opt,name=began_ms,json=beganMs,proto3" json:"began_ms,omitempty"` // when the user began the join, by the joiner's clock; 0: just now
+	Serve         *ServeAsk              `protobuf:"bytes,12,opt,name=serve,proto3" json:"serve,omitempty"`                     // instead of a request
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12340,7 +12471,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12353,7 +12484,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -12433,6 +12564,13 @@ func (x *JoinAsk) GetBeganMs() int64 {
 	return 0
 }
 
+func (x *JoinAsk) GetServe() *ServeAsk {
+	if x != nil {
+		return x.Serve
+	}
+	return nil
+}
+
 // Card is what a device says of its side of a chat, to a member who may be on another (spec/log.md#cards).
 type Card struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
@@ -12457,7 +12595,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12469,7 +12607,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12482,7 +12620,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Card) GetChat() []byte {
@@ -12595,7 +12733,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12607,7 +12745,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12620,7 +12758,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -12658,7 +12796,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12670,7 +12808,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12683,7 +12821,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -12741,7 +12879,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12753,7 +12891,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12766,7 +12904,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -12809,13 +12947,14 @@ type JoinAnswer struct {
 	// WAITING without a host, to a further device of a member (spec/members.md#revocations):
 	OwnVoters     []*DeviceCert `protobuf:"bytes,14,rep,name=own_voters,json=ownVoters,proto3" json:"own_voters,omitempty"` // the voters of its account
 	NeedsOwn      bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
+	Server        *ServerOffer  `protobuf:"bytes,16,opt,name=server,proto3" json:"server,omitempty"`                        // in answer to a ServeAsk, without a pass
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12827,7 +12966,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12840,7 +12979,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -12948,6 +13087,13 @@ func (x *JoinAnswer) GetNeedsOwn() bool {
 	return false
 }
 
+func (x *JoinAnswer) GetServer() *ServerOffer {
+	if x != nil {
+		return x.Server
+	}
+	return nil
+}
+
 // DeviceAdded makes the receiver a device of the sender's account.
 type DeviceAdded struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -12962,7 +13108,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12974,7 +13120,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12987,7 +13133,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -13041,7 +13187,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13053,7 +13199,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13066,7 +13212,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -13141,7 +13287,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13153,7 +13299,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13166,7 +13312,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -13243,7 +13389,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13255,7 +13401,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13268,7 +13414,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -13350,7 +13496,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13362,7 +13508,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13375,7 +13521,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -13487,7 +13633,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13499,7 +13645,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13512,7 +13658,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -13589,7 +13735,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13601,7 +13747,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13614,7 +13760,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -13641,7 +13787,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13653,7 +13799,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13666,7 +13812,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -13694,7 +13840,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13706,7 +13852,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13719,7 +13865,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -13749,7 +13895,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13761,7 +13907,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13774,7 +13920,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -13816,7 +13962,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13828,7 +13974,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13841,7 +13987,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -13870,7 +14016,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13882,7 +14028,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13895,7 +14041,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -13931,7 +14077,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13943,7 +14089,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13956,7 +14102,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -13995,7 +14141,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14007,7 +14153,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14020,7 +14166,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -14084,7 +14230,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14096,7 +14242,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14109,7 +14255,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -14139,7 +14285,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14151,7 +14297,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14164,7 +14310,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -14213,7 +14359,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14225,7 +14371,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14238,7 +14384,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -14273,7 +14419,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14285,7 +14431,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14298,7 +14444,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -14326,7 +14472,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14338,7 +14484,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14351,7 +14497,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -14371,7 +14517,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14383,7 +14529,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14396,7 +14542,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -14424,7 +14570,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14436,7 +14582,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14449,7 +14595,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -14479,7 +14625,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14491,7 +14637,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14504,7 +14650,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -14559,7 +14705,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14571,7 +14717,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14584,7 +14730,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Link) GetChat() []byte {
@@ -14656,7 +14802,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14668,7 +14814,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14681,7 +14827,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -15227,12 +15373,23 @@ const file_demes_proto_rawDesc = "" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"X\n" +
+	"\x04kind\"y\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
 	"\n" +
-	"serves_app\x18\x03 \x01(\bR\tservesApp\"\xa7\x04\n" +
+	"serves_app\x18\x03 \x01(\bR\tservesApp\x12\x1f\n" +
+	"\vtakes_chats\x18\x04 \x01(\bR\n" +
+	"takesChats\"D\n" +
+	"\bServeAsk\x12\"\n" +
+	"\x04link\x18\x01 \x01(\v2\x0e.demes.v1.LinkR\x04link\x12\x14\n" +
+	"\x05setup\x18\x02 \x01(\fR\x05setup\"\x8a\x01\n" +
+	"\tSetupLink\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\fR\x06device\x12\x16\n" +
+	"\x06secret\x18\x02 \x01(\fR\x06secret\x12+\n" +
+	"\acontact\x18\x03 \x01(\v2\x11.demes.v1.ContactR\acontact\x12 \n" +
+	"\fnot_after_ms\x18\x04 \x01(\x03R\n" +
+	"notAfterMs\"\xa7\x04\n" +
 	"\fCallPresence\x12/\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x1b.demes.v1.CallPresence.RoleR\x04role\x12\x18\n" +
 	"\asession\x18\x02 \x01(\x04R\asession\x12,\n" +
@@ -15677,7 +15834,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
 	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x18\n" +
-	"\awatched\x18\x06 \x01(\bR\awatched\"\xab\x03\n" +
+	"\awatched\x18\x06 \x01(\bR\awatched\"\xd5\x03\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -15691,7 +15848,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x04card\x18\t \x01(\v2\x0e.demes.v1.CardR\x04card\x126\n" +
 	"\vrevocations\x18\n" +
 	" \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x12\x19\n" +
-	"\bbegan_ms\x18\v \x01(\x03R\abeganMs\"\x88\x03\n" +
+	"\bbegan_ms\x18\v \x01(\x03R\abeganMs\x12(\n" +
+	"\x05serve\x18\f \x01(\v2\x12.demes.v1.ServeAskR\x05serve\"\x88\x03\n" +
 	"\x04Card\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05proof\x18\x02 \x01(\fR\x05proof\x12\"\n" +
@@ -15723,7 +15881,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12!\n" +
-	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xd1\x04\n" +
+	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\x80\x05\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -15742,7 +15900,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x04cert\x18\r \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x123\n" +
 	"\n" +
 	"own_voters\x18\x0e \x03(\v2\x14.demes.v1.DeviceCertR\townVoters\x12\x1b\n" +
-	"\tneeds_own\x18\x0f \x01(\bR\bneedsOwn\"[\n" +
+	"\tneeds_own\x18\x0f \x01(\bR\bneedsOwn\x12-\n" +
+	"\x06server\x18\x10 \x01(\v2\x15.demes.v1.ServerOfferR\x06server\"[\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
@@ -15934,7 +16093,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 11)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 176)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 178)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
@@ -16021,108 +16180,110 @@ var file_demes_proto_goTypes = []any{
 	(*Retitled)(nil),          // 82: demes.v1.Retitled
 	(*Frame)(nil),             // 83: demes.v1.Frame
 	(*ServerOffer)(nil),       // 84: demes.v1.ServerOffer
-	(*CallPresence)(nil),      // 85: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 86: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 87: demes.v1.CallFeedback
-	(*Desk)(nil),              // 88: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 89: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 90: demes.v1.Deletions
-	(*Deletion)(nil),          // 91: demes.v1.Deletion
-	(*Knock)(nil),             // 92: demes.v1.Knock
-	(*SignedHead)(nil),        // 93: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 94: demes.v1.HeadBody
-	(*ProofLetter)(nil),       // 95: demes.v1.ProofLetter
-	(*Signers)(nil),           // 96: demes.v1.Signers
-	(*ContinueAsk)(nil),       // 97: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 98: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 99: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 100: demes.v1.Rejoin
-	(*Judge)(nil),             // 101: demes.v1.Judge
-	(*RevealAsk)(nil),         // 102: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 103: demes.v1.Revealed
-	(*Content)(nil),           // 104: demes.v1.Content
-	(*Raft)(nil),              // 105: demes.v1.Raft
-	(*Events)(nil),            // 106: demes.v1.Events
-	(*Appended)(nil),          // 107: demes.v1.Appended
-	(*Settled)(nil),           // 108: demes.v1.Settled
-	(*SettledEntry)(nil),      // 109: demes.v1.SettledEntry
-	(*Have)(nil),              // 110: demes.v1.Have
-	(*Power)(nil),             // 111: demes.v1.Power
-	(*PowerHeard)(nil),        // 112: demes.v1.PowerHeard
-	(*Version)(nil),           // 113: demes.v1.Version
-	(*Versions)(nil),          // 114: demes.v1.Versions
-	(*VersionKnown)(nil),      // 115: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 116: demes.v1.Fetch
-	(*Suspicion)(nil),         // 117: demes.v1.Suspicion
-	(*Latency)(nil),           // 118: demes.v1.Latency
-	(*Report)(nil),            // 119: demes.v1.Report
-	(*Status)(nil),            // 120: demes.v1.Status
-	(*StatusDelta)(nil),       // 121: demes.v1.StatusDelta
-	(*Cells)(nil),             // 122: demes.v1.Cells
-	(*Forward)(nil),           // 123: demes.v1.Forward
-	(*Forwarded)(nil),         // 124: demes.v1.Forwarded
-	(*Held)(nil),              // 125: demes.v1.Held
-	(*KnownMarks)(nil),        // 126: demes.v1.KnownMarks
-	(*Delivered)(nil),         // 127: demes.v1.Delivered
-	(*Marks)(nil),             // 128: demes.v1.Marks
-	(*Positions)(nil),         // 129: demes.v1.Positions
-	(*Goodbye)(nil),           // 130: demes.v1.Goodbye
-	(*Handover)(nil),          // 131: demes.v1.Handover
-	(*HandoverBody)(nil),      // 132: demes.v1.HandoverBody
-	(*Typing)(nil),            // 133: demes.v1.Typing
-	(*Hint)(nil),              // 134: demes.v1.Hint
-	(*Realtime)(nil),          // 135: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 136: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 137: demes.v1.Mailbox
-	(*Letter)(nil),            // 138: demes.v1.Letter
-	(*LetterBody)(nil),        // 139: demes.v1.LetterBody
-	(*Acceptance)(nil),        // 140: demes.v1.Acceptance
-	(*Slip)(nil),              // 141: demes.v1.Slip
-	(*Expulsion)(nil),         // 142: demes.v1.Expulsion
-	(*Subscription)(nil),      // 143: demes.v1.Subscription
-	(*Side)(nil),              // 144: demes.v1.Side
-	(*CouncilLetter)(nil),     // 145: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 146: demes.v1.VoterState
-	(*Dispatch)(nil),          // 147: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 148: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 149: demes.v1.FileLetter
-	(*FilePart)(nil),          // 150: demes.v1.FilePart
-	(*EnclosureAsk)(nil),      // 151: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),     // 152: demes.v1.HistoryCursor
-	(*Enclosure)(nil),         // 153: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 154: demes.v1.Enclosed
-	(*Beat)(nil),              // 155: demes.v1.Beat
-	(*Hosting)(nil),           // 156: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 157: demes.v1.JoinAsk
-	(*Card)(nil),              // 158: demes.v1.Card
-	(*Admission)(nil),         // 159: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 160: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 161: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 162: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 163: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 164: demes.v1.AddedChat
-	(*Contact)(nil),           // 165: demes.v1.Contact
-	(*Ways)(nil),              // 166: demes.v1.Ways
-	(*Sleep)(nil),             // 167: demes.v1.Sleep
-	(*FileAsk)(nil),           // 168: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 169: demes.v1.ListChanges
-	(*ListRow)(nil),           // 170: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 171: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 172: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 173: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 174: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 175: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 176: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 177: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 178: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 179: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 180: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 181: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 182: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 183: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 184: demes.v1.FileKnown
-	(*Link)(nil),              // 185: demes.v1.Link
-	(*DeviceLink)(nil),        // 186: demes.v1.DeviceLink
+	(*ServeAsk)(nil),          // 85: demes.v1.ServeAsk
+	(*SetupLink)(nil),         // 86: demes.v1.SetupLink
+	(*CallPresence)(nil),      // 87: demes.v1.CallPresence
+	(*CallBeat)(nil),          // 88: demes.v1.CallBeat
+	(*CallFeedback)(nil),      // 89: demes.v1.CallFeedback
+	(*Desk)(nil),              // 90: demes.v1.Desk
+	(*DeletionsAsk)(nil),      // 91: demes.v1.DeletionsAsk
+	(*Deletions)(nil),         // 92: demes.v1.Deletions
+	(*Deletion)(nil),          // 93: demes.v1.Deletion
+	(*Knock)(nil),             // 94: demes.v1.Knock
+	(*SignedHead)(nil),        // 95: demes.v1.SignedHead
+	(*HeadBody)(nil),          // 96: demes.v1.HeadBody
+	(*ProofLetter)(nil),       // 97: demes.v1.ProofLetter
+	(*Signers)(nil),           // 98: demes.v1.Signers
+	(*ContinueAsk)(nil),       // 99: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 100: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 101: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 102: demes.v1.Rejoin
+	(*Judge)(nil),             // 103: demes.v1.Judge
+	(*RevealAsk)(nil),         // 104: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 105: demes.v1.Revealed
+	(*Content)(nil),           // 106: demes.v1.Content
+	(*Raft)(nil),              // 107: demes.v1.Raft
+	(*Events)(nil),            // 108: demes.v1.Events
+	(*Appended)(nil),          // 109: demes.v1.Appended
+	(*Settled)(nil),           // 110: demes.v1.Settled
+	(*SettledEntry)(nil),      // 111: demes.v1.SettledEntry
+	(*Have)(nil),              // 112: demes.v1.Have
+	(*Power)(nil),             // 113: demes.v1.Power
+	(*PowerHeard)(nil),        // 114: demes.v1.PowerHeard
+	(*Version)(nil),           // 115: demes.v1.Version
+	(*Versions)(nil),          // 116: demes.v1.Versions
+	(*VersionKnown)(nil),      // 117: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 118: demes.v1.Fetch
+	(*Suspicion)(nil),         // 119: demes.v1.Suspicion
+	(*Latency)(nil),           // 120: demes.v1.Latency
+	(*Report)(nil),            // 121: demes.v1.Report
+	(*Status)(nil),            // 122: demes.v1.Status
+	(*StatusDelta)(nil),       // 123: demes.v1.StatusDelta
+	(*Cells)(nil),             // 124: demes.v1.Cells
+	(*Forward)(nil),           // 125: demes.v1.Forward
+	(*Forwarded)(nil),         // 126: demes.v1.Forwarded
+	(*Held)(nil),              // 127: demes.v1.Held
+	(*KnownMarks)(nil),        // 128: demes.v1.KnownMarks
+	(*Delivered)(nil),         // 129: demes.v1.Delivered
+	(*Marks)(nil),             // 130: demes.v1.Marks
+	(*Positions)(nil),         // 131: demes.v1.Positions
+	(*Goodbye)(nil),           // 132: demes.v1.Goodbye
+	(*Handover)(nil),          // 133: demes.v1.Handover
+	(*HandoverBody)(nil),      // 134: demes.v1.HandoverBody
+	(*Typing)(nil),            // 135: demes.v1.Typing
+	(*Hint)(nil),              // 136: demes.v1.Hint
+	(*Realtime)(nil),          // 137: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 138: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 139: demes.v1.Mailbox
+	(*Letter)(nil),            // 140: demes.v1.Letter
+	(*LetterBody)(nil),        // 141: demes.v1.LetterBody
+	(*Acceptance)(nil),        // 142: demes.v1.Acceptance
+	(*Slip)(nil),              // 143: demes.v1.Slip
+	(*Expulsion)(nil),         // 144: demes.v1.Expulsion
+	(*Subscription)(nil),      // 145: demes.v1.Subscription
+	(*Side)(nil),              // 146: demes.v1.Side
+	(*CouncilLetter)(nil),     // 147: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 148: demes.v1.VoterState
+	(*Dispatch)(nil),          // 149: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 150: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 151: demes.v1.FileLetter
+	(*FilePart)(nil),          // 152: demes.v1.FilePart
+	(*EnclosureAsk)(nil),      // 153: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),     // 154: demes.v1.HistoryCursor
+	(*Enclosure)(nil),         // 155: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 156: demes.v1.Enclosed
+	(*Beat)(nil),              // 157: demes.v1.Beat
+	(*Hosting)(nil),           // 158: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 159: demes.v1.JoinAsk
+	(*Card)(nil),              // 160: demes.v1.Card
+	(*Admission)(nil),         // 161: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 162: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 163: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 164: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 165: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 166: demes.v1.AddedChat
+	(*Contact)(nil),           // 167: demes.v1.Contact
+	(*Ways)(nil),              // 168: demes.v1.Ways
+	(*Sleep)(nil),             // 169: demes.v1.Sleep
+	(*FileAsk)(nil),           // 170: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 171: demes.v1.ListChanges
+	(*ListRow)(nil),           // 172: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 173: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 174: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 175: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 176: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 177: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 178: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 179: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 180: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 181: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 182: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 183: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 184: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 185: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 186: demes.v1.FileKnown
+	(*Link)(nil),              // 187: demes.v1.Link
+	(*DeviceLink)(nil),        // 188: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	13,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -16170,7 +16331,7 @@ var file_demes_proto_depIdxs = []int32{
 	54,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
 	61,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	62,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	137, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	139, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	15,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	11,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
 	19,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
@@ -16193,12 +16354,12 @@ var file_demes_proto_depIdxs = []int32{
 	68,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	11,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
 	82,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	159, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	161, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	35,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	82,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	137, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	139, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	78,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	96,  // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	98,  // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
 	81,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
 	80,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
 	15,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
@@ -16206,184 +16367,188 @@ var file_demes_proto_depIdxs = []int32{
 	81,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
 	11,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
 	11,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	105, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	106, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
-	108, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	110, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
-	116, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	117, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	107, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	108, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
+	110, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	112, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
+	118, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	119, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
 	68,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	97,  // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	118, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	120, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
-	130, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	131, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	136, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	133, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	128, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	107, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	98,  // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	99,  // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	100, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	101, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	102, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	103, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	93,  // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	92,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	89,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	90,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	135, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	111, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
-	112, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	88,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	85,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	137, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	185, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	166, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	148, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	164, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	99,  // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	120, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	122, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
+	132, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	133, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	138, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	135, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	130, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	109, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	100, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	101, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	102, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	103, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	104, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	105, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	95,  // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	94,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	91,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	92,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	137, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	113, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
+	114, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	90,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	87,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	139, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	187, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	168, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	150, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	166, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
 	84,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	123, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	124, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	134, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	125, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	126, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	136, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
 	17,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 122: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	63,  // 123: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	3,   // 124: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	14,  // 125: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	13,  // 126: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	91,  // 127: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	11,  // 128: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	157, // 129: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	93,  // 130: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	14,  // 131: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	93,  // 132: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	14,  // 133: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	14,  // 134: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	63,  // 135: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	104, // 136: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	36,  // 137: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	131, // 138: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	11,  // 139: demes.v1.Events.events:type_name -> demes.v1.Event
-	13,  // 140: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	109, // 141: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	14,  // 142: demes.v1.Settled.head:type_name -> demes.v1.Head
-	93,  // 143: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	11,  // 144: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	19,  // 145: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	13,  // 146: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	14,  // 147: demes.v1.Have.head:type_name -> demes.v1.Head
-	13,  // 148: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	14,  // 149: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	113, // 150: demes.v1.Have.version:type_name -> demes.v1.Version
-	36,  // 151: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	111, // 152: demes.v1.Have.power:type_name -> demes.v1.Power
-	115, // 153: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	113, // 154: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	119, // 155: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	125, // 156: demes.v1.Status.held:type_name -> demes.v1.Held
-	119, // 157: demes.v1.Status.reports:type_name -> demes.v1.Report
-	93,  // 158: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	121, // 159: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	122, // 160: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	4,   // 161: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	129, // 162: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	125, // 163: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	127, // 164: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	129, // 165: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	14,  // 166: demes.v1.Marks.head:type_name -> demes.v1.Head
-	13,  // 167: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	129, // 168: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	129, // 169: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 170: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	63,  // 171: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	63,  // 172: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	110, // 173: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	11,  // 174: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	108, // 175: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	151, // 176: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	153, // 177: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	157, // 178: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	145, // 179: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	144, // 180: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	83,  // 181: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	129, // 182: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	16,  // 183: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	140, // 184: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	141, // 185: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	95,  // 186: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	14,  // 187: demes.v1.Slip.head:type_name -> demes.v1.Head
-	153, // 188: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	137, // 189: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	142, // 190: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	5,   // 191: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	153, // 192: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	36,  // 193: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	68,  // 194: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	146, // 195: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	108, // 196: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	6,   // 197: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	83,  // 198: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	164, // 199: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	150, // 200: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	63,  // 201: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	152, // 202: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	89,  // 203: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	152, // 204: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	152, // 205: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	109, // 206: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	104, // 207: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	79,  // 208: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	90,  // 209: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	81,  // 210: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	156, // 211: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	14,  // 212: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	44,  // 213: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	161, // 214: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	185, // 215: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	164, // 216: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	164, // 217: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	158, // 218: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	16,  // 219: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	14,  // 220: demes.v1.Card.head:type_name -> demes.v1.Head
-	159, // 221: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	36,  // 222: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	7,   // 223: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	77,  // 224: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	165, // 225: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	163, // 226: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	158, // 227: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	15,  // 228: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	15,  // 229: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	15,  // 230: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	164, // 231: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	165, // 232: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 233: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 234: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	173, // 235: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	181, // 236: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	174, // 237: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	177, // 238: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	169, // 239: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	169, // 240: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	170, // 241: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 242: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 243: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 244: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 245: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 246: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	180, // 247: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 248: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	179, // 249: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	182, // 250: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	184, // 251: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	165, // 252: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	165, // 253: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	254, // [254:254] is the sub-list for method output_type
-	254, // [254:254] is the sub-list for method input_type
-	254, // [254:254] is the sub-list for extension type_name
-	254, // [254:254] is the sub-list for extension extendee
-	0,   // [0:254] is the sub-list for field type_name
+	187, // 122: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	167, // 123: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	2,   // 124: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	63,  // 125: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	3,   // 126: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	14,  // 127: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	13,  // 128: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	93,  // 129: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	11,  // 130: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	159, // 131: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	95,  // 132: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	14,  // 133: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	95,  // 134: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	14,  // 135: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	14,  // 136: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	63,  // 137: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	106, // 138: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	36,  // 139: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	133, // 140: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	11,  // 141: demes.v1.Events.events:type_name -> demes.v1.Event
+	13,  // 142: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	111, // 143: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	14,  // 144: demes.v1.Settled.head:type_name -> demes.v1.Head
+	95,  // 145: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	11,  // 146: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	19,  // 147: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	13,  // 148: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	14,  // 149: demes.v1.Have.head:type_name -> demes.v1.Head
+	13,  // 150: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	14,  // 151: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	115, // 152: demes.v1.Have.version:type_name -> demes.v1.Version
+	36,  // 153: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	113, // 154: demes.v1.Have.power:type_name -> demes.v1.Power
+	117, // 155: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	115, // 156: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	121, // 157: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	127, // 158: demes.v1.Status.held:type_name -> demes.v1.Held
+	121, // 159: demes.v1.Status.reports:type_name -> demes.v1.Report
+	95,  // 160: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	123, // 161: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	124, // 162: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	4,   // 163: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	131, // 164: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	127, // 165: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	129, // 166: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	131, // 167: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	14,  // 168: demes.v1.Marks.head:type_name -> demes.v1.Head
+	13,  // 169: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	131, // 170: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	131, // 171: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 172: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	63,  // 173: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	63,  // 174: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	112, // 175: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	11,  // 176: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	110, // 177: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	153, // 178: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	155, // 179: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	159, // 180: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	147, // 181: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	146, // 182: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	83,  // 183: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	131, // 184: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	16,  // 185: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	142, // 186: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	143, // 187: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	97,  // 188: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	14,  // 189: demes.v1.Slip.head:type_name -> demes.v1.Head
+	155, // 190: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	139, // 191: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	144, // 192: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	5,   // 193: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	155, // 194: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	36,  // 195: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	68,  // 196: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	148, // 197: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	110, // 198: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	6,   // 199: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	83,  // 200: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	166, // 201: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	152, // 202: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	63,  // 203: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	154, // 204: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	91,  // 205: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	154, // 206: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	154, // 207: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	111, // 208: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	106, // 209: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	79,  // 210: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	92,  // 211: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	81,  // 212: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	158, // 213: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	14,  // 214: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	44,  // 215: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	163, // 216: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	187, // 217: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	166, // 218: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	166, // 219: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	160, // 220: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	16,  // 221: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	85,  // 222: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	14,  // 223: demes.v1.Card.head:type_name -> demes.v1.Head
+	161, // 224: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	36,  // 225: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	7,   // 226: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	77,  // 227: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	167, // 228: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	165, // 229: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	160, // 230: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	15,  // 231: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	15,  // 232: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	84,  // 233: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	15,  // 234: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	166, // 235: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	167, // 236: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 237: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 238: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	175, // 239: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	183, // 240: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	176, // 241: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	179, // 242: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	171, // 243: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	171, // 244: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	172, // 245: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 246: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 247: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 248: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 249: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 250: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	182, // 251: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 252: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	181, // 253: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	184, // 254: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	186, // 255: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	167, // 256: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	167, // 257: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	258, // [258:258] is the sub-list for method output_type
+	258, // [258:258] is the sub-list for method input_type
+	258, // [258:258] is the sub-list for extension type_name
+	258, // [258:258] is the sub-list for extension extendee
+	0,   // [0:258] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -16481,12 +16646,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[98].OneofWrappers = []any{
+	file_demes_proto_msgTypes[100].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[130].OneofWrappers = []any{
+	file_demes_proto_msgTypes[132].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -16500,7 +16665,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      11,
-			NumMessages:   176,
+			NumMessages:   178,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -34,6 +34,8 @@ const (
 type Target struct {
 	Address string
 	Device  []byte // the device expected there, 32 bytes; empty: any
+
+	Addresses []string // instead of Address: several of Device, of which the first to connect is used
 }
 
 // PunchRequestMs is how long a request for a hole punch is answered. It exceeds the longest interval at which an awake

@@ -49,6 +49,12 @@ func SplitServerPath(path string) (tag, pass string) {
 	return tag, pass
 }
 
+// HasServerTag reports whether a URL is that of the mailbox with a tag.
+func HasServerTag(url, tag string) bool {
+	own, _ := SplitServerPath(url)
+	return demes.IsServerRelay(url) && own == tag
+}
+
 // WithoutPass returns the URL of a mailbox at a server without its pass, and that of another relay unchanged.
 func WithoutPass(url string) string {
 	if !demes.IsServerRelay(url) {

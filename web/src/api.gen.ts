@@ -1279,6 +1279,41 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/server-request": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Add a server to the chat, use it, and remove a lost one of the same name. That takes seconds. If it has to wait, the chat has a server_request */
+        post: operations["add-server"];
+        /** Stop adding a server, or dismiss the failure */
+        delete: operations["cancel-server-request"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/chats/{chat}/server/dependents": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the user's other chats that lose their mailbox if this chat's server is removed */
+        get: operations["list-server-dependents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/start": {
         parameters: {
             query?: never;
@@ -1444,6 +1479,24 @@ export interface paths {
         /** The frames that this node sends and receives from now on, without contents or secrets */
         get: operations["watch-frames"];
         put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/home-server": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the server that takes the user's new chats */
+        get: operations["get-home-server"];
+        /** Decide whether the user's new chats get that server. Tell the user what it sees first */
+        put: operations["answer-home-server"];
         post?: never;
         delete?: never;
         options?: never;
@@ -1961,6 +2014,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/setup-link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** On a server: create a link with which one chat can add it */
+        post: operations["create-setup-link"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/setup-link/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Ask the server of a setup link whether that still works. This does not use it up */
+        post: operations["check-setup-link"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/shutdown": {
         parameters: {
             query?: never;
@@ -2095,6 +2182,10 @@ export interface components {
             seq: number;
             /** @enum {string} */
             type: "account";
+        };
+        AddServerInputBody: {
+            /** @description A text with a setup link. Without it, the server is that of get-home-server. */
+            link?: string;
         };
         AllowInputBody: {
             /** @description The first 10 bytes of the code's SHA-256, in hexadecimal. The page of a browser that is not signed in shows it. */
@@ -2470,6 +2561,8 @@ export interface components {
             request?: components["schemas"]["Person"];
             /** @description Ask the user whether the chat is to use this server, and call answer-server. */
             server_offer?: components["schemas"]["Server"];
+            /** @description This device has asked a server to join. It goes on asking until the chat uses it, or until cancel-server-request. */
+            server_request?: components["schemas"]["ServerRequest"];
             settings: components["schemas"]["Settings"];
             succession: components["schemas"]["Rank"][];
             /** @description The user is the only admin of this group. Ask them to name a second, until they do or set admin_asked in the desk. */
@@ -2517,6 +2610,10 @@ export interface components {
             offered?: components["schemas"]["Join"][];
             /** @description The chats that this new device is still rejoining. */
             returning: components["schemas"]["Join"][];
+        };
+        CheckSetupLinkInputBody: {
+            /** @description A text with a setup link. */
+            link: string;
         };
         ChoiceInputBody: {
             /** @description Give the option back. */
@@ -2810,6 +2907,8 @@ export interface components {
             history?: boolean;
             /** @description Wait in a lobby until the founder starts the chat. Without it, the founder can write at once. */
             lobby?: boolean;
+            /** @description Do not add the server to which the user has agreed for new chats. */
+            no_server?: boolean;
             /** @description Open the user's notes to self, a chat of their own devices alone. It is created if there is none. Not with other fields. */
             notes?: boolean;
             /** @description One line, at most 100 characters. With people, it can be empty: then the chat has their names. */
@@ -2887,6 +2986,33 @@ export interface components {
             hits: components["schemas"]["Hit"][];
             /** @description The chats that were left out because they have stopped, and the imports that were not searched to the end. */
             skipped?: components["schemas"]["Skipped"][];
+        };
+        HomeServer: {
+            /** @description The chat whose members it serves. */
+            chat: string;
+            /** @description The chat's mailbox is there. */
+            in_use: boolean;
+            /** @description Its device. */
+            keeper: string;
+            /** @description Such as https://chat.example.org. */
+            origin: string;
+            /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
+            serves_app: boolean;
+            /** @description This chat's members may add it to further chats. */
+            takes_chats?: boolean;
+            /** @description Of that chat. */
+            title: string;
+            /** @description Whether new chats get it. Missing until the user has answered; they then do not. */
+            use?: boolean;
+        };
+        HomeServerInputBody: {
+            /** @description A chat whose server has takes_chats. */
+            chat: string;
+            use: boolean;
+        };
+        HomeServerOutput: {
+            /** @description Missing if none of the user's chats has one. */
+            server?: components["schemas"]["HomeServer"];
         };
         HostChange: {
             /** Format: int64 */
@@ -4201,6 +4327,8 @@ export interface components {
             origin: string;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
             serves_app: boolean;
+            /** @description This chat's members may add it to further chats. */
+            takes_chats?: boolean;
         };
         ServerCheck: {
             advice: string;
@@ -4211,6 +4339,9 @@ export interface components {
         ServerChecksOutput: {
             checks: components["schemas"]["ServerCheck"][];
         };
+        ServerDependentsOutput: {
+            titles: string[];
+        };
         ServerInputBody: {
             /**
              * @description on: it becomes the chat's only relay, and its browser app the chat's. off: the chat stops using both. dismiss: this device stops asking, and nothing changes.
@@ -4219,6 +4350,11 @@ export interface components {
             answer: "on" | "off" | "dismiss";
             /** @description The device of a member that has a server. */
             keeper: string;
+        };
+        ServerRequest: {
+            origin: string;
+            /** @description Why it has failed. Without one, it waits for the server or for the chat's voters. */
+            problem?: components["schemas"]["ProblemNote"];
         };
         SessionInputBody: {
             /** @description Instead of a code: the id of a browser that stays signed in. Without a signature, the answer is a question to sign. */
@@ -4252,6 +4388,11 @@ export interface components {
             history?: boolean;
             /** @description By default, a new invite shares no earlier message. With neither this nor history, nobody has chosen: it shares the imports, and what the founder wrote alone. */
             without_past?: boolean;
+        };
+        SetupLinkOutput: {
+            /** Format: date-time */
+            expires_at: string;
+            link: string;
         };
         ShowEvent: {
             chat?: string;
@@ -8136,6 +8277,106 @@ export interface operations {
             };
         };
     };
+    "add-server": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AddServerInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Chat"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "cancel-server-request": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Chat"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "list-server-dependents": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ServerDependentsOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     "start-chat": {
         parameters: {
             query?: never;
@@ -8500,6 +8741,68 @@ export interface operations {
                 };
                 content: {
                     "application/x-ndjson": components["schemas"]["Frame"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-home-server": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HomeServerOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "answer-home-server": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["HomeServerInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HomeServerOutput"];
                 };
             };
             /** @description Error */
@@ -9848,6 +10151,68 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["CodeOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "create-setup-link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SetupLinkOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "check-setup-link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CheckSetupLinkInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Server"];
                 };
             };
             /** @description Error */

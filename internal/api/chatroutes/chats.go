@@ -104,6 +104,8 @@ type foundInput struct {
 		With    []string `json:"with,omitempty" maxItems:"64" doc:"The accounts of people who share another chat with this user. They join by themselves when they are online. Without a title, one person whose own chat is still in offered gives wrong-phase: wait for that join, or cancel it."`
 		Notes   bool     `json:"notes,omitempty" doc:"Open the user's notes to self, a chat of their own devices alone. It is created if there is none. Not with other fields."`
 		History *bool    `json:"history,omitempty" doc:"The chat's setting: by default, an invite shares all earlier messages (true) or none (false). Without it, an invite shares the imports and what the founder wrote alone. The people in with get everything."`
+
+		NoServer bool `json:"no_server,omitempty" doc:"Do not add the server to which the user has agreed for new chats."`
 	}
 }
 
@@ -131,17 +133,28 @@ func foundChat(ctx context.Context, n *node.Node, in *foundInput) (*route.Answer
 	var chat demes.ChatView
 	switch {
 	case len(people) > 0:
-		chat, err = n.Message(ctx, title, people)
+		chat, err = n.StartWith(ctx, title, people, !in.Body.NoServer)
 	case in.Body.Lobby:
 		chat, err = n.FoundChat(ctx, title)
 	default:
 		chat, err = n.FoundLive(ctx, title)
 	}
-	if err != nil || in.Body.History == nil {
-		return route.Answered(route.WholeChat(chat), err)
+	if err != nil {
+		return nil, err
 	}
-	id, _ := demes.ParseChatID(chat.ID) // the node wrote it
-	if err := n.SetSettings(ctx, id, demes.SettingsChange{History: in.Body.History}); err != nil {
+	return configureFounded(ctx, n, in, chat)
+}
+
+// configureFounded gives a new chat its server and its setting.
+func configureFounded(ctx context.Context, n *node.Node, in *foundInput, chat demes.ChatView) (_ *route.Answer[demes.ChatView], err error) {
+	id, _ := demes.ParseChatID(chat.ID)              // the node wrote it
+	if len(in.Body.With) == 0 && !in.Body.NoServer { // StartWith does that before it invites
+		err = n.AddHomeServer(ctx, id)
+	}
+	if err == nil && in.Body.History != nil {
+		err = n.SetSettings(ctx, id, demes.SettingsChange{History: in.Body.History})
+	}
+	if err != nil {
 		return nil, err
 	}
 	chat, err = n.Chat(ctx, id)

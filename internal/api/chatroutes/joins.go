@@ -86,6 +86,9 @@ type pastedOutput struct {
 
 func readPasted(_ context.Context, _ *node.Node, in *pastedInput) (*route.Answer[pastedOutput], error) {
 	found, _ := pasted.Find(in.Body.Text)
+	if found.Kind == pasted.Setup { // programs know only the three kinds
+		found.Kind = ""
+	}
 	return route.Answered(pastedOutput{string(found.Kind)}, nil)
 }
 

@@ -14,6 +14,7 @@ func registerServer(r *route.Registry) {
 		"Decide whether the chat uses a keeper as its server. Its mailbox is tested first, which takes seconds. That is no consent to public relays"), answerServer)
 	route.Register(r, route.Operation("check-server", http.MethodPost, "/network/server/check", http.StatusOK,
 		"Test this node's name, port and certificate. The list is empty unless it runs with --web"), checkServer)
+	registerServerSetup(r)
 }
 
 type serverInput struct {

@@ -27,6 +27,8 @@ type offer struct {
 	HasServed bool // keys that it may have taken stay taken
 	Answered  bool // by the user, or by another admin who accepted it
 
+	TakesChats bool `json:",omitempty"`
+
 	isCurrent bool // it was received in this run
 	isDue     bool // its pass has yet to be compared with the chat's relays
 }
@@ -73,13 +75,14 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 		return fmt.Errorf("offer of a server from %s: %w", from.Short(), wire.ErrInvalid)
 	}
 	last := o.all[from]
-	if last.isCurrent && last.Relay == relay && last.ServesApp == m.GetServesApp() {
+	isSame := last.Relay == relay && last.ServesApp == m.GetServesApp() && last.TakesChats == m.GetTakesChats()
+	if last.isCurrent && isSame {
 		return nil
 	}
 	asksForMore := last.Origin != m.GetOrigin() || m.GetServesApp() && !last.ServesApp
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
-		Answered: last.Answered && !asksForMore, isCurrent: true, isDue: true,
+		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
 	})
 	return nil
 }
@@ -144,7 +147,7 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 		return nil
 	}
 	relays, _ := o.chosenRelays()
-	return &demes.ServerView{Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays)}
+	return &demes.ServerView{Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats}
 }
 
 // Question returns the server about which the user has to decide, or nil.
@@ -197,15 +200,10 @@ func (o *Offers) CheckAnswer(keeper demes.DeviceID) error {
 // Answer applies the user's decision. A yes makes the server the chat's only relay, and its browser app the chat's.
 // A no takes both out of the chat.
 func (o *Offers) Answer(keeper demes.DeviceID, use bool) error {
-	if err := o.CheckAnswer(keeper); err != nil {
+	if err := o.AnswerForMailbox(keeper, use); err != nil {
 		return err
 	}
 	one := o.all[keeper]
-	if err := o.applyToRelays(one, use); err != nil {
-		return err
-	}
-	one.Answered = true
-	o.put(keeper, one)
 	switch {
 	case !o.roster.HasAdminRights(o.facts.Self(), 0): // in a chat of two, the other person may choose only the relays
 	case use && one.ServesApp && !o.isWebApp(one):
@@ -214,6 +212,17 @@ func (o *Offers) Answer(keeper demes.DeviceID, use bool) error {
 		return o.contents.Metadata().SetWebApp("")
 	}
 	return nil
+}
+
+// AnswerForMailbox is Answer without a change of the browser app.
+func (o *Offers) AnswerForMailbox(keeper demes.DeviceID, use bool) error {
+	if err := o.CheckAnswer(keeper); err != nil {
+		return err
+	}
+	if err := o.applyToRelays(o.all[keeper], use); err != nil {
+		return err
+	}
+	return o.Dismiss(keeper)
 }
 
 // Dismiss ends the question about a keeper's offer on this device, and changes nothing in the chat.

@@ -76,6 +76,8 @@ func (a *Announcer) SendOffer(to demes.DeviceID) {
 	}
 	if v, known := a.peers.VersionOf(to); known && v.Release >= firstRelease {
 		own := a.facts.Config().Server
-		a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: &wire.ServerOffer{Origin: own.Origin, Pass: a.access.Pass, ServesApp: own.ServesApp}}})
+		offer := &wire.ServerOffer{Origin: own.Origin, Pass: a.access.Pass, ServesApp: own.ServesApp}
+		offer.TakesChats = own.Homes != nil && own.Homes.IsHome(a.facts.ChatID())
+		a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: offer}})
 	}
 }

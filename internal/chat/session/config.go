@@ -3,6 +3,7 @@ package session
 import (
 	"crypto/ed25519"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -38,6 +39,7 @@ type Config struct {
 type Server struct {
 	Origin    string
 	ServesApp bool
+	Homes     interface{ IsHome(demes.ChatID) bool } // whose members may bring further chats; may be nil
 }
 
 // Timing holds a chat's timeouts and intervals, in ms. A zero field selects the default (spec/wire.md#timing).

@@ -23,7 +23,7 @@ import (
 
 // New makes "demes new".
 func New(p *task.Program) *cobra.Command {
-	var lobby, notes, history bool
+	var lobby, notes, history, noServer bool
 	var with []string
 	command := &cobra.Command{
 		Use:   "new [TITLE]",
@@ -50,6 +50,7 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 	command.Flags().BoolVar(&lobby, "lobby", false, "wait in a lobby until you start the chat with demes chat start")
 	command.Flags().BoolVar(&history, "history", false, "let new members see earlier messages; --history=false lets only the first guest")
 	command.Flags().BoolVar(&notes, "notes", false, "open your notes to self, and create them if there are none")
+	command.Flags().BoolVar(&noServer, "no-server", false, "do not add the server that your new chats get")
 	command.Flags().StringSliceVar(&with, "with", nil, "add the person with this `NAME`, whom you know from another chat; can be repeated")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
 		people, err := t.FindPeople(ctx, with)
@@ -60,6 +61,9 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 		if notes { // a node of an earlier release refuses the field
 			body["notes"] = true
 		}
+		if noServer {
+			body["no_server"] = true
+		}
 		if command.Flags().Changed("history") {
 			body["history"] = history
 		}
@@ -68,6 +72,9 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 			return err
 		}
 		t.PrintResult(chat, "%s\n", chat.ID)
+		if !notes && !noServer && !t.JSON {
+			warnOfServer(ctx, t, chat)
+		}
 		return nil
 	})
 }

@@ -15,14 +15,32 @@ import (
 	"github.com/demes-chat/demes/internal/cli/wording"
 )
 
-const serverSteps = "To get one, make a link with demes invite --keeper, and run on a computer that is always on: demes serve --web NAME LINK"
+const serverSteps = "To get one, run demes serve --web NAME on a computer that is always on, and pass the link that it prints to: demes chat server add LINK"
+
+// serverVerbs are the verbs that take no server's name.
+var serverVerbs = map[string]func(context.Context, *task.Task) error{
+	"add": addServer, "cancel": cancelServerRequest, "always": answerHomeServer, "never": answerHomeServer,
+}
+
+var serverResults = map[string]string{
+	"on":      "The chat uses %s. Make new invite links, so that they name it.\n",
+	"off":     "The chat does not use %s. It stays a keeper.\n",
+	"dismiss": "This device no longer asks about %s.\n",
+}
 
 // Server makes "demes chat server".
 func Server(p *task.Program) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "server [on | off | dismiss] [NAME]",
+		Use:   "server [add [LINK] | cancel | on | off | dismiss | always | never] [NAME]",
 		Short: "Use your own server as a chat's mailbox",
 		Long: `List the servers of a chat: its keepers that run with demes serve --web.
+
+"add" takes a server's setup link: the server joins, the chat uses it, and a lost
+server of the same name is removed. Without a link, it adds the server of your
+other chats. If that has to wait for members, "cancel" ends it.
+
+"always" and "never" say whether the chats that you start get this chat's server.
+It then sees who is in them, who writes when, and the size of files.
 
 With "on", the chat's mailbox moves there for all members, in place of public
 relays. If the server has the browser app, invite links then lead to it. "off"
@@ -30,16 +48,22 @@ undoes both, and leaves it a keeper. "dismiss" only ends the reminder on this
 device. The founder and admins can do that. NAME chooses one of several servers.
 
 Nobody has to agree to public relays for this.`,
-		Example:   "  demes chat server on -c Family",
-		ValidArgs: []string{"on", "off", "dismiss"},
+		Example:   "  demes chat server add -c Family \"LINK\"\n  demes chat server on -c Family",
+		ValidArgs: []string{"add", "cancel", "on", "off", "dismiss", "always", "never"},
 		Args: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 0 && args[0] == "add" { // a pasted link may come in pieces
+				return nil
+			}
 			if len(args) > 2 || len(args) > 0 && !slices.Contains(cmd.ValidArgs, args[0]) {
-				return console.Usagef("%q takes on, off or dismiss, and perhaps the server's name", cmd.CommandPath())
+				return console.Usagef("%q takes on, off or dismiss, and perhaps the server's name; add and a link; or cancel, always or never", cmd.CommandPath())
 			}
 			return nil
 		},
 	}
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		if len(t.Args) > 0 && serverVerbs[t.Args[0]] != nil {
+			return serverVerbs[t.Args[0]](ctx, t)
+		}
 		absent, err := explainAbsentServer(ctx, t)
 		if err != nil {
 			return err
@@ -103,7 +127,9 @@ func listServers(t *task.Task, absent *demes.Error) {
 		}
 		t.Printf("%s: %s\n  %s\n", console.Plain(s.Origin), state, wording.ServerTrust(s))
 	}
-	if absent != nil {
+	if t.Chat.ServerRequest != nil {
+		t.Printf("%s\n", console.Plain(wording.ServerRequest(t.Chat)))
+	} else if absent != nil {
 		t.Printf("%s.\n%s\n", console.Plain(absent.Title), console.Plain(absent.Detail))
 	} else if len(all) == 0 {
 		t.Printf("This chat has no server.\n%s\n", serverSteps)
@@ -133,12 +159,7 @@ func answerServer(ctx context.Context, t *task.Task, server demes.ServerView, an
 	if err := t.Node.Call(ctx, "PUT", t.InChat("server"), map[string]string{"keeper": server.Keeper, "answer": answer}, &mailbox); err != nil {
 		return err
 	}
-	results := map[string]string{
-		"on":      "The chat uses %s. Make new invite links, so that they name it.\n",
-		"off":     "The chat does not use %s. It stays a keeper.\n",
-		"dismiss": "This device no longer asks about %s.\n",
-	}
-	t.PrintResult(mailbox, results[answer], console.Plain(server.Origin))
+	t.PrintResult(mailbox, serverResults[answer], console.Plain(server.Origin))
 	return nil
 }
 

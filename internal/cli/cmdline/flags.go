@@ -254,7 +254,7 @@ func MendLink(root *cobra.Command, args []string) []string {
 
 func beginsLink(text string) bool {
 	found, _ := pasted.Find(text)
-	return found.Kind == pasted.Invite || found.Kind == pasted.Device
+	return found.Kind == pasted.Invite || found.Kind == pasted.Device || found.Kind == pasted.Setup
 }
 
 // AddQRFlag adds --qr.

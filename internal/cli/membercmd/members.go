@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
@@ -323,6 +325,9 @@ func removeKeeper(ctx context.Context, t *task.Task, keeper demes.MemberView) er
 		t.Warn("This chat's mailbox is there. Without another one, this cuts off members who use a browser",
 			"Unless a new server takes its name, also run: "+wording.LeaveServer(t.Chat, keeper.Server.Origin))
 	}
+	if keeper.Server != nil && !isReplaced(t.Chat, keeper) && !t.JSON {
+		warnOfDependents(ctx, t)
+	}
 	sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove the keeper %s?", console.Plain(keeper.Name)))
 	if err != nil || !sure {
 		return err
@@ -335,11 +340,24 @@ func removeKeeper(ctx context.Context, t *task.Task, keeper demes.MemberView) er
 	return nil
 }
 
-// hasOnlyMailbox reports whether the chat's mailbox is at a keeper, and no replacement is online at its origin.
-func hasOnlyMailbox(chat demes.ChatView, keeper demes.MemberView) bool {
-	replaces := func(m demes.MemberView) bool {
-		hasSameOrigin := m.Server != nil && m.Server.Origin == keeper.Server.Origin
-		return hasSameOrigin && m.Online && m.Device != keeper.Device
+// warnOfDependents names the user's other chats that share this chat's mailbox at its server.
+func warnOfDependents(ctx context.Context, t *task.Task) {
+	others, _ := client.Get[struct{ Titles []string }](ctx, t.Node, t.InChat("server", "dependents")) // a node of an earlier release names none
+	if len(others.Titles) > 0 {
+		t.Warn("These chats lose their mailbox too: "+console.Plain(strings.Join(others.Titles, ", ")),
+			"So may chats of other members. To prevent that, first run in each: demes chat server add")
 	}
-	return keeper.Server != nil && keeper.Server.InUse && !slices.ContainsFunc(chat.Members, replaces)
+}
+
+// hasOnlyMailbox reports whether the chat's mailbox is at a keeper that has no replacement.
+func hasOnlyMailbox(chat demes.ChatView, keeper demes.MemberView) bool {
+	return keeper.Server != nil && keeper.Server.InUse && !isReplaced(chat, keeper)
+}
+
+// isReplaced reports whether another keeper is online at a server's origin.
+func isReplaced(chat demes.ChatView, server demes.MemberView) bool {
+	return slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool {
+		hasSameOrigin := m.Server != nil && m.Server.Origin == server.Server.Origin
+		return hasSameOrigin && m.Online && m.Device != server.Device
+	})
 }

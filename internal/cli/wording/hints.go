@@ -17,6 +17,7 @@ var commandHints = map[string]string{
 	"Your other device cannot be reached":                                  makeDeviceLink + ". To allow mailboxes here, add --by-mail.",
 	"This device link has expired":                                         "For one that lasts a day: demes device add --by-mail",
 	"This profile has an account already":                                  "To name one: --profile NAME",
+	"This is a server's setup link, not an invite link":                    "In the shell: demes chat server add LINK",
 	"This person has already begun a chat with you":                        "To begin another anyway, first use demes chat joins cancel.",
 	"This profile has chats already":                                       "To start one: demes run --profile NAME",
 }

@@ -31,3 +31,24 @@ func ServerTrust(s demes.ServerView) string {
 	}
 	return "It sees who writes when, and has no key that opens messages."
 }
+
+// HomeServerTrust says what a server learns of the chats that the user starts.
+func HomeServerTrust(s demes.ServerView) string {
+	const seen = "It sees who is in each chat, who writes when, and the size of files. "
+	if s.ServesApp {
+		return seen + ServerTrust(s)
+	}
+	return seen + "It has no key that opens messages."
+}
+
+// ServerRequest describes the server that this device is adding to a chat, or returns "".
+func ServerRequest(chat demes.ChatView) string {
+	switch r := chat.ServerRequest; {
+	case r == nil:
+		return ""
+	case r.Problem != nil:
+		return r.Origin + " was not added. " + r.Problem.Title + ". " + r.Problem.Detail
+	default:
+		return r.Origin + " is not added yet. DeMes tries again while it runs. The server has to answer, and the members who decide have to open DeMes."
+	}
+}

@@ -110,6 +110,9 @@ func (ms *Mailboxes) Courier(id demes.ChatID, call Call, drive *replicate.Drive)
 // it before each iteration of its event loop.
 func (co *Courier) Prepare(c *chat.Chat, now demes.Now) {
 	if vouched := serversOf(c); !slices.Equal(vouched, co.vouched) {
+		if len(co.vouched) > 0 { // a replacement has opened the mailbox again
+			co.ms.NetworkChanged()
+		}
 		co.vouched = vouched
 		co.ms.addServers(vouched)
 	}

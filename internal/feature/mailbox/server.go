@@ -131,6 +131,14 @@ func (o Operations) UseServer(ctx context.Context, id demes.ChatID, keeper demes
 	return o.applyAndView(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Servers().Answer(keeper, use) }, checked)
 }
 
+// UseServerMailbox is UseServer without a change of the chat's browser app.
+func (o Operations) UseServerMailbox(ctx context.Context, id demes.ChatID, keeper demes.DeviceID) error {
+	if _, err := o.checkServer(ctx, id, keeper); err != nil {
+		return err
+	}
+	return o.ms.cfg.Submit(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Servers().AnswerForMailbox(keeper, true) }, nil)
+}
+
 // checkServer returns an error unless the user may accept a keeper's offer, and its mailbox works.
 func (o Operations) checkServer(ctx context.Context, id demes.ChatID, keeper demes.DeviceID) (demes.RelayView, error) {
 	if !o.ms.cfg.Possible {

@@ -1048,6 +1048,7 @@ schema = {
     [13] = { name = "cert", form = "message", encoding = 2, inner = "device_cert" },
     [14] = { name = "own_voters", form = "message", encoding = 2, repeated = true, inner = "device_cert" },
     [15] = { name = "needs_own", form = "bool", encoding = 0 },
+    [16] = { name = "server", form = "message", encoding = 2, inner = "server_offer" },
   },
   ["join_ask"] = {
     [1] = { name = "request", form = "message", encoding = 2, inner = "join_request" },
@@ -1061,6 +1062,7 @@ schema = {
     [9] = { name = "card", form = "message", encoding = 2, inner = "card" },
     [10] = { name = "revocations", form = "message", encoding = 2, repeated = true, inner = "revocation" },
     [11] = { name = "began_ms", form = "int", encoding = 0 },
+    [12] = { name = "serve", form = "message", encoding = 2, inner = "serve_ask" },
   },
   ["join_body"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
@@ -1338,10 +1340,15 @@ schema = {
   ["rules_record"] = {
     [1] = { name = "rules", form = "uint", encoding = 0 },
   },
+  ["serve_ask"] = {
+    [1] = { name = "link", form = "message", encoding = 2, inner = "link" },
+    [2] = { name = "setup", form = "size", encoding = 2 },
+  },
   ["server_offer"] = {
     [1] = { name = "origin", form = "size", encoding = 2 },
     [2] = { name = "pass", form = "size", encoding = 2 },
     [3] = { name = "serves_app", form = "bool", encoding = 0 },
+    [4] = { name = "takes_chats", form = "bool", encoding = 0 },
   },
   ["settings"] = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },

@@ -83,7 +83,7 @@ func (j *join) round(ctx context.Context, wake <-chan struct{}) (best answer) {
 // newTargets returns the member addresses that the current round of join requests does not include yet, up to the
 // round's limit.
 func (j *join) newTargets() []wire.Target {
-	fresh := slices.DeleteFunc(j.currentContacts().targets(j.joins.cfg.Profile.Device, maxTargets), func(t wire.Target) bool {
+	fresh := slices.DeleteFunc(j.currentTargets(), func(t wire.Target) bool {
 		return slices.ContainsFunc(j.targets, func(old wire.Target) bool { return old.Address == t.Address && slices.Equal(old.Device, t.Device) })
 	})
 	return fresh[:min(len(fresh), 2*maxTargets-len(j.targets))]

@@ -150,7 +150,7 @@ func (j *join) runRounds(ctx context.Context) error {
 	}
 	for !j.ended() && !j.finishIfMember(ctx) {
 		j.saveOrLog()
-		j.targets = j.currentContacts().targets(j.joins.cfg.Profile.Device, maxTargets)
+		j.targets = j.currentTargets()
 		best := j.round(ctx, j.wake)
 		if best.verdict == welcomed || ctx.Err() != nil {
 			return ctx.Err()

@@ -109,8 +109,12 @@ func (w *mailWorld) installServer() {
 func (w *mailWorld) foundWithServer(ben *device) {
 	w.chat = w.chatID(ben.FoundLive(ctx, "Ducks"))
 	w.server, w.operator = &ownServer{}, &person{name: "Server"}
-	w.installServer()
 	w.t.Cleanup(w.server.stop)
+	if w.bySetupLink {
+		w.addServerBySetupLink()
+		return
+	}
+	w.installServer()
 	if ben.view().ServerOffer == nil {
 		w.fatalf("Ben is not asked about the server")
 	}

@@ -47,6 +47,7 @@ type mailSetup struct {
 	browser       string // the names of the devices that are browsers' nodes, with spaces between
 	hasServer     bool   // installed devices connect to it
 	linksBrowsers bool   // browsers connect too, as they do through a server
+	bySetupLink   bool   // that is how the group gets its server
 }
 
 func (d *device) isBrowser() bool {

@@ -24,6 +24,10 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 		return slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == p.Account })
 	}
 	v.Invited, v.Notes = slices.DeleteFunc(f.cfg.Invited(f.id), isMember), c.IsNotes()
+	v.ServerRequest = f.cfg.ServerRequest(f.id)
+	if v.ServerRequest != nil && v.ServerRequest.Problem == nil { // the user has answered already
+		v.ServerOffer = nil
+	}
 	v.InvitedByMail = len(v.Invited) > 0 && f.cfg.InvitedByMail(f.id)
 	if v.Title == "" { // the chat has no other members
 		v.Title = cmp.Or(demes.NamesTitle(v.Invited), c.FormerTitle(), demes.EmptyTitle)

@@ -41,6 +41,8 @@ type Config struct {
 	Hub      *live.Hub
 	// Invited returns the people who are invited to a chat by name.
 	Invited func(demes.ChatID) []demes.PersonView
+	// ServerRequest returns the server that is being added to a chat, or nil.
+	ServerRequest func(demes.ChatID) *demes.ServerRequestView
 	// InvitedByMail reports whether a relay has the invitation of each of those people.
 	InvitedByMail func(demes.ChatID) bool
 	// IsKnown reports whether the user shares an accepted chat with an account.

@@ -17,7 +17,7 @@ import (
 // linkStart matches what is left of a link's prefix. Windows adds a slash before the '#', some
 // link scanners write '*' for it, and a selection may miss the first letters. An address of the
 // browser app may have only the content after "#join=": then the group matches its first letters.
-var linkStart = regexp.MustCompile(`(?i)demes(?::/+|//)(?:join|device)/?[#*]?|(?:(?:join|device)/?)?[#*]join(ci[a-d])|(?:join|device)/?#`)
+var linkStart = regexp.MustCompile(`(?i)demes(?::/+|//)(?:join|device)/?[#*]?|(?:(?:join|device)/?)?[#*](?:join|setup)(ci[a-d])|(?:join|device)/?#`)
 
 // fault is why a link cannot be read. A greater one says more.
 type fault int
@@ -73,6 +73,9 @@ func linksIn(text string) (links []link) {
 		content := at[1]
 		if at[2] >= 0 {
 			content = at[2]
+			if strings.Contains(strings.ToLower(text[at[0]:content]), "setup") {
+				kind = Setup
+			}
 		} else if strings.Contains(strings.ToLower(text[at[0]:at[1]]), "device") {
 			kind = Device
 		}
@@ -119,7 +122,7 @@ func readLink(kind Kind, text string) link {
 var formats = map[Kind]struct {
 	message      proto.Message
 	lastRequired protowire.Number
-}{Invite: {&wire.Link{}, 6}, Device: {&wire.DeviceLink{}, 4}}
+}{Invite: {&wire.Link{}, 6}, Device: {&wire.DeviceLink{}, 4}, Setup: {&wire.SetupLink{}, 4}}
 
 // optionalSize returns how many bytes at the start of rest are optional fields of a link. A field counts if decoding
 // and encoding reproduce it, which rules out unknown fields and the words that follow a link.
@@ -167,7 +170,11 @@ func upToField(raw []byte, last protowire.Number) ([]byte, fault) {
 
 func decode(kind Kind, raw []byte) link {
 	content := base64.RawURLEncoding.EncodeToString(raw)
-	if kind == Device {
+	if kind == Setup {
+		if l, err := wire.GetSetupLink(wire.SetupLinkMark + content); err == nil {
+			return link{Found: Found{kind, wire.SetupLinkMark + content}, secret: string(l.GetSecret())}
+		}
+	} else if kind == Device {
 		if l, err := wire.GetDeviceLink(wire.DeviceLinkPrefix + content); err == nil && l.GetNotAfterMs() != 0 {
 			return link{Found: Found{kind, wire.DeviceLinkPrefix + content}, secret: string(l.GetSecret())}
 		}
@@ -189,6 +196,8 @@ func (l link) problem() error {
 		return nil
 	case l.fault == caseChanged:
 		return malformed("The capital and small letters of this link were changed", "A link works only as it was written. Copy it again from where it came.")
+	case l.Kind == Setup:
+		return malformed("This setup link is damaged", "Part of it is missing. Copy it again, whole.")
 	case l.fault == cutShort && l.Kind == Device:
 		return malformed("This device link is cut short", "Its end or another part is missing. Copy it again, whole.")
 	case l.fault == cutShort:

@@ -22,6 +22,7 @@ type Kind string
 const (
 	Invite  Kind = "invite"
 	Device  Kind = "device"
+	Setup   Kind = "setup"
 	Address Kind = "address"
 )
 
@@ -43,6 +44,9 @@ func Find(text string) (Found, error) {
 	if strings.Contains(text, webInviteMark) { // what stands before it is a web address, not that of a node
 		return Found{Kind: Invite}, link{fault: cutShort}.problem()
 	}
+	if strings.Contains(text, wire.SetupLinkMark) {
+		return Found{Kind: Setup}, link{Found: Found{Kind: Setup}, fault: cutShort}.problem()
+	}
 	return findAddress(text)
 }
 
@@ -54,6 +58,9 @@ func JoinTarget(text string) (link, address string, err error) {
 	case found.Kind == Device:
 		return "", "", malformed("This is a device link, not an invite link",
 			"It adds a device to your account. On the new device, choose “I already use DeMes”.")
+	case found.Kind == Setup:
+		return "", "", malformed("This is a server's setup link, not an invite link",
+			"Start a chat, and choose “Add your own server” in its details.")
 	case found.Kind == Address:
 		return "", found.Text, nil
 	default:
@@ -72,6 +79,18 @@ func DeviceLink(text string) (string, error) {
 	}
 	return "", malformed("This is not a device link",
 		"A device link begins with "+wire.DeviceLinkPrefix+". Make one on your other device.")
+}
+
+// SetupLink returns the setup link in a text.
+func SetupLink(text string) (*wire.SetupLink, error) {
+	switch found, err := Find(text); {
+	case found.Kind != Setup && len(text) <= MaxText:
+		return nil, malformed("This is not a setup link", "Ask whoever runs your server for a setup link.")
+	case err != nil:
+		return nil, err
+	default:
+		return wire.GetSetupLink(found.Text)
+	}
 }
 
 func malformed(title, detail string) error {

@@ -1,5 +1,6 @@
 import { useEffect, useId } from 'react'
 import type { NetworkChange, NetworkSettings } from '../api/types'
+import { HomeServerSwitch } from '../server/HomeServer'
 import { useCan, useSession, useStore } from '../state/context'
 import { changeNetwork, loadNetwork, usesOwnMailbox } from '../state/mailbox'
 import { Icon } from '../ui/Icon'
@@ -88,6 +89,7 @@ export function NetworkPart() {
     <section className="account-part" aria-labelledby={id}>
       <h3 id={id}>{canConnect ? t('Reaching other networks') : t('Mailbox')}</h3>
       <Switches {...state} />
+      <HomeServerSwitch />
       {canConnect && state.settings !== null && (
         <>
           <Switch

@@ -110,8 +110,8 @@ export class Api {
   previews = async () => (await this.#send('get', '/previews')).previews
   chat = (chat: string) => this.#send('get', '/chats/{chat}', { path: { chat } })
   /** With people and no title, the chat has their names, and there is only one of the same people. */
-  createChat = (title: string, people: string[] = [], history?: boolean) =>
-    this.#send('post', '/chats', { body: { title, with: people, history } })
+  createChat = (title: string, people: string[] = [], history?: boolean, noServer = false) =>
+    this.#send('post', '/chats', { body: { title, with: people, history, no_server: noServer || undefined }, timeoutMs: SLOW_TIMEOUT_MS })
   /** Returns the user's notes to self, which are created if there are none. */
   openNotes = () => this.#send('post', '/chats', { body: { notes: true } })
   addPeople = (chat: string, accounts: string[]) => this.#send('post', '/chats/{chat}/members', { path: { chat }, body: { accounts } })
@@ -131,6 +131,13 @@ export class Api {
   /** Without relays, the node chooses them. It tests each one first. */
   setMailbox = (chat: string, relays?: string[]) =>
     this.#send('put', '/chats/{chat}/mailbox', { path: { chat }, body: { relays }, timeoutMs: SLOW_TIMEOUT_MS })
+  checkSetupLink = (link: string) => this.#send('post', '/setup-link/check', { body: { link }, timeoutMs: SLOW_TIMEOUT_MS })
+  /** Without a link, it adds the user's home server. */
+  addServer = (chat: string, link: string) => this.#send('post', '/chats/{chat}/server-request', { path: { chat }, body: { link }, timeoutMs: SLOW_TIMEOUT_MS })
+  cancelServerRequest = (chat: string) => this.#send('delete', '/chats/{chat}/server-request', { path: { chat } })
+  serverDependents = (chat: string) => this.#send('get', '/chats/{chat}/server/dependents', { path: { chat } })
+  homeServer = () => this.#send('get', '/home-server')
+  answerHomeServer = (chat: string, use: boolean) => this.#send('put', '/home-server', { body: { chat, use } })
   answerServer = (chat: string, keeper: string, answer: ServerAnswer) =>
     this.#send('put', '/chats/{chat}/server', { path: { chat }, body: { keeper, answer }, timeoutMs: SLOW_TIMEOUT_MS })
   deleteMailbox = (chat: string) => this.#send('delete', '/chats/{chat}/mailbox', { path: { chat } })

@@ -31,6 +31,8 @@ export type NetworkChange = Partial<Pick<NetworkSettings, 'dht' | 'port_mapping'
 export type Wake = Schemas['Wake']
 /** The relays at which a chat leaves messages for members who are offline. */
 export type Server = Schemas['Server']
+export type HomeServer = Schemas['HomeServer']
+export type ServerRequest = Schemas['ServerRequest']
 export type ServerAnswer = Schemas['ServerInputBody']['answer']
 export type Mailbox = Schemas['Mailbox']
 export type Relay = Schemas['Relay']

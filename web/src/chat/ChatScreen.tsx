@@ -34,6 +34,7 @@ const WakingHint = soon(async () => (await import('../notifications/NotifyHint')
 const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine)
 const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
 const WaitingLine = soon(async () => (await import('./WaitingLine')).WaitingLine)
+const ServerRequestLine = later(async () => (await import('../server/ServerRequestLine')).ServerRequestLine)
 const ServerQuestion = later(async () => (await import('../server/ServerQuestion')).ServerQuestion)
 const MailboxHint = soon(async () => (await import('../mailbox/MailboxHint')).MailboxHint)
 const Panel = later(async () => (await import('../members/Panel')).Panel)
@@ -104,6 +105,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <Banners chat={chat} />
         <Knocks chat={chat} />
         <ApartLine chat={chat} onInvite={() => setInviting(true)} />
+        {chat.server_request !== undefined && <ServerRequestLine chat={chat} request={chat.server_request} />}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.notes !== true && chat.server_offer === undefined && (
           <UnreachableLine chat={chat} names={names}>

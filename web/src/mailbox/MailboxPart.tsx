@@ -2,6 +2,7 @@
 import { type FormEvent, useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Mailbox, Relay } from '../api/types'
+import { AddServer } from '../server/AddServer'
 import { ServerChoice } from '../server/ServerChoice'
 import { isServerRelay, relayName } from '../server/relays'
 import { useCan, useSession, useStore } from '../state/context'
@@ -78,6 +79,7 @@ function Choices({ chat, relays, onChange }: { chat: Chat; relays: readonly Rela
       {servers.map((server) => <ServerChoice key={server.keeper} chat={chat} server={server} onChange={onChange} />)}
       {on && canConnect && !isOnlyServer && <TurnOff chat={chat} onDone={() => onChange({ relays: [], may_change: true })} />}
       {!on && agreed && <Button aria-disabled={busy} onClick={() => save()}>{t('Turn on the mailbox')}</Button>}
+      <Fold title={t('Add your own server')}><AddServer chat={chat} /></Fold>
       {agreed && <Fold title={t('Choose your own servers')}><OwnRelays relays={relays} busy={busy} onSave={save} /></Fold>}
       {busy && <p role="status" className="hint">{t('Checking servers…')}</p>}
       <ProblemText problem={problem} />

@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import type { Chat, Member } from '../api/types'
+import { Dependents } from '../server/Dependents'
 import { hostOf, mayBeReadByServer, serverTrust } from '../server/trust'
 import { useSession } from '../state/context'
 import { useHasLinks, useKnowsPresence } from '../state/presence'
@@ -51,7 +52,9 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
         icon="leave"
         onConfirm={async () => removing !== null && session.attempt(session.api.removeMember(chat.id, removing.device))}
         onClose={() => setRemoving(null)}
-      />
+      >
+        {removing?.server !== undefined && !isReplaced(removing) && <Dependents chat={chat} />}
+      </ConfirmDialog>
     </section>
   )
 }

@@ -3,13 +3,16 @@ import type { Chat, Member, Server } from '../api/types'
 import { harmlessLine } from '../text/harmless'
 import { t } from '../words/words'
 
-export const hostOf = ({ origin }: Server) => harmlessLine(origin.replace(/^https?:\/\//u, ''))
+export const hostOf = ({ origin }: Pick<Server, 'origin'>) => harmlessLine(origin.replace(/^https?:\/\//u, ''))
 
 export function serverTrust(server: Server): string {
   return server.serves_app
     ? t('It provides the browser app. Whoever controls it could take the keys of members who use a browser, and so read the chat.')
     : t('It sees who writes when, and has no key that opens messages.')
 }
+
+export const homeServerTrust = (server: Server) =>
+  `${t('It sees who is in each chat, who writes when, and the size of files.')} ${server.serves_app ? serverTrust(server) : t('It has no key that opens messages.')}`
 
 /** Reports whether a keeper may serve the browser app. Its offer may not have reached this device yet. */
 const mayServeApp = (chat: Chat, keeper: Member) => keeper.server?.serves_app ?? (chat.web_app ?? '') !== ''

@@ -5,6 +5,7 @@ import { ChatScreen } from '../chat/ChatScreen'
 import { useDesktop } from '../desktop/useDesktop'
 import { usePush } from '../installed/usePush'
 import { MailOffWarning } from '../mailbox/MailOffWarning'
+import { HomeServerQuestion } from '../server/HomeServer'
 import { hasQuit, isRemote } from '../state/desktop'
 import { chatTitle } from '../state/directory'
 import { forgetInvite } from '../state/opening'
@@ -158,6 +159,7 @@ export function App() {
     <Pictures key={language} value={drawPicture}>
       <ConnectionPill />
       {quit ? <QuitScreen /> : screens[gate.kind]()}
+      <HomeServerQuestion />
       <Toasts />
     </Pictures>
   )

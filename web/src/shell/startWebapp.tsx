@@ -6,7 +6,7 @@ import { showMessenger } from './start'
 import { changeNetwork } from '../state/mailbox'
 import { Session } from '../state/session'
 import { Store } from '../state/store'
-import { clearAddress, invitationInAddress } from '../webapp/address'
+import { clearAddress, invitationInAddress, setupLinkInAddress } from '../webapp/address'
 import { type Introduction, Invited, NameForm, Visitor, type Wish } from '../webapp/Entrance'
 import { findInvitation, type Invitation, namesOnlyServer } from '../webapp/invite'
 import { type NodePort, preload, startNode } from '../webapp/node/bridge'
@@ -17,6 +17,8 @@ import { requestPersistence } from '../webapp/persistence'
 import { RestoreFirst } from '../webapp/RestoreFirst'
 import { hasChosenBrowser, openOrOffer, rememberChoice } from '../webapp/returning'
 import { downloaded, InstallFirst, Loading, MaybePrivate, OtherTab, Refusal, Stopped } from '../webapp/screens'
+import { OpenedSetup, openedSetup } from '../webapp/SetupDialog'
+import { hasSetupLink } from '../webapp/setupLink'
 import { readSite } from '../webapp/site'
 import { acquireTab, takeOverTab } from '../webapp/tabLock'
 import { portTransport } from '../webapp/transport'
@@ -42,7 +44,7 @@ function reportLifecycle(port: NodePort): void {
 
 const offerInvitation = ({ store }: Session, link: string) => openOrOffer(store, link)
 
-const isByServer = (wish: Wish) => wish.kind === 'join' && namesOnlyServer(wish.link)
+const isByServer = (wish: Wish) => wish.kind === 'setup' || (wish.kind === 'join' && namesOnlyServer(wish.link))
 
 /** Does what the user has asked for at the entrance. A user with a profile confirms an invitation in the messenger's own form. */
 async function fulfil(session: Session, wish: Wish, introduction: Introduction | null): Promise<void> {
@@ -52,7 +54,7 @@ async function fulfil(session: Session, wish: Wish, introduction: Introduction |
   const isIntroduced = canSend && (await session.rename(introduction.name))
   if (wish.kind === 'join' && isIntroduced) void session.join({ link: wish.link })
   else if (wish.kind === 'join') offerInvitation(session, wish.link)
-  else if (isIntroduced) void session.createChat(introduction.title, [], true)
+  else if (isIntroduced && wish.kind !== 'setup') void session.createChat(introduction.title, [], true)
 }
 
 class Webapp {
@@ -109,26 +111,28 @@ class Webapp {
   }
 
   #guideToHomeScreen(invitation: Invitation | null): Promise<void> {
-    if (invitation !== null) installWithAddress()
+    if (invitation !== null || hasSetupLink(location.hash)) installWithAddress()
     return this.#ask((stay) => <InstallFirst invitation={invitation} onStay={() => stay()} />)
   }
 
   async #askWish(invitation: Invitation | null, isReturning: boolean): Promise<Wish> {
     if (invitation !== null && isReturning && (await hasChosenBrowser(invitation.link))) return { kind: 'join', link: invitation.link }
     if (invitation !== null) return this.#ask<Wish>((choose) => <Invited invitation={invitation} onChoose={choose} />)
+    const setupLink = await setupLinkInAddress()
+    if (setupLink !== null) return { kind: 'setup', link: setupLink }
     return isReturning ? { kind: 'open' } : this.#ask<Wish>((choose) => <Visitor onChoose={choose} />)
   }
 
   /** Starts the node, asks a new user for their name meanwhile, and shows the messenger. */
   async #enter(given: Wish, isReturning: boolean): Promise<void> {
     void requestPersistence()
-    const tookOver = await this.#becomeActiveTab(given.kind === 'join')
+    const tookOver = await this.#becomeActiveTab('link' in given)
     this.#port = this.#startNode()
     this.#show(<Loading tookOver={tookOver} />)
     const isNew = !isReturning || (await isNewcomer(portTransport(await this.#port)))
     const wish = isNew && given.kind === 'open' ? await this.#askWish(null, false) : given
     const needsName = isNew && wish.kind !== 'restore'
-    const introduction = needsName ? await this.#ask<Introduction>((submit) => <NameForm starts={wish.kind === 'start'} byServer={isByServer(wish)} onSubmit={submit} />) : null
+    const introduction = needsName ? await this.#ask<Introduction>((submit) => <NameForm starts={wish.kind !== 'join'} byServer={isByServer(wish)} onSubmit={submit} />) : null
     this.#show(<Loading tookOver={tookOver} />)
     const port = await this.#port
     if (this.#isOver) return
@@ -138,8 +142,9 @@ class Webapp {
     keepWakeCurrent(session)
     this.#session = session
     await fulfil(session, wish, introduction)
+    if (wish.kind === 'setup') openedSetup.set({ link: wish.link, title: introduction?.title ?? null })
     await clearAddress()
-    if (!this.#isOver) showMessenger(this.#root, session, wish.kind === 'restore' && <RestoreFirst />)
+    if (!this.#isOver) showMessenger(this.#root, session, <><OpenedSetup />{wish.kind === 'restore' && <RestoreFirst />}</>)
   }
 
   /** Resolves when this tab may run the node, with whether it has taken over from another. Who has opened a link is not asked. */
@@ -178,12 +183,13 @@ class Webapp {
     this.#port?.then((port) => port.stop()).catch(() => undefined) // a node that has failed holds no files
   }
 
-  /** Handles an invitation that is pasted into this tab's address bar, which does not load the page again. */
+  /** Handles an invitation or setup link that is pasted into this tab's address bar, which does not load the page again. */
   #followAddress(): void {
     const invitation = findInvitation(location.hash)
-    if (invitation === null) return
+    if (invitation === null && !hasSetupLink(location.hash)) return
     if (this.#session === null || this.#isOver) return location.reload()
-    offerInvitation(this.#session, invitation.link || location.href) // the node says what is wrong with it
+    if (invitation === null) openedSetup.set({ link: location.hash, title: null })
+    else offerInvitation(this.#session, invitation.link || location.href) // the node says what is wrong with it
     void clearAddress()
   }
 }

@@ -5,15 +5,14 @@ import { problemOf } from '../api/request'
 import type { Transport } from '../api/transport'
 import type { Invite, JoinTarget, LinkPreview, LiveEvent, Message, Problem } from '../api/types'
 import { Calls } from '../calls/calls'
-import { can } from './capabilities'
 import { Connection } from './connection'
 import { Desk } from './desk'
 import { loadDesktop } from './desktop'
 import { forgetDeleted } from './forgetDeleted'
 import { type GuestsRead, Invites } from './invites'
 import { followJoin, joinChanged, loadJoins } from './joining'
-import { loadNetwork, turnOnIfNew } from './mailbox'
-import { openOfferFrom } from './offered'
+import { loadNetwork } from './mailbox'
+import { startChat } from './newChat'
 import { storedChat, storedToken } from './storage'
 import { forgetInvite, noteWishes, openFirstChat, openWantedChat } from './opening'
 import { Outbox } from './outbox'
@@ -237,12 +236,8 @@ export class Session {
   }
 
   /** Creates a chat and opens it. People of other chats join by themselves. */
-  async createChat(title: string, people?: string[], history?: boolean): Promise<boolean> {
-    if (title === '' && people?.length === 1 && openOfferFrom(this.store.get(), people[0])) return true
-    const created = this.api.createChat(title, people, history)
-    const needsMailbox = (people ?? []).length > 0 || !can(this.store.get(), 'connections')
-    if (needsMailbox) this.inBackground(created.then((chat) => turnOnIfNew(this, chat)))
-    return this.#show(created)
+  createChat(title: string, people?: string[], history?: boolean): Promise<boolean> {
+    return startChat(this, { title, people, history }, (created) => this.#show(created))
   }
 
   openNotes = () => this.#show(this.api.openNotes())

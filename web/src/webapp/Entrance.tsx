@@ -6,9 +6,10 @@ import { t } from '../words/words'
 import { findInvitation, type Invitation } from './invite'
 import { mayBeEvicted } from './persistence'
 import { Inviter, DownloadBar, OpenInDemes, Refusal, Screen } from './screens'
+import { hasSetupLink } from './setupLink'
 
 /** What the user wants once the node runs. `open` is just to see their chats. */
-export type Wish = { kind: 'join'; link: string } | { kind: 'start' } | { kind: 'restore' } | { kind: 'open' }
+export type Wish = { kind: 'join'; link: string } | { kind: 'setup'; link: string } | { kind: 'start' } | { kind: 'restore' } | { kind: 'open' }
 
 /** The node's limits, in characters. */
 const MAX_NAME = 64
@@ -31,6 +32,7 @@ function PasteInvite({ onChoose, onBack }: { onChoose: (wish: Wish) => void; onB
     event.preventDefault()
     const invitation = findInvitation(text)
     if (invitation?.problem === null) onChoose({ kind: 'join', link: invitation.link })
+    else if (hasSetupLink(text)) onChoose({ kind: 'setup', link: text })
     else setRefused(invitation ?? 'no invite')
   }
   if (refused === 'no invite') return <Refusal why={refused} invitation={null} onSkip={onBack} />
@@ -69,7 +71,7 @@ export interface Introduction {
 /** Asks for the user's name while the program is downloaded. */
 export function NameForm({ starts, byServer = false, onSubmit }: { starts: boolean; byServer?: boolean; onSubmit: (introduction: Introduction) => void }) {
   const [name, setName] = useState('')
-  const [title, setTitle] = useState('')
+  const [title, setTitle] = useState(starts && byServer ? t('Family') : '')
   const isComplete = name.trim() !== '' && (!starts || title.trim() !== '')
   const submit = (event: FormEvent) => {
     event.preventDefault()

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'react'
+import { UseHomeServerOnce } from '../server/HomeServer'
 import { useStore } from '../state/context'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
@@ -58,6 +59,7 @@ export function NewChatDialog({ open, onClose }: { open: boolean; onClose: () =>
         {step === 'group' && <StartForm onDone={onClose} />}
         {step === 'join' && isInvited && <p className="hint">{t('Your invite link is filled in.')}</p>}
         {step === 'join' && <JoinForm onDone={onClose} />}
+        {open && step !== 'join' && <UseHomeServerOnce />}
         {canGoBack && <Button look="quiet" icon="back" onClick={() => go('choose')}>{t('Back')}</Button>}
       </div>
     </Dialog>

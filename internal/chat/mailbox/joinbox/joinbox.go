@@ -257,7 +257,7 @@ func (b *Boxes) CheckJoin(from demes.DeviceID, box demes.Hash, ask *wire.JoinAsk
 func (b *Boxes) awaitsAnswer(from demes.DeviceID, made uint64) bool {
 	state := b.facts.State()
 	if member := state.Members[from]; member != nil && member.SinceIndex > made {
-		if member.Leaving || b.peers.IsConnected(from) {
+		if member.Leaving || b.isLinkedHere(from) {
 			return false
 		}
 		neverSeen := !b.owner.HasArrived(from)
@@ -266,4 +266,10 @@ func (b *Boxes) awaitsAnswer(from demes.DeviceID, made uint64) bool {
 		return neverSeen || wasMemberBefore || mayBeFromOtherLine
 	}
 	return state.Gone[from].Index <= made
+}
+
+// isLinkedHere reports whether a device is connected and has this chat. Its link may be that of another.
+func (b *Boxes) isLinkedHere(d demes.DeviceID) bool {
+	_, hasChat := b.peers.VersionOf(d)
+	return hasChat && b.peers.IsConnected(d)
 }

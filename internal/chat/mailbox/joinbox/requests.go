@@ -93,7 +93,7 @@ func (b *Boxes) isOver(r Request) bool {
 		return r.Invite != nil && (used == nil || b.isTooOld(*used))
 	}
 	hasWritten := goneAt == 0 && member.LastSeq > 0
-	return hasWritten || b.peers.IsConnected(r.Device) || b.owner.HasArrived(r.Device)
+	return hasWritten || b.isLinkedHere(r.Device) || b.owner.HasArrived(r.Device)
 }
 
 // hasRequest reports whether a stored request uses an invite.

@@ -1,0 +1,237 @@
+package servers
+
+import (
+	"context"
+	"crypto/rand"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+const (
+	setupLinkTTL  = 24 * time.Hour
+	maxSetupLinks = 16 // the oldest is evicted
+	// MaxBrought limits the chats that one person has brought.
+	MaxBrought = 64
+	// pollInterval paces the short waits for a join and for an offer.
+	pollInterval = 20 * time.Millisecond
+)
+
+var valueAdmissions = storekey.NewProfile("server admissions", storekey.NotInBackup, storekey.KeptOnRestore)
+
+// Keeper gives Admissions access to the server's chats.
+type Keeper interface {
+	// ChatsOf returns the chats in which a device is a member and not being removed, and its account.
+	ChatsOf(ctx context.Context, d demes.DeviceID) ([]demes.ChatID, demes.AccountID)
+	// Serves reports whether the server is in a chat.
+	Serves(id demes.ChatID) bool
+	// Release deletes a chat that the server is out of. It reports whether neither the chat nor a join of it is left.
+	Release(ctx context.Context, id demes.ChatID) bool
+	// IsDeleted reports whether a chat only waits to be purged.
+	IsDeleted(id demes.ChatID) bool
+	// Join starts or retries a join through the connection of the device that has sent the link.
+	Join(ctx context.Context, from demes.DeviceID, link *wire.Link) error
+}
+
+// admitted is stored as JSON under its field names. It is replaced, and never modified.
+type admitted struct {
+	Links   []setupLink
+	Brought map[string]brought // by chat; any other chat is a home chat
+}
+
+type setupLink struct {
+	Hash     demes.Hash // of its secret
+	NotAfter int64      // Unix ms
+	// Its first use binds it to a chat and a device. It is deleted when the server is in that chat.
+	Chat   string         `json:",omitempty"`
+	Device demes.DeviceID `json:",omitzero"`
+}
+
+type brought struct {
+	By  string // an account
+	Tag string
+}
+
+// Admissions decides which chats a server joins. It is safe for concurrent use.
+type Admissions struct {
+	values Values
+	keeper Keeper
+	now    func() demes.Now
+
+	mu    sync.Mutex // serializes changes; the chats' goroutines never take it
+	state atomic.Pointer[admitted]
+	tags  sync.Map // demes.ChatID by tag, of the home chats
+}
+
+// OpenAdmissions loads what a server has admitted.
+func OpenAdmissions(values Values, keeper Keeper, now func() demes.Now) (*Admissions, error) {
+	a, state := &Admissions{values: values, keeper: keeper, now: now}, &admitted{}
+	err := load(values, valueAdmissions, state)
+	a.state.Store(state)
+	return a, err
+}
+
+// BroughtBy returns the account that has brought a chat, or "" for a home chat.
+func (a *Admissions) BroughtBy(id demes.ChatID) string { return a.state.Load().Brought[id.String()].By }
+
+// IsHome reports whether a chat's members may bring further chats.
+func (a *Admissions) IsHome(id demes.ChatID) bool { return a.BroughtBy(id) == "" }
+
+// ClaimTag reports whether a chat may have the mailbox of a tag. A founder can choose the tag, so a brought chat gets
+// only the one with which it was admitted, and never that of a home chat.
+func (a *Admissions) ClaimTag(id demes.ChatID, tag string) bool {
+	one, isBrought := a.state.Load().Brought[id.String()]
+	if !isBrought {
+		a.tags.Store(tag, id)
+		return true
+	}
+	return one.Tag == tag && !a.isTagOfOtherHome(id, tag)
+}
+
+func (a *Admissions) isTagOfOtherHome(id demes.ChatID, tag string) bool {
+	owner, isTaken := a.tags.Load(tag)
+	return isTaken && owner != id
+}
+
+// edit returns a copy of the state without the links that are spent. a.mu must be held.
+func (a *Admissions) edit() *admitted {
+	old := a.state.Load()
+	next := &admitted{Links: slices.Clone(old.Links), Brought: map[string]brought{}}
+	maps.Copy(next.Brought, old.Brought)
+	next.Links = slices.DeleteFunc(next.Links, func(l setupLink) bool {
+		return l.NotAfter < a.now().Wall || l.Chat != "" && a.keeper.Serves(parseChat(l.Chat))
+	})
+	return next
+}
+
+// commit persists a state if it differs, and makes it the current one. a.mu must be held.
+func (a *Admissions) commit(next *admitted) error {
+	if old := a.state.Load(); slices.Equal(old.Links, next.Links) && maps.Equal(old.Brought, next.Brought) {
+		return nil
+	}
+	if err := save(a.values, valueAdmissions, next); err != nil {
+		return err
+	}
+	a.state.Store(next)
+	return nil
+}
+
+// NewSecret returns the secret of a new setup link, and its expiry in Unix ms.
+func (a *Admissions) NewSecret() (secret []byte, notAfter int64, err error) {
+	secret, notAfter = make([]byte, 16), a.now().Wall+setupLinkTTL.Milliseconds()
+	_, _ = rand.Read(secret) // never fails
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	next := a.edit()
+	next.Links = append(next.Links[max(0, len(next.Links)+1-maxSetupLinks):], setupLink{Hash: demes.Sum(secret), NotAfter: notAfter})
+	return secret, notAfter, a.commit(next)
+}
+
+// Handle answers a device's request. It waits up to hold for the join, which keeps the device's connection open.
+func (a *Admissions) Handle(ctx context.Context, hold time.Duration, from demes.DeviceID, ask *wire.ServeAsk) *wire.JoinAnswer {
+	if code := a.admit(ctx, from, ask); code != "" {
+		return &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(code)}
+	}
+	ctx, cancel := context.WithTimeout(ctx, hold)
+	defer cancel()
+	for !a.keeper.Serves(chatOf(ask)) {
+		if ask.GetLink() == nil || !timing.Sleep(ctx, pollInterval) {
+			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+		}
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	_ = a.commit(a.edit()) // the next change deletes the spent link too
+	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME}
+}
+
+func chatOf(ask *wire.ServeAsk) demes.ChatID {
+	return demes.ChatID(wire.HashOf(ask.GetLink().GetChat()))
+}
+
+// admit records a request and starts its join, or returns why it is refused. One without a link is only checked.
+func (a *Admissions) admit(ctx context.Context, from demes.DeviceID, ask *wire.ServeAsk) demes.Code {
+	chats, account := a.keeper.ChatsOf(ctx, from)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	id, next := chatOf(ask), a.edit()
+	link, isMember := next.findLink(from, ask), slices.Contains(chats, id)
+	mayBring := len(ask.GetSetup()) == 0 && slices.ContainsFunc(chats, a.IsHome)
+	switch {
+	case link == nil && isMember:
+		return ""
+	case link == nil && !mayBring:
+		return demes.CodeRefused
+	case ask.GetLink() == nil:
+		return ""
+	case a.keeper.Serves(id) && !isMember:
+		return demes.CodeTooMany // its join may have ended a moment ago, or the server lags behind the chat
+	case link != nil:
+		link.bind(id, from)
+		delete(next.Brought, id.String())
+	default:
+		code := a.bring(ctx, next, id, brought{By: account.String(), Tag: ask.GetLink().GetServerTag()})
+		if code != "" {
+			return code
+		}
+	}
+	err := a.commit(next)
+	if err == nil && !isMember {
+		err = a.keeper.Join(ctx, from, ask.GetLink())
+	}
+	if err != nil {
+		return demes.CodeChatFull
+	}
+	return ""
+}
+
+// findLink returns the setup link that a request may use, or nil.
+func (s *admitted) findLink(from demes.DeviceID, ask *wire.ServeAsk) *setupLink {
+	hash := demes.Sum(ask.GetSetup())
+	for i, l := range s.Links {
+		isRetry := l.Device == from && (ask.GetLink() == nil || l.Chat == chatOf(ask).String())
+		if l.Hash == hash && (l.Chat == "" || isRetry) {
+			return &s.Links[i]
+		}
+	}
+	return nil
+}
+
+func (l *setupLink) bind(id demes.ChatID, from demes.DeviceID) {
+	if l.Chat == "" { // the voters may take days
+		l.Chat, l.Device, l.NotAfter = id.String(), from, l.NotAfter+requestTTL.Milliseconds()
+	}
+}
+
+// bring adds a chat to a state, or returns why it is refused.
+func (a *Admissions) bring(ctx context.Context, next *admitted, id demes.ChatID, one brought) demes.Code {
+	if !wire.ValidServerPass(one.Tag) || a.isTagOfOtherHome(id, one.Tag) { // a tag has the form of a pass
+		return demes.CodeRefused
+	}
+	isSetUp := slices.ContainsFunc(next.Links, func(l setupLink) bool { return l.Chat == id.String() })
+	if isSetUp || next.Brought[id.String()].Tag == one.Tag {
+		return ""
+	}
+	maps.DeleteFunc(next.Brought, func(chat string, _ brought) bool { return a.keeper.Release(ctx, parseChat(chat)) })
+	count := 0
+	for chat, other := range next.Brought {
+		if other.Tag == one.Tag || chat == id.String() {
+			return demes.CodeRefused
+		}
+		if other.By == one.By && !a.keeper.IsDeleted(parseChat(chat)) {
+			count++
+		}
+	}
+	if count >= MaxBrought {
+		return demes.CodeChatFull
+	}
+	next.Brought[id.String()] = one
+	return ""
+}

@@ -1,0 +1,183 @@
+package servers
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
+)
+
+// foundTimeout is how long founding a chat waits for its server. The request goes on after that.
+const foundTimeout = 8 * time.Second
+
+var valueAnswers = storekey.NewProfile("home servers", storekey.InExport, storekey.KeptOnRestore)
+
+var errNoHome = demes.Problem(demes.CodeBadInput, "None of your chats has a server that takes further chats", "Ask whoever runs your server for a setup link.")
+
+// answer is the user's decision whether new chats use a server. Any keeper can claim any origin, so a yes holds only
+// for the server of the chat in which the user has seen it.
+type answer struct {
+	Chat string
+	Use  bool
+}
+
+// home is a server that takes the user's chats.
+type home struct {
+	demes.HomeServerView
+	isOnline bool
+	takesApp bool // the home chat uses its browser app
+}
+
+func (h *home) request() *request {
+	return &request{Keeper: parseDevice(h.Keeper), Origin: h.Origin, TakesApp: h.takesApp}
+}
+
+// homesIn returns the servers of the home chats among some chats, without the user's answers.
+func homesIn(views []demes.ChatView) (all []*home) {
+	for _, v := range views {
+		for _, m := range v.Members {
+			if m.Server != nil && m.Server.InUse && m.Server.TakesChats {
+				one := demes.HomeServerView{ServerView: *m.Server, Chat: v.ID, Title: v.Title}
+				all = append(all, &home{one, m.Online, v.WebApp == one.Origin+"/"})
+			}
+		}
+	}
+	return all
+}
+
+// answers returns the user's answers by origin. They are not cached, because a restore replaces them.
+func (rs *Requests) answers() map[string]answer {
+	all := map[string]answer{}
+	_ = load(rs.cfg.Values, valueAnswers, &all) // the user is asked again
+	return all
+}
+
+// homes returns the servers of the user's home chats: those that are agreed to, the unanswered, and the declined.
+func (rs *Requests) homes() []*home {
+	all := homesIn(rs.cfg.Chats.Views())
+	if len(all) == 0 {
+		return nil
+	}
+	answers := rs.answers()
+	for _, h := range all {
+		if a, isAnswered := answers[h.Origin]; isAnswered && (!a.Use || a.Chat == h.Chat) {
+			h.Use = &a.Use
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *home) int { return a.rank() - b.rank() })
+	return all
+}
+
+func (h *home) rank() (rank int) {
+	switch {
+	case h.Use == nil:
+		rank = 2
+	case !*h.Use:
+		rank = 4
+	}
+	if !h.isOnline { // a lost server may still be listed beside its replacement
+		rank++
+	}
+	return rank
+}
+
+func (h *home) isAgreed() bool { return h.Use != nil && *h.Use }
+
+// Home returns the server for the user's new chats, or nil if there is none.
+func (rs *Requests) Home() *demes.HomeServerView {
+	if all := rs.homes(); len(all) > 0 {
+		return &all[0].HomeServerView
+	}
+	return nil
+}
+
+// Answer persists whether the user's new chats use the server of a home chat.
+func (rs *Requests) Answer(id demes.ChatID, use bool) error {
+	all := rs.homes()
+	at := slices.IndexFunc(all, func(h *home) bool { return h.Chat == id.String() })
+	if at < 0 {
+		return demes.Problem(demes.CodeBadInput, "This chat has no server that takes further chats", "Ask whoever runs your server for a setup link.")
+	}
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	next := rs.answers()
+	if use { // new chats have one server
+		maps.DeleteFunc(next, func(_ string, a answer) bool { return a.Use })
+	}
+	next[all[at].Origin] = answer{Chat: id.String(), Use: use}
+	return save(rs.cfg.Values, valueAnswers, next)
+}
+
+func (rs *Requests) requestToHome() (*request, error) {
+	all := rs.homes()
+	if len(all) == 0 {
+		return nil, errNoHome
+	}
+	return all[0].request(), nil
+}
+
+// agreedHome returns the server to which the user has agreed, or nil.
+func (rs *Requests) agreedHome() *home {
+	if all := rs.homes(); len(all) > 0 && all[0].isAgreed() {
+		return all[0]
+	}
+	return nil
+}
+
+// AddToNew adds the home server to a chat that the user has just founded, if the user has agreed. It returns the home
+// chat then. It waits for a server that is online, so that the first invites name the chat's own mailbox.
+func (rs *Requests) AddToNew(ctx context.Context, id demes.ChatID) (homeChat demes.ChatID, isAgreed bool, err error) {
+	h := rs.agreedHome()
+	if h == nil {
+		return demes.ChatID{}, false, nil
+	}
+	r := h.request()
+	r.isRunning = h.isOnline
+	err = rs.begin(ctx, id, r)
+	if err == nil && h.isOnline {
+		ctx, cancel := context.WithTimeout(ctx, foundTimeout)
+		defer cancel()
+		_ = rs.run(ctx, id, r) // the chat shows a failure
+	}
+	return parseChat(h.Chat), true, err
+}
+
+// followReplacement looks for chats whose mailbox is with the lost predecessor of a home server.
+func (rs *Requests) followReplacement(ctx context.Context) {
+	views := rs.cfg.Chats.Views()
+	isInUse := func(m demes.MemberView) bool { return m.Server.InUse }
+	for _, h := range slices.DeleteFunc(homesIn(views), func(h *home) bool { return !h.isOnline }) {
+		for _, v := range views {
+			key := [2]string{v.ID, h.Keeper}
+			if v.ID != h.Chat && !rs.followed[key] && slices.ContainsFunc(replacedBy(v, h.Keeper, h.Origin), isInUse) {
+				rs.followed[key] = true
+				rs.follow(ctx, parseChat(v.ID), h.Keeper)
+			}
+		}
+	}
+}
+
+// follow asks a keeper to join a chat in place of its predecessor, if the user has agreed to it as the home server.
+func (rs *Requests) follow(ctx context.Context, id demes.ChatID, keeper string) {
+	h := rs.agreedHome()
+	if h == nil || h.Keeper != keeper {
+		return
+	}
+	r := h.request()
+	r.TakesApp = false
+	if rs.isAsking(id.String(), r.Keeper) || rs.cfg.Chats.CheckMayChoose(ctx, id) != nil {
+		return
+	}
+	if err := rs.begin(ctx, id, r); err != nil {
+		rs.cfg.Log.Warn("a chat does not follow its server's replacement before the next start", "chat", id.Short(), "err", err)
+	}
+}
+
+func (rs *Requests) isAsking(chat string, keeper demes.DeviceID) bool {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	return rs.all[chat] != nil && rs.all[chat].Keeper == keeper
+}

@@ -1,0 +1,46 @@
+// Package servers adds a server to a chat at a member's request (spec/server.md#adding-a-server). The member dials and
+// sends a keeper's link, and the server joins over that connection.
+//
+// A home chat is one that the operator has given to the server, by a keeper's link or a setup link. Its members are
+// the server's people. A brought chat is one that they have added.
+//
+//	admissions.go  the server's side: setup links, and who may bring a chat
+//	requests.go    the member's side: asking until the chat uses the server
+//	home.go        the user's consent for new chats, and following a replacement
+package servers
+
+import (
+	"encoding/json"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/storekey"
+)
+
+// Values is the part of the profile's store that this package uses.
+type Values interface {
+	Value(name storekey.Profile) ([]byte, error)
+	SetValue(name storekey.Profile, data []byte) error
+}
+
+func load(values Values, name storekey.Profile, into any) error {
+	raw, err := values.Value(name)
+	if err != nil || len(raw) == 0 {
+		return err
+	}
+	return json.Unmarshal(raw, into)
+}
+
+func save(values Values, name storekey.Profile, value any) error {
+	raw, _ := json.Marshal(value) // never fails
+	return values.SetValue(name, raw)
+}
+
+func parseChat(text string) demes.ChatID {
+	id, _ := demes.ParseChatID(text) // the node wrote it
+	return id
+}
+
+func parseDevice(text string) demes.DeviceID {
+	id, _ := demes.ParseDeviceID(text) // the node wrote it
+	return id
+}

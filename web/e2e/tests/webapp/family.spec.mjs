@@ -1,0 +1,118 @@
+// A server behind nginx, and four phones. No member has DeMes installed. hosting.mjs has the setting.
+import assert from 'node:assert/strict'
+import { chatIn, composer, inviteLink, memberIn, row, say } from '../../fixtures/page.mjs'
+import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
+import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
+import { button, chatMenu, eventually, join, look, newVisitor, reach } from '../../fixtures/webapp/visitor.mjs'
+import { test } from '../../fixtures/webapp/test.ts'
+
+const PHONE = { viewport: { width: 390, height: 780 } }
+
+const chatsOf = async (server) => (await server.call('GET', '/chats')).chats
+const seesOnline = (page, count) => page.getByText(`${count} of ${count} online`).first().waitFor({ state: 'attached' })
+
+async function openChat(page, name) {
+  const back = button(page, 'All chats')
+  await back.or(chatIn(page, name)).first().waitFor()
+  if (await back.isVisible()) await back.click()
+  await chatIn(page, name).first().click()
+}
+
+async function openPerson(page, name) {
+  await chatMenu(page, 'Chat details')
+  await memberIn(page, name).click()
+}
+
+async function startBySetupLink(page, link, name) {
+  await page.goto(link)
+  await reach(page, 'Agree and start')
+  await page.getByLabel('Your name').fill(name)
+  await look(page, 'setup name')
+  await button(page, 'Agree and start').click()
+}
+
+async function found({ server, ana, ben, cleo, dan, step }) {
+  step('family: Ana opens the setup link')
+  const setup = await server.command('node', 'setup-link')
+  await startBySetupLink(ana, setup, 'Ana')
+  await button(ana, 'Create invite link').click()
+  const link = await inviteLink(ana)
+  assert.ok(link.startsWith(`${ORIGIN}/#join=`), link)
+  await look(ana, 'setup done')
+  step('family: three guests join')
+  await Promise.all([join(ben, link, 'Ben'), join(cleo, link, 'Cleo'), join(dan, link, 'Dan')])
+  await seesOnline(ana, 4)
+  await say(ben, 'Hello family')
+  await Promise.all([ana, cleo, dan].map((page) => row(page, 'Hello family').waitFor()))
+  step('family: the setup link works only once')
+  await dan.goto(setup)
+  await dan.getByText('This setup link is used or has expired').waitFor()
+  await dan.keyboard.press('Escape')
+  assert.equal((await chatsOf(server)).length, 1)
+}
+
+async function writeInPrivate({ server, ben, cleo, step }) {
+  step('family: Ben writes to Cleo, on the server')
+  await openPerson(ben, /Cleo/u)
+  await button(ben, /^Message .?Cleo/u).click()
+  await button(ben, 'Use this server').waitFor()
+  await look(ben, 'home server')
+  await button(ben, 'Use this server').click()
+  await row(ben, 'Hello family').waitFor({ state: 'detached' })
+  await say(ben, 'Just for you')
+  await openChat(cleo, /Just for you/u)
+  await row(cleo, 'Just for you').waitFor()
+  await button(cleo, 'Accept').click()
+  await look(cleo, 'private chat')
+  assert.equal((await chatsOf(server)).length, 2)
+}
+
+async function remove({ ana, dan, step }) {
+  step('family: Ana removes Dan')
+  await openPerson(ana, /Dan/u)
+  await button(ana, 'Remove from chat').click()
+  await button(ana, 'Remove').click()
+  await openChat(dan, /Family/u)
+  await dan.locator('.chat-over', { hasText: 'You were removed from this chat' }).waitFor()
+  await dan.context().close()
+}
+
+async function loseDisk(scene) {
+  const { nodes, ana, ben, cleo, step } = scene
+  step('family: the server starts with an empty disk, and Ana opens its setup link')
+  await scene.server.kill()
+  await say(ben, 'While it was gone')
+  const server = await nodes.startServer('spare')
+  await ana.goto(await server.command('node', 'setup-link'))
+  await button(ana, /^Use it for /u).waitFor()
+  await look(ana, 'setup again')
+  await button(ana, /^Use it for /u).click()
+  await ana.getByRole('dialog').waitFor({ state: 'detached' })
+  step('family: both chats come back')
+  await seesOnline(ana, 3)
+  await eventually('the server has both chats', async () => (await chatsOf(server)).length === 2)
+  await row(cleo, 'While it was gone').waitFor()
+  await composer(ana).waitFor()
+  await look(ana, 'replaced')
+  return server
+}
+
+test.use({
+  missing: WEBAPP_TEST.missing ?? missingForHosting('nginx', 'lego'),
+  async nodes({ program }, use) {
+    const hosting = await newHosting(program, 'nginx')
+    await use(hosting)
+    hosting.close()
+  },
+})
+
+test('webappFamily', { tag: '@chromium' }, async ({ adoptBrowser, kind, nodes, step, watch }) => {
+  assert.equal(kind, 'chromium', 'only Chromium is set up to trust pebble')
+  const browser = adoptBrowser(await nodes.startBrowser())
+  const [ana, ben, cleo, dan] = await Promise.all(['Ana', 'Ben', 'Cleo', 'Dan'].map((name) => newVisitor(browser, name, watch, PHONE)))
+  const scene = { nodes, step, ana, ben, cleo, dan, server: await nodes.startServer('box') }
+  await found(scene)
+  await writeInPrivate(scene)
+  await remove(scene)
+  scene.server = await loseDisk(scene)
+})

@@ -1,0 +1,56 @@
+import { type FormEvent, useState } from 'react'
+import { useRequest } from '../account/useRequest'
+import type { Chat, Server } from '../api/types'
+import { useSession } from '../state/context'
+import { Button } from '../ui/Button'
+import { Field } from '../ui/Field'
+import { ProblemText } from '../ui/ProblemText'
+import { t, tRich } from '../words/words'
+import { useHomeServer } from './HomeServer'
+import { hostOf, serverTrust } from './trust'
+
+function Confirmation({ server, busy, onAgree }: { server: Server; busy: boolean; onAgree: () => void }) {
+  return (
+    <div className="server-choice server-words">
+      <strong>{tRich('Use {host} as this chat’s server?', { host: <bdi>{hostOf(server)}</bdi> })}</strong>
+      <p className="hint">{serverTrust(server)}</p>
+      <Button look="primary" aria-disabled={busy} onClick={onAgree}>{t('Use this server')}</Button>
+    </div>
+  )
+}
+
+/** Adds a server to a chat: that of a pasted setup link, or else the one of the user's other chats. */
+export function AddServer({ chat }: { chat: Chat }) {
+  const session = useSession()
+  const [home] = useHomeServer()
+  const [link, setLink] = useState('')
+  const [checked, setChecked] = useState<Server | null>(null)
+  const { problem, busy, run } = useRequest()
+  const hasLink = link.trim() !== ''
+  const isHomeMissing = home !== null && !chat.members.some(({ device }) => device === home.keeper)
+  const server = !hasLink && isHomeMissing ? home : checked
+  const changeLink = (text: string) => {
+    setLink(text)
+    setChecked(null)
+  }
+  const check = (event: FormEvent) => {
+    event.preventDefault()
+    if (!busy) void run(async () => setChecked(await session.api.checkSetupLink(link)))
+  }
+  const add = async () => {
+    await session.api.addServer(chat.id, link.trim())
+    changeLink('')
+  }
+  return (
+    <div className="stack">
+      <form className="stack" onSubmit={check}>
+        <Field label={t('Setup link')} dir="ltr" value={link} onChange={changeLink} autoComplete="off" spellCheck={false} />
+        <p className="hint">{tRich('A new server prints one. Otherwise run {command} there. A lost server of the same name is replaced.', { command: <code dir="ltr">demes node setup-link</code> })}</p>
+        <Button type="submit" disabled={!hasLink} aria-disabled={busy}>{t('Continue')}</Button>
+      </form>
+      {server !== null && <Confirmation server={server} busy={busy} onAgree={() => void (busy || run(add))} />}
+      {busy && <p role="status" className="hint">{t('Checking the server…')}</p>}
+      <ProblemText problem={problem} />
+    </div>
+  )
+}
