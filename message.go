@@ -118,6 +118,8 @@ type FileView struct {
 	LackedBy      []string     `json:"lacked_by,omitempty" doc:"For a file that is here and waits for a connection: the offline devices that lack it."`
 	Reduced       *ReducedFile `json:"reduced,omitempty" doc:"A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id."`
 
+	Server ServerCopy `json:"server,omitempty" enum:"waiting,uploading,stored,full" doc:"For the user's own file that the mailbox does not carry whole, in a chat with a server: whether that has it. waiting: it is not connected. full: it has no room."`
+
 	Path string `json:"path,omitempty" doc:"Only of an imported file: the route of its bytes, below that of its chat."`
 }
 

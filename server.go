@@ -49,3 +49,14 @@ type ServerRequestView struct {
 	Origin  string       `json:"origin"`
 	Problem *ProblemView `json:"problem,omitempty" doc:"Why it has failed. Without one, it waits for the server or for the chat's voters."`
 }
+
+// ServerCopy says whether a chat's server has a file.
+type ServerCopy string
+
+// The states of a file at a server.
+const (
+	ServerCopyWaiting   ServerCopy = "waiting" // the server is not connected
+	ServerCopyUploading ServerCopy = "uploading"
+	ServerCopyStored    ServerCopy = "stored"
+	ServerCopyFull      ServerCopy = "full"
+)

@@ -205,7 +205,7 @@ func TestAKeeperDeletesWhatEverybodyHas(t *testing.T) {
 	has("of a new message", 1)
 	r.ahead += RetentionPeriod + hour
 	r.run(PruneInterval + 1_000)
-	has("after a month", 0)
+	has("after half a year", 0)
 
 	r.guests = append(r.guests, bo)
 	r.connect(bo)
@@ -321,4 +321,35 @@ func TestAKeeperDeletesWhatNeverSettles(t *testing.T) {
 	holdsAfter(2*hour, 0)
 	says()
 	holdsAfter(hour, 3) // the author has brought them again
+}
+
+func TestAKeeperKeepsAMonthOfWhatMayHaveATimer(t *testing.T) {
+	for name, timers := range map[string][]int64{"none": nil, "on": {3600}, "turned off": {3600, 0}} {
+		r := newRoom(t, 2)
+		keeper, host := r.keeper(), r.host()
+		away := r.others(host)[0]
+		r.loses(away)
+		r.guests = r.others(away)
+		for _, seconds := range timers {
+			if err := host.chat.At(r.clock()).outbox.SetSettings(demes.SettingsView{DisappearAfterS: seconds}); err != nil {
+				t.Fatal(err)
+			}
+			r.run(2_000)
+		}
+		if _, err := host.chat.At(r.clock()).outbox.SendText("for later", nil, ""); err != nil {
+			t.Fatal(err)
+		}
+		r.run(2_000)
+		for days, isKept := range map[int64]bool{29: true, 31: timers == nil} {
+			now := r.clock()
+			now.Wall += days * 24 * hour
+			c, err := Open(keeper.config(), now, keeper.disk.Load())
+			if err != nil {
+				t.Fatal(err)
+			}
+			if upTo, _ := c.retention.pruneBound(); (upTo < c.facts.State().Head.Index) != isKept {
+				t.Errorf("timer %s, after %d days: the log is pruned to %d of %d", name, days, upTo, c.facts.State().Head.Index)
+			}
+		}
+	}
 }

@@ -1,6 +1,8 @@
 package chat
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
@@ -15,14 +17,17 @@ var (
 	valueRetainedSize = storekey.NewChat("shelf", storekey.InBackup, storekey.KeptOnRejoin)
 	// when it last got an event, Unix ms
 	valueLastEventAt = storekey.NewChat("shelf.heard", storekey.InBackup, storekey.KeptOnRejoin)
+	// the log time at which the chat last had a timer
+	valueTimedAt = storekey.NewChat("shelf.timed", storekey.InBackup, storekey.KeptOnRejoin)
 )
 
 // Retention limits of a keeper (keyless storage peer), per chat. Members retain everything.
 const (
-	MaxShelf        = 64 << 20            // bytes of settled log retained, the same as may be pending; the oldest entries are evicted first
-	RetentionPeriod = 30 * 24 * 3_600_000 // ms that a member can be offline and still receive everything
-	PruneInterval   = 600_000             // ms between checks for entries that every member has
-	pruneRetryDelay = 1_000               // ms until the next check if the log is too large, or not stored yet
+	MaxShelf        = 64 << 20               // bytes of settled log retained, the same as may be pending; the oldest entries are evicted first
+	RetentionPeriod = session.ServiceTimeout // ms that a member can be offline and still receive everything
+	timedRetention  = 30 * 24 * 3_600_000    // the same for what may have a timer
+	PruneInterval   = 600_000                // ms between checks for entries that every member has
+	pruneRetryDelay = 1_000                  // ms until the next check if the log is too large, or not stored yet
 )
 
 // retention prunes the settled log of a keeper (keyless storage peer). It deletes entries that every member has,
@@ -37,6 +42,8 @@ type retention struct {
 	snapshots   *snapshots.Snapshots
 	size        int   // bytes of the entries
 	lastEventAt int64 // approximate Unix ms when the last event became pending
+	timedAt     int64 // log time of the last entry before which, or after which, the chat had a timer; 0: none
+	hadTimer    bool  // after the last entry
 	pruneAt     int64 // Mono ms of the next pruning
 }
 
@@ -52,6 +59,29 @@ func (h *retention) due() int64 {
 // restore loads the persisted log size and time of last activity after a restart.
 func (h *retention) restore(values journal.Values) {
 	h.size, h.lastEventAt = int(journal.ReadNumber(values[valueRetainedSize])), int64(journal.ReadNumber(values[valueLastEventAt]))
+	h.timedAt, h.hadTimer = int64(journal.ReadNumber(values[valueTimedAt])), h.hasTimer()
+}
+
+func (h *retention) hasTimer() bool { return h.facts.State().Settings.DisappearAfter > 0 }
+
+// recordTimer persists the log time while the chat has a timer, and when that is turned off.
+func (h *retention) recordTimer() {
+	if h.hasTimer() || h.hadTimer {
+		h.timedAt = h.facts.State().LogMs
+		h.out.Put(valueTimedAt, journal.Number(uint64(max(h.timedAt, 0))))
+	}
+	h.hadTimer = h.hasTimer()
+}
+
+// isExpired reports whether what arrived at a Unix time in ms is past its retention. A keeper cannot see a message's own
+// timer, whose author may have missed for a while that the chat's was turned off.
+func (h *retention) isExpired(at int64, mayBeTimed bool) bool {
+	period := int64(RetentionPeriod)
+	wasTimed := h.timedAt != 0 && at <= h.timedAt+timedRetention
+	if mayBeTimed || wasTimed || h.hasTimer() {
+		period = timedRetention
+	}
+	return h.facts.Now().Wall >= at+period
 }
 
 // recordActivity persists the arrival time of the latest uncommitted event, if this device is a keeper
@@ -63,13 +93,14 @@ func (h *retention) recordActivity() {
 	}
 }
 
-// dropAbandoned deletes all uncommitted events if no new event has arrived for RetentionPeriod. The events cannot
+// dropAbandoned deletes all uncommitted events if no new event has arrived for their retention. The events cannot
 // expire one by one, since no peer accepts an event without its predecessors.
 func (h *retention) dropAbandoned() {
 	if h.lastEventAt == 0 && h.facts.Pending().Len() > 0 { // an earlier release has stored them
 		h.recordActivity()
 	}
-	if h.facts.Now().Wall < h.lastEventAt+RetentionPeriod {
+	maySetTimer := func(e *demes.Event) bool { return e.Kind == demes.KindSettings }
+	if !h.isExpired(h.lastEventAt, slices.ContainsFunc(h.facts.Pending().InOrder(), maySetTimer)) {
 		return
 	}
 	for _, d := range demes.SortedDevices(h.facts.Pending().Logs) {
@@ -84,6 +115,7 @@ func (h *retention) add(size int) {
 	if !h.facts.IsKeeper() {
 		return
 	}
+	h.recordTimer()
 	h.size += size
 	h.out.Put(valueRetainedSize, journal.Number(uint64(max(h.size, 0))))
 	if h.size > MaxShelf {
@@ -125,7 +157,7 @@ func (h *retention) prune() {
 
 // pruneBound returns the last index of the log prefix that can be deleted, and the size of that prefix in bytes.
 func (h *retention) pruneBound() (upTo uint64, size int) {
-	everybody, old, most := h.heldByAll(), h.facts.Now().Wall-RetentionPeriod, MaxShelf
+	everybody, most := h.heldByAll(), MaxShelf
 	if h.size > most {
 		most = MaxShelf / 4 * 3 // leave headroom, so that pruning is not due again immediately
 	}
@@ -135,7 +167,7 @@ func (h *retention) pruneBound() (upTo uint64, size int) {
 			return upTo, size
 		}
 		for _, entry := range entries {
-			if entry.Index > everybody && entry.LogMs > old && h.size-size <= most {
+			if entry.Index > everybody && !h.isExpired(entry.LogMs, false) && h.size-size <= most {
 				return upTo, size
 			}
 			upTo, size = entry.Index, size+sizeOf(entry)

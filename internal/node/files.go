@@ -121,7 +121,7 @@ func openDrive(cs *chats, exports *export.Exports, files *blob.Store, maxBytes i
 	if maxBytes > 0 {
 		limits.Total, limits.Strict, limits.MinFree = maxBytes, true, maxBytes/8
 	}
-	return replicate.New(replicate.Config{Blobs: files, Network: driveNetwork{cs}, Store: driveStore{cs.store}, Self: cs.me.Device, Log: cs.log, Limits: limits, Indirect: cs.indirectMembers, Changed: cs.fileChanged, Confirm: exports.Confirm, ServeTrace: cs.serveTrace})
+	return replicate.New(replicate.Config{Blobs: files, Network: driveNetwork{cs}, Store: driveStore{cs.store}, Self: cs.me.Device, Log: cs.log, Limits: limits, HomeChats: cs.homeChats, Indirect: cs.indirectMembers, Changed: cs.fileChanged, Confirm: exports.Confirm, ServeTrace: cs.serveTrace})
 }
 
 // fileChanged republishes a message to the UI after the replication status of its file has changed. It does not

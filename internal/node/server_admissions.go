@@ -33,9 +33,21 @@ func (k keptChats) ChatsOf(ctx context.Context, d demes.DeviceID) (ids []demes.C
 
 func (k keptChats) Serves(id demes.ChatID) bool {
 	r := k.n.runner(id)
-	if r == nil || r.feed.Hidden() {
-		return false
+	return r != nil && !r.feed.Hidden() && r.isIn()
+}
+
+// homeChats returns the chats that this keeper is in by its operator's choice.
+func (cs *chats) homeChats() (ids []demes.ChatID) {
+	for _, r := range cs.allRunners() {
+		if r.isIn() && cs.admissions.IsHome(r.id) {
+			ids = append(ids, r.id)
+		}
 	}
+	return ids
+}
+
+// isIn reports whether this device is in the chat. Any goroutine may call it.
+func (r *runner) isIn() bool {
 	in := r.members.Load()
 	return in != nil && in.active != nil
 }

@@ -2879,6 +2879,11 @@ export interface components {
             /** @description A smaller JPEG of a large photo, which travels by mailbox. It is read like a file, by its id. */
             reduced?: components["schemas"]["ReducedFile"];
             save_as?: string;
+            /**
+             * @description For the user's own file that the mailbox does not carry whole, in a chat with a server: whether that has it. waiting: it is not connected. full: it has no room.
+             * @enum {string}
+             */
+            server?: "waiting" | "uploading" | "stored" | "full";
             /** Format: int64 */
             size: number;
             type: string;
@@ -4303,6 +4308,11 @@ export interface components {
             save_as?: string;
             /** Format: date-time */
             sent_at: string;
+            /**
+             * @description For the user's own file that the mailbox does not carry whole, in a chat with a server: whether that has it. waiting: it is not connected. full: it has no room.
+             * @enum {string}
+             */
+            server?: "waiting" | "uploading" | "stored" | "full";
             /** Format: int64 */
             size: number;
             type: string;

@@ -34,6 +34,12 @@ func postingProgress(messages []demes.MessageView) string {
 	return progress
 }
 
+var serverWaits = map[demes.ServerCopy]string{
+	demes.ServerCopyWaiting:   "Goes to the server when you can connect",
+	demes.ServerCopyUploading: "Uploading to the server. Keep DeMes open",
+	demes.ServerCopyFull:      "The server is full. Others get this file only while a device that has it is online",
+}
+
 // FileWait says what a file waits for. It is empty if it waits for nothing.
 func FileWait(f demes.FileView) string {
 	when := "when a device that has it can connect"
@@ -41,6 +47,8 @@ func FileWait(f demes.FileView) string {
 		when = "when you and " + f.WaitsFor.Name + " can connect"
 	}
 	switch {
+	case serverWaits[f.Server] != "":
+		return serverWaits[f.Server]
 	case f.Waits == "":
 		return ""
 	case f.Waits == demes.WaitsForPosting:
@@ -51,6 +59,8 @@ func FileWait(f demes.FileView) string {
 		return "Goes out in a few days: other files use up the daily limit for the mailbox"
 	case f.Waits == demes.WaitsForMailbox:
 		return "Arrives by mailbox, or " + when
+	case f.Server == demes.ServerCopyStored:
+		return "Stored on the server"
 	case f.Here:
 		return "Too large for the mailbox: follows in full when you can connect"
 	}

@@ -104,6 +104,7 @@ type Copies struct {
 	Here    bool // this device
 	Members int  // devices of members, with this one
 	Keepers int
+	Server  demes.ServerCopy // at the best of the keepers; empty without any, or if the file is not here
 
 	Waits         demes.FileWait
 	PostedPercent int            // of a file that waits to be posted
@@ -147,6 +148,9 @@ func (d *Drive) countCopies(in Chat, chat demes.ChatID, id demes.Hash) (c Copies
 	}
 	if f := d.files[id]; f != nil {
 		c.Waits, c.Holder = d.waitOf(in, chat, f, c)
+	}
+	if c.Here {
+		c.Server = d.serverCopy(in, chat, id)
 	}
 	if c.Waits.IsUnposted() {
 		c.PostedPercent = d.mailed[chat][id].Percent

@@ -224,12 +224,16 @@ type usage struct {
 	total  int64
 	chat   map[demes.ChatID]int64
 	author map[Message]int64 // Event.Seq is 0
+	homes  []demes.ChatID    // see Config.HomeChats
 }
 
 // used returns the disk usage of the stored files. Partial files are counted at their full size. d.mu must be
 // held.
 func (d *Drive) used() usage {
 	u := usage{chat: map[demes.ChatID]int64{}, author: map[Message]int64{}}
+	if d.Keeper && d.HomeChats != nil {
+		u.homes = d.HomeChats()
+	}
 	for id, f := range d.files {
 		if f.batched || d.Blobs.HasPart(id) {
 			u.add(f)
@@ -274,7 +278,7 @@ func (d *Drive) fitsQuota(f *file, used usage, free int64) bool {
 		return false
 	}
 	for m := range f.sent {
-		if used.chat[m.Chat]+f.size <= l.chatQuota() && (d.Keeper || used.author[authorOf(m)]+f.size <= l.authorQuota()) {
+		if used.chat[m.Chat]+f.size <= l.quotaOf(m.Chat, used.homes) && (d.Keeper || used.author[authorOf(m)]+f.size <= l.authorQuota()) {
 			return true
 		}
 	}

@@ -87,6 +87,9 @@ type Config struct {
 	// never any.
 	Indirect func(chat demes.ChatID) map[demes.DeviceID]bool
 
+	// HomeChats returns the chats that a keeper's operator has given to it. It may be nil, and must not call the Drive.
+	HomeChats func() []demes.ChatID
+
 	// Changed is called when the result of Copies has changed for a file of the message. It must not block.
 	Changed func(chat demes.ChatID, message demes.EventID)
 

@@ -11,7 +11,7 @@ import (
 
 // completeFile fills in who stores a file, and what it waits for. A photo waits for the mailbox, or to be posted,
 // while its reduced copy does.
-func (m Messages) completeFile(c *chat.Chat, f *demes.FileView, sentAt time.Time) {
+func (m Messages) completeFile(c *chat.Chat, f *demes.FileView, sentAt time.Time, isMine bool) {
 	id, err := demes.ParseHash(f.ID)
 	if err != nil || m.drive == nil {
 		return
@@ -19,6 +19,10 @@ func (m Messages) completeFile(c *chat.Chat, f *demes.FileView, sentAt time.Time
 	copies := m.drive.Copies(m.chat, id)
 	f.Here, f.Copies, f.Keepers, f.Waits = copies.Here, copies.Members, copies.Keepers, copies.Waits
 	f.PostedPercent = copies.PostedPercent
+	isBeyondMail := f.Size > demes.MaxMailedInParts || f.Reduced != nil
+	if isMine && isBeyondMail && c.Facts().State().LinksBrowsers() {
+		f.Server = copies.Server
+	}
 	if holder := copies.Holder; holder != (demes.DeviceID{}) && !c.Roster().IsMine(holder) {
 		f.WaitsFor = &demes.Peer{Device: holder.String(), Account: c.Roster().PersonOf(holder).String(), Name: wire.GetLine(c.Roster().Name(holder))}
 	}

@@ -58,7 +58,7 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 	m.trackIncomplete(v)
 	v.Replies = m.countReplies(c, v)
 	for i := range v.Files {
-		m.completeFile(c, &v.Files[i], v.SentAt)
+		m.completeFile(c, &v.Files[i], v.SentAt, v.Mine)
 	}
 	v.FilesDelivered = m.countFilesDelivered(c, v)
 	return v

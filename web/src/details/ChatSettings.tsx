@@ -1,7 +1,7 @@
 import { useId, useState } from 'react'
 import type { Chat, Settings } from '../api/types'
 import { HistoryChoice } from '../members/HistoryChoice'
-import { useHasLinks } from '../state/presence'
+import { useCarriesLargeFiles } from '../state/presence'
 import { isGroup } from '../state/partner'
 import { harmlessName } from '../text/harmless'
 import { formatNumber, formatDuration } from '../text/time'
@@ -71,7 +71,7 @@ interface RulesProps {
 
 /** Who can invite people and post, and the copies of files, as controls. */
 function EditableRules({ chat, settings, onChange }: RulesProps) {
-  const hasLargeFiles = useHasLinks(chat)
+  const hasLargeFiles = useCarriesLargeFiles(chat)
   return (
     <>
       {hasPostingRule(chat) && (
@@ -96,7 +96,7 @@ function EditableRules({ chat, settings, onChange }: RulesProps) {
 
 /** The chat's rules for a member who cannot change them. */
 function ReadOnlyRules({ chat, settings }: Omit<RulesProps, 'onChange'>) {
-  const hasLargeFiles = useHasLinks(chat)
+  const hasLargeFiles = useCarriesLargeFiles(chat)
   return (
     <dl className="facts">
       {isGroup(chat) && <div><dt>{t('Who can invite people')}</dt><dd>{settings.admins_invite ? t('admins') : t('everyone')}</dd></div>}
@@ -109,7 +109,7 @@ function ReadOnlyRules({ chat, settings }: Omit<RulesProps, 'onChange'>) {
 /** Two rows of a chat's panel: disappearing messages, and its other settings. */
 export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }) {
   const { settings, change } = useSettings(chat)
-  const hasLargeFiles = useHasLinks(chat)
+  const hasLargeFiles = useCarriesLargeFiles(chat)
   const seconds = settings.disappear_after_s
   return (
     <>

@@ -32,7 +32,7 @@ export function LeftOut({ chat, size, among, lacksCopy = false }: LeftOutProps) 
   const browsers = left.filter(isMailOnly).map((member) => nameOf(member))
   const others = left.filter((member) => !isMailOnly(member)).map((member) => nameOf(member))
   if (left.length === 0) return null
-  const hasKeeper = members.some(({ keeper, online }) => keeper && online)
+  const hasKeeper = members.some(({ keeper, online, server }) => keeper && (online || server !== undefined))
   const who = someNames(others)
   const way = hasKeeper ? t('It reaches {who} through the keeper, once that has it.', { who }) : t('It reaches {who} only when you can connect.', { who })
   return (

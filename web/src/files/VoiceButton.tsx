@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 import { useSession, useStore } from '../state/context'
-import { hasLinks } from '../state/capabilities'
+import { carriesLargeFiles } from '../state/capabilities'
 import { IconButton } from '../ui/Button'
 import { soon } from '../ui/later'
 import { t } from '../words/words'
@@ -39,7 +39,7 @@ interface VoiceButtonProps {
 /** Records a voice message. It is sent at once, or attached, so that the user can listen to it first. */
 export function VoiceButton(props: VoiceButtonProps) {
   const session = useSession()
-  const maxBytes = useStore((state) => hasLinks(state, state.rooms[props.chat]?.chat)) ? Infinity : MAX_MAILED
+  const maxBytes = useStore((state) => carriesLargeFiles(state, state.rooms[props.chat]?.chat)) ? Infinity : MAX_MAILED
   const mailLimit = useStore((state) => Math.min(...(state.rooms[props.chat]?.chat.members ?? []).map((member) => member.mail_limit ?? Infinity)))
   const latest = useRef(props)
   latest.current = props

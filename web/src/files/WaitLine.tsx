@@ -1,14 +1,22 @@
 /** Puts into words what the node says that files wait for. */
 import type { Chat, ChatFile } from '../api/types'
 import { usePersonName, useStore } from '../state/context'
-import { hasLinks } from '../state/capabilities'
-import { t } from '../words/words'
+import { carriesLargeFiles } from '../state/capabilities'
+import { t, type Text } from '../words/words'
 import { isPicture } from './kinds'
 import { isMailOnly, LeftOut } from './LeftOut'
 import { isOnlyPreview } from './Original'
 
 /** Of several files, the one whose wait comes first here is told. */
 const ORDER = ['posting', 'later', 'tomorrow', 'mailbox', 'connection'] as const
+
+/** Of several files, the state that comes first here is told. */
+const SERVER_WORDS: [ChatFile['server'], Text][] = [
+  ['full', 'The server is full. Others get this file only while a device that has it is online'],
+  ['waiting', 'Goes to the server when you can connect'],
+  ['uploading', 'Uploading to the server. Keep DeMes open'],
+  ['stored', 'Stored on the server'],
+]
 
 function sentWait({ waits, reduced, posted_percent: percent }: ChatFile): string {
   if (waits === 'posting' && percent !== undefined) return t('The mailbox has {percent}% of it', { percent })
@@ -42,6 +50,11 @@ function concernsOnlyBrowsers(chat: Chat | undefined, { here, reduced, lacked_by
 
 /** One line for all the files; nothing if none waits. */
 export function WaitLine({ chat, files }: { chat: string; files: readonly ChatFile[] }) {
+  const devices = useStore((state) => state.rooms[chat]?.chat.members.filter(({ keeper }) => !keeper).length ?? 0)
+  const lacked = files.filter(({ copies, server }) => copies < devices || server !== 'stored')
+  const [atServer, words] = SERVER_WORDS.find(([state]) => lacked.some(({ server }) => server === state)) ?? []
+  const othersWait = files.some(({ waits, server }) => waits !== undefined && server === undefined)
+  if (words !== undefined && (atServer !== 'stored' || !othersWait)) return <p className="file-original" dir="auto">{t(words)}</p>
   const uncopiedFirst = [...files.filter(({ here, reduced }) => here && reduced === undefined), ...files] // one photo's copy says nothing of the others
   const file = ORDER.flatMap((wait) => (wait === 'connection' ? uncopiedFirst : files).filter(({ waits }) => waits === wait))[0]
   const large = files.find(({ lacked_by: lacking, reduced }) => lacking !== undefined && reduced === undefined)
@@ -53,7 +66,7 @@ function Wait({ chat: id, file }: { chat: string; file: ChatFile }) {
   const nameOf = usePersonName()
   const holder = file.waits === 'connection' ? file.waits_for?.device : undefined
   const isCutOff = useStore(({ rooms }) => holder !== undefined && Object.values(rooms).some(({ chat }) => chat.members.some((member) => member.device === holder && member.unreachable === true)))
-  const canConnect = useStore((state) => hasLinks(state, state.rooms[id]?.chat))
+  const canConnect = useStore((state) => carriesLargeFiles(state, state.rooms[id]?.chat))
   const isForBrowsers = useStore(({ rooms }) => concernsOnlyBrowsers(rooms[id]?.chat, file))
   const promise = file.here ? sentWait(file) : arrival(file, file.waits_for && nameOf(file.waits_for))
   const words = (canConnect && !isForBrowsers ? null : withoutConnections(file)) ?? promise

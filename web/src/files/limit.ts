@@ -1,5 +1,5 @@
-/** How large a file may be. Without links, files go only by mail. */
-import { hasLinks } from '../state/capabilities'
+/** How large a file may be. In a browser without a server, files go only by mail. */
+import { carriesLargeFiles } from '../state/capabilities'
 import type { State } from '../state/state'
 import { t } from '../words/words'
 import { LARGEST, sizeText } from './size'
@@ -9,7 +9,7 @@ export const MAX_MAILED = 2 * 1024 ** 2
 /** What a photo is scaled down to, so that it takes one letter: demes.MaxMailedFile. */
 export const MAILED_PHOTO = 256 * 1024
 
-export const fileLimit = (state: State, chat: string) => (hasLinks(state, state.rooms[chat]?.chat) ? LARGEST : MAX_MAILED)
+export const fileLimit = (state: State, chat: string) => (carriesLargeFiles(state, state.rooms[chat]?.chat) ? LARGEST : MAX_MAILED)
 
 /** Reports whether a file is a still photo, which the page can scale down. Many systems know no type for HEIC. */
 export const isScalable = ({ name, type }: Pick<File, 'name' | 'type'>) => /^image\/(jpeg|png|webp|bmp|avif|hei[cf])$/u.test(type) || /\.hei[cf]$/iu.test(name)

@@ -2,11 +2,12 @@ import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import type { ReactNode } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
-import type { Chat, Mailbox, NetworkSettings, Node, Server } from '../api/types'
+import type { Chat, ChatFile, Mailbox, NetworkSettings, Node, Server } from '../api/types'
 import { Encryption } from '../details/Encryption'
 import { LeftOut } from '../files/LeftOut'
 import { fileLimit, MAX_MAILED } from '../files/limit'
 import { LARGEST } from '../files/size'
+import { WaitLine } from '../files/WaitLine'
 import { MailboxPart } from '../mailbox/MailboxPart'
 import { MailOffWarning } from '../mailbox/MailOffWarning'
 import { Keepers } from '../members/Keepers'
@@ -107,7 +108,7 @@ it('puts a new keeper link into the command, quoted, and focuses its button', as
   expect(document.activeElement?.textContent).toContain('Copy command')
 })
 
-it.each([true, false])('gives a browser presence and large files only while it is linked: %s', async (linked) => {
+it.each([true, false])('gives a browser presence and large files if it is linked: %s', async (linked) => {
   const shown = chat({ linked, members: [alice, member('bob')] })
   const { container, session } = await show(<Members chat={shown} names={names} me={shown.me} />, [shown], {}, IN_BROWSER)
   expect(container.textContent.includes('online')).toBe(linked)
@@ -125,3 +126,19 @@ it.each([[true, 'through the keeper'], [false, 'only when you can connect']])('n
   const { container } = await show(<LeftOut chat={shown.id} size={2} />, [shown])
   expect(container.textContent).toContain(words)
 })
+
+it('takes large files while the link to the server is down', async () => {
+  const shown = chat({ linked: false, members: [member('alice', { browser: true, linkable: true })] })
+  const { session } = await show(null, [shown], {}, IN_BROWSER)
+  expect(fileLimit(session.store.get(), shown.id)).toBe(LARGEST)
+})
+
+it.each([[['stored'], 1, /^Stored/u], [['stored', 'uploading'], 1, /^Uploading/u], [['uploading', 'full'], 1, /is full/u], [['stored'], 2, /^$/u]])(
+  'tells the sender of files that are %j, with %i of 2 copies',
+  async (states, copies, words) => {
+    const shown = chat({ members: [alice, member('bob')] })
+    const files = states.map((server) => ({ here: true, copies, server }) as ChatFile)
+    const { container } = await show(<WaitLine chat={shown.id} files={files} />, [shown])
+    expect(container.textContent).toMatch(words)
+  },
+)

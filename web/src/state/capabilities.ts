@@ -9,3 +9,7 @@ export const can = ({ node }: Pick<State, 'node'>, capability: Capability) => no
 
 /** Whether this device has links in a chat, and so presence and large files. A browser has them only through the chat's server. */
 export const hasLinks = (state: Pick<State, 'node'>, chat: Chat | undefined) => can(state, 'connections') || chat?.linked === true
+
+/** Whether files of any size travel in a chat: now, or when the link to its server is back. */
+export const carriesLargeFiles = (state: Pick<State, 'node'>, chat: Chat | undefined) =>
+  hasLinks(state, chat) || chat?.members.some(({ linkable }) => linkable === true) === true

@@ -1,5 +1,5 @@
 import type { Chat } from '../api/types'
-import { hasLinks } from './capabilities'
+import { carriesLargeFiles, hasLinks } from './capabilities'
 import { useStore } from './context'
 
 /** Whether the page hears from its node. */
@@ -8,6 +8,7 @@ export function useIsConnected(): boolean {
 }
 
 export const useHasLinks = (chat: Chat) => useStore((state) => hasLinks(state, chat))
+export const useCarriesLargeFiles = (chat: Chat) => useStore((state) => carriesLargeFiles(state, chat))
 
 /** Whether the page knows who is online and who hosts. It has that from its node, which needs links for it: in the given chat, or else in all. */
 export function useKnowsPresence(chat?: Chat): boolean {

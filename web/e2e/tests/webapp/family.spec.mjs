@@ -3,7 +3,8 @@ import assert from 'node:assert/strict'
 import { chatIn, composer, inviteLink, memberIn, row, say } from '../../fixtures/page.mjs'
 import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
-import { button, chatMenu, eventually, join, look, newVisitor, reach } from '../../fixtures/webapp/visitor.mjs'
+import { playAndSave, writeVideo } from '../../fixtures/webapp/video.mjs'
+import { button, chatMenu, closeDialog, eventually, join, look, newVisitor, reach, setHidden } from '../../fixtures/webapp/visitor.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 
 const PHONE = { viewport: { width: 390, height: 780 } }
@@ -55,8 +56,6 @@ async function writeInPrivate({ server, ben, cleo, step }) {
   step('family: Ben writes to Cleo, on the server')
   await openPerson(ben, /Cleo/u)
   await button(ben, /^Message .?Cleo/u).click()
-  await button(ben, 'Use this server').waitFor()
-  await look(ben, 'home server')
   await button(ben, 'Use this server').click()
   await row(ben, 'Hello family').waitFor({ state: 'detached' })
   await say(ben, 'Just for you')
@@ -67,6 +66,25 @@ async function writeInPrivate({ server, ben, cleo, step }) {
   assert.equal((await chatsOf(server)).length, 2)
 }
 
+async function sendVideo({ nodes, ben, cleo, step }) {
+  step('family: Ben sends Cleo a video, and hides his page at once')
+  const path = `${nodes.folder}/holiday.mov`
+  const video = writeVideo(path)
+  await setHidden(cleo, true)
+  await ben.locator('input[type=file]').setInputFiles(path)
+  await say(ben, 'The video')
+  await setHidden(ben, true)
+  await ben.getByText('Goes to the server when you can connect').waitFor()
+  await setHidden(ben, false)
+  await ben.getByText('Stored on the server').waitFor()
+  await look(ben, 'stored')
+  step('family: Cleo gets it while Ben is away')
+  await setHidden(ben, true)
+  await setHidden(cleo, false)
+  assert.ok(video.equals(await playAndSave(cleo, row(cleo, 'The video'))))
+  await setHidden(ben, false)
+}
+
 async function remove({ ana, dan, step }) {
   step('family: Ana removes Dan')
   await openPerson(ana, /Dan/u)
@@ -75,6 +93,7 @@ async function remove({ ana, dan, step }) {
   await openChat(dan, /Family/u)
   await dan.locator('.chat-over', { hasText: 'You were removed from this chat' }).waitFor()
   await dan.context().close()
+  await closeDialog(ana)
 }
 
 async function loseDisk(scene) {
@@ -98,7 +117,7 @@ async function loseDisk(scene) {
 }
 
 test.use({
-  missing: WEBAPP_TEST.missing ?? missingForHosting('nginx', 'lego'),
+  missing: WEBAPP_TEST.missing ?? missingForHosting('nginx', 'lego', 'ffmpeg'),
   async nodes({ program }, use) {
     const hosting = await newHosting(program, 'nginx')
     await use(hosting)
@@ -113,6 +132,7 @@ test('webappFamily', { tag: '@chromium' }, async ({ adoptBrowser, kind, nodes, s
   const scene = { nodes, step, ana, ben, cleo, dan, server: await nodes.startServer('box') }
   await found(scene)
   await writeInPrivate(scene)
+  await sendVideo(scene)
   await remove(scene)
   scene.server = await loseDisk(scene)
 })

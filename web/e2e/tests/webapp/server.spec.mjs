@@ -1,25 +1,16 @@
 // Alice's keeper becomes the chat's server. Ben and Cleo join from its site, and have links through it, over TLS: see hosting.mjs.
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { composer, row, say, settled } from '../../fixtures/page.mjs'
 import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
-import { callsOnChat, download } from '../../fixtures/webapp/ownServer.mjs'
+import { callsOnChat } from '../../fixtures/webapp/ownServer.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
-import { button, eventually, join, newVisitor } from '../../fixtures/webapp/visitor.mjs'
+import { playAndSave, writeVideo } from '../../fixtures/webapp/video.mjs'
+import { eventually, join, newVisitor, setHidden } from '../../fixtures/webapp/visitor.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
-
-/** More than travels by mail, or is fetched without being asked for. */
-const VIDEO_BYTES = 6_000_000
 
 const seesOnline = (page, here, all) => page.getByText(`${here} of ${all} online`).first().waitFor()
 const awaitOnline = (alice, name, wanted) => eventually(`${name} is online: ${wanted}`, async () => (await alice.memberNamed(name))?.online === wanted)
-
-const setHidden = (page, hidden) => page.evaluate((value) => {
-  Object.defineProperty(document, 'hidden', { value, configurable: true })
-  document.dispatchEvent(new Event('visibilitychange'))
-}, hidden)
 
 /** Adds the calls on its only chat to a node. */
 async function inChat(node) {
@@ -75,27 +66,6 @@ async function allChat({ ben, cleo, dan, step }) {
   await showsTyping(cleo, 'dan', () => dan.call('POST', '/typing'))
   await dan.command('send', 'Hello browsers')
   await Promise.all([settled(ben, 'Hello browsers'), settled(cleo, 'Hello browsers')])
-}
-
-/** Writes a video of noise, which does not compress, and returns its bytes. It has no metadata for its sender to remove. */
-function writeVideo(path) {
-  const input = ['-f', 'rawvideo', '-pixel_format', 'yuv420p', '-video_size', '400x400', '-i', '-']
-  const output = ['-c:v', 'libx264', '-preset', 'ultrafast', '-qp', '16', '-bitexact', path]
-  execFileSync('ffmpeg', ['-loglevel', 'error', ...input, ...output], { input: randomBytes(VIDEO_BYTES) })
-  const video = readFileSync(path)
-  assert.ok(video.length >= VIDEO_BYTES)
-  return video
-}
-
-/** Plays the video of a message, and returns the bytes that the page saves. */
-async function playAndSave(page, message) {
-  await button(message, /^Play /u).click()
-  const video = page.locator('video')
-  await eventually('the video plays', () => video.evaluate(({ currentTime, videoWidth }) => currentTime > 0 && videoWidth > 0))
-  // It plays in its message if a busy sender had no time for a preview.
-  const saved = await download(page, page.getByRole('dialog').or(message).filter({ has: video }).last())
-  await page.keyboard.press('Escape')
-  return readFileSync(saved)
 }
 
 async function videoOutlastsItsAuthor({ nodes, alice, ben, cleo, dan, step }) {
