@@ -1,6 +1,6 @@
 /** Starts the page, as that of an installed node or as the browser app. */
 import { createRoot } from 'react-dom/client'
-import { installWithAddress, isKeptForHomeScreen } from './installed/homeScreen'
+import { addManifest, isKeptForHomeScreen } from './installed/homeScreen'
 import { startPage } from './shell/start'
 import { applyTheme } from './state/theme'
 import { followViewport } from './shell/viewport'
@@ -12,8 +12,9 @@ import './styles/index.css'
 
 // A token is removed from the address at once. The browser app keeps an invitation there until its node has it.
 const fragment = location.hash
-if (isKeptForHomeScreen()) installWithAddress()
-else if (fragment !== '' && !isWebapp()) history.replaceState(null, '', location.pathname)
+const keepsFragment = isKeptForHomeScreen() || isWebapp()
+if (fragment !== '' && !keepsFragment) history.replaceState(null, '', location.pathname)
+addManifest(location.hash !== '')
 
 applyTheme(storedTheme.get())
 await switchLanguage(storedLanguage.get() ?? preferredLanguage(navigator.languages))

@@ -4,6 +4,7 @@ import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Field } from '../ui/Field'
 import { ProblemText } from '../ui/ProblemText'
+import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 import { useRequest } from './useRequest'
 
@@ -23,7 +24,11 @@ function ShownWords({ words, onSaved, onHide }: { words: string[]; onSaved: () =
   }, [onHide])
   return (
     <>
-      <p>{t('Write them on paper, in this order. Anyone who has them can use your account, so never type them into a website.')}</p>
+      <p>
+        {isWebapp()
+          ? t('Write them on paper, in this order. Anyone who has them can use your account, so type them into no website but {host}.', { host: location.host })
+          : t('Write them on paper, in this order. Anyone who has them can use your account, so never type them into a website.')}
+      </p>
       <ol className="words">
         {words.map((word, place) => (
           // A word can occur twice.

@@ -18,6 +18,7 @@ import { Messages } from '../threads/Messages'
 import { Boundary } from '../ui/Boundary'
 import { Dialog } from '../ui/Dialog'
 import { later, laterDialog, soon } from '../ui/later'
+import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 import { ApartLine } from './ApartLine'
 import { Banners } from './Banners'
@@ -30,6 +31,7 @@ import { useComposerTarget } from './useComposerTarget'
 
 const KeeperHint = soon(async () => (await import('../keeper/KeeperHint')).KeeperHint)
 const AdminHint = later(async () => (await import('../members/AdminHint')).AdminHint)
+const SaveWords = later(async () => (await import('../webapp/SaveWords')).SaveWords)
 const WakingHint = soon(async () => (await import('../notifications/NotifyHint')).WakingHint)
 const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine)
 const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
@@ -114,7 +116,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
             </MailboxHint>
           </UnreachableLine>
         )}
-        {hidesList && <WakingHint />}
+        {hidesList && <WakingHint>{isWebapp() && <SaveWords />}</WakingHint>}
         <Boundary><PinnedBar room={room} /></Boundary>
         <Boundary>
           <Messages room={room} names={names} me={me} onReply={target.reply} onEdit={target.edit} choosingDate={choosingDate} onChooseDate={setChoosingDate} />

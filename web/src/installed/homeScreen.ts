@@ -13,7 +13,11 @@ export function needsHomeScreen(): boolean {
 
 export const isKeptForHomeScreen = () => location.hash.startsWith('#pair=') && needsHomeScreen()
 
-/** Switches to the manifest without a start address. What is installed then starts at the address that the page has now. */
-export function installWithAddress(): void {
-  document.querySelector('link[rel=manifest]')?.setAttribute('href', '/pairing.webmanifest')
+/**
+ * Gives the page its manifest. Safari keeps the first one that it reads, so index.html has none. If an iPhone has a link in its address,
+ * the manifest has no start address, and what is installed starts with that link.
+ */
+export function addManifest(hasLink: boolean): void {
+  const href = hasLink && needsHomeScreen() ? '/pairing.webmanifest' : '/manifest.webmanifest'
+  document.head.append(Object.assign(document.createElement('link'), { rel: 'manifest', href }))
 }

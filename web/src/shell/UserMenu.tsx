@@ -20,6 +20,7 @@ import type { DialogName } from './useShortcuts'
 
 const NotifyHint = soon(async () => (await import('../notifications/NotifyHint')).NotifyHint)
 const StarsDialog = laterDialog(async () => (await import('../stars/StarsDialog')).StarsDialog)
+const SaveWords = later(async () => (await import('../webapp/SaveWords')).SaveWords)
 const EvictionHint = later(async () => (await import('../webapp/EvictionHint')).EvictionHint)
 const QuitDialog = laterDialog(async () => (await import('../desktop/Quit')).QuitDialog)
 const PairDialog = laterDialog(async () => (await import('../installed/PairDialog')).PairDialog)
@@ -45,7 +46,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   const [canPair, canQuit] = [useCan('pairing') && !inApp(), useCan('quit')]
   useOwnPicture()
   if (node === null) return null
-  const hint = isWebapp() ? <EvictionHint onBackup={() => setSection('recovery')} /> : <AutostartOffer />
+  const hint = isWebapp() ? <EvictionHint onBackup={() => setSection('recovery')}><SaveWords /></EvictionHint> : <AutostartOffer />
   const pending = devices?.devices.pending
   const needsDevices = pending !== undefined || account?.account.revoked === true
   const unsaved = account !== null && account.account.has_words && !account.account.words_saved

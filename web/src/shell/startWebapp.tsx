@@ -1,13 +1,14 @@
 /** Starts the browser app: checks the browser, asks what the visitor wants, starts the node in this tab, and shows the messenger. */
 import type { ReactNode } from 'react'
 import type { Root } from 'react-dom/client'
-import { installWithAddress, needsHomeScreen } from '../installed/homeScreen'
+import { needsHomeScreen } from '../installed/homeScreen'
 import { showMessenger } from './start'
 import { changeNetwork } from '../state/mailbox'
 import { Session } from '../state/session'
 import { Store } from '../state/store'
 import { clearAddress, invitationInAddress, setupLinkInAddress } from '../webapp/address'
 import { type Introduction, Invited, NameForm, Visitor, type Wish } from '../webapp/Entrance'
+import { InsideApp, isInsideApp } from '../webapp/InsideApp'
 import { findInvitation, type Invitation, namesOnlyServer } from '../webapp/invite'
 import { type NodePort, preload, startNode } from '../webapp/node/bridge'
 import { supervise } from '../webapp/node/supervisor'
@@ -71,6 +72,7 @@ class Webapp {
 
   async start(): Promise<void> {
     addEventListener('hashchange', () => this.#followAddress())
+    await this.#guideOutOfApp()
     const lack = browserObstacle()
     if (lack !== null) return this.#show(<Refusal why={lack} invitation={findInvitation(location.hash)} />)
     const [isUpdating, isReturning, invitation] = await Promise.all([applyUpdate(), hasProfile(), invitationInAddress()])
@@ -110,14 +112,17 @@ class Webapp {
     return null
   }
 
+  async #guideOutOfApp(): Promise<void> {
+    if (isInsideApp() && !(await hasProfile())) await this.#ask((stay) => <InsideApp onStay={() => stay()} />)
+  }
+
   #guideToHomeScreen(invitation: Invitation | null): Promise<void> {
-    if (invitation !== null || hasSetupLink(location.hash)) installWithAddress()
     return this.#ask((stay) => <InstallFirst invitation={invitation} onStay={() => stay()} />)
   }
 
   async #askWish(invitation: Invitation | null, isReturning: boolean): Promise<Wish> {
     if (invitation !== null && isReturning && (await hasChosenBrowser(invitation.link))) return { kind: 'join', link: invitation.link }
-    if (invitation !== null) return this.#ask<Wish>((choose) => <Invited invitation={invitation} onChoose={choose} />)
+    if (invitation !== null) return this.#ask<Wish>((choose) => <Invited invitation={invitation} mayRestore={!isReturning} onChoose={choose} />)
     const setupLink = await setupLinkInAddress()
     if (setupLink !== null) return { kind: 'setup', link: setupLink }
     return isReturning ? { kind: 'open' } : this.#ask<Wish>((choose) => <Visitor onChoose={choose} />)
@@ -143,7 +148,7 @@ class Webapp {
     this.#session = session
     await fulfil(session, wish, introduction)
     if (wish.kind === 'setup') openedSetup.set({ link: wish.link, title: introduction?.title ?? null })
-    await clearAddress()
+    if (wish.kind !== 'restore') await clearAddress() // the page reloads after a restore, and then follows the invitation
     if (!this.#isOver) showMessenger(this.#root, session, <><OpenedSetup />{wish.kind === 'restore' && <RestoreFirst />}</>)
   }
 

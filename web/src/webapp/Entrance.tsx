@@ -15,12 +15,13 @@ export type Wish = { kind: 'join'; link: string } | { kind: 'setup'; link: strin
 const MAX_NAME = 64
 const MAX_TITLE = 100
 
-export function Invited({ invitation: { link, inviter }, onChoose }: { invitation: Invitation; onChoose: (wish: Wish) => void }) {
+export function Invited({ invitation: { link, inviter }, mayRestore = false, onChoose }: { invitation: Invitation; mayRestore?: boolean; onChoose: (wish: Wish) => void }) {
   return (
     <Screen title="You’re invited to a chat" sentence="DeMes is a private group chat that needs no sign-up.">
       <Inviter name={inviter} />
       <Button look="primary" onClick={() => onChoose({ kind: 'join', link })}>{t('Join in this browser')}</Button>
       <OpenInDemes link={link} />
+      {mayRestore && <Button look="quiet" onClick={() => onChoose({ kind: 'restore' })}>{t('I already use DeMes')}</Button>}
     </Screen>
   )
 }

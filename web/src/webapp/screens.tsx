@@ -10,6 +10,7 @@ import { t, type Text } from '../words/words'
 import type { Invitation } from './invite'
 import { NodeError } from './node/bridge'
 import type { Obstacle } from './obstacles'
+import { hasSetupLink } from './setupLink'
 
 /** How much of the program has been downloaded, from 0 to 1. */
 export const downloaded = shared(0)
@@ -79,11 +80,12 @@ export function MaybePrivate({ onDeny }: { onDeny: () => void }) {
 export const Inviter = ({ name }: { name: string }) => harmlessLine(name) !== '' && <p>{t('The link says it’s from {name}.', { name: harmlessName(name) })}</p>
 
 export function InstallFirst({ invitation, onStay }: { invitation: Invitation | null; onStay: () => void }) {
-  const invited = invitation !== null
+  const invited = invitation !== null || hasSetupLink(location.hash)
   return (
     <Screen title="Add DeMes to your Home Screen">
-      {invited && <Inviter name={invitation.inviter} />}
+      {invitation !== null && <Inviter name={invitation.inviter} />}
       <ol className="pairing-steps">
+        {invited && <li>{t('Tap “Copy invite”.')}</li>}
         <li>{t('Tap Share. It may be in the ⋯ menu.')}</li>
         <li>{t('Tap “Add to Home Screen”, then “Add”.')}</li>
         <li>{invited ? t('Open DeMes there, and join. If it asks for the invite, paste it.') : t('Open DeMes there.')}</li>

@@ -14,7 +14,7 @@ export const server = {
   'Use {host} for the chats I start': ['{host} für die Chats nutzen, die ich beginne', 'استفاده از {host} برای گفتگوهایی که آغاز می‌کنم'],
   'It sees who is in each chat, who writes when, and the size of files.': ['Er sieht, wer in welchem Chat ist, wer wann schreibt und wie groß Dateien sind.', 'می‌بیند چه کسانی در هر گفتگو هستند، چه کسی کی می‌نویسد و اندازهٔ فایل‌ها چقدر است.'],
   'It has no key that opens messages.': ['Er hat keinen Schlüssel zu den Nachrichten.', 'کلیدی برای باز کردن پیام‌ها ندارد.'],
-  'Setup link': ['Einrichtungslink', 'پیوند راه‌اندازی'],
+  'Setup link': ['Einrichtungslink', 'لینک راه‌اندازی'],
   'A new server prints one. Otherwise run {command} there. A lost server of the same name is replaced.': ['Ein neuer Server gibt einen aus. Sonst führe dort {command} aus. Ein verlorener Server mit demselben Namen wird ersetzt.', 'سرور تازه یکی چاپ می‌کند. وگرنه {command} را آنجا اجرا کنید. سرور ازدست‌رفته با همان نام جایگزین می‌شود.'],
   'Add your own server': ['Eigenen Server hinzufügen', 'افزودن سرور خودتان'],
   '{host} is not added yet': ['{host} ist noch nicht hinzugefügt', '{host} هنوز افزوده نشده است'],

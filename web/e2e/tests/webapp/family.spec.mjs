@@ -4,7 +4,7 @@ import { chatIn, composer, inviteLink, memberIn, row, say } from '../../fixtures
 import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
 import { playAndSave, writeVideo } from '../../fixtures/webapp/video.mjs'
-import { button, chatMenu, closeDialog, eventually, join, look, newVisitor, reach, setHidden } from '../../fixtures/webapp/visitor.mjs'
+import { button, chatMenu, choose, eventually, join, look, newVisitor, reach, setHidden } from '../../fixtures/webapp/visitor.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 
 const PHONE = { viewport: { width: 390, height: 780 } }
@@ -50,6 +50,30 @@ async function found({ server, ana, ben, cleo, dan, step }) {
   await dan.getByText('This setup link is used or has expired').waitFor()
   await dan.keyboard.press('Escape')
   assert.equal((await chatsOf(server)).length, 1)
+  return link
+}
+
+async function returnByWords({ link, ana, dan, step }, fresh) {
+  step('family: Dan is led to his 24 words')
+  await button(dan.getByRole('region', { name: 'Notifications' }), 'Not now').click()
+  await button(dan, 'Show words').click()
+  await button(dan.getByRole('dialog'), 'Show words').click()
+  await dan.locator('.words').waitFor()
+  const words = await dan.locator('.words li').allInnerTexts()
+  await dan.context().close()
+  step('family: his browser has lost its data, and he returns as the same person')
+  await fresh.goto(link)
+  await choose(fresh, 'I already use DeMes')
+  const form = fresh.getByRole('dialog')
+  await form.getByLabel('Device link or 24 words').fill(words.join(' '))
+  await form.getByLabel('Your name').fill('Dan')
+  await button(form, 'Continue').click()
+  await choose(fresh, 'Join in this browser')
+  await button(fresh, 'Join').click()
+  await say(fresh, 'I am back')
+  await row(ana, 'I am back').waitFor()
+  await seesOnline(ana, 4)
+  return fresh
 }
 
 async function writeInPrivate({ server, ben, cleo, step }) {
@@ -93,7 +117,7 @@ async function remove({ ana, dan, step }) {
   await openChat(dan, /Family/u)
   await dan.locator('.chat-over', { hasText: 'You were removed from this chat' }).waitFor()
   await dan.context().close()
-  await closeDialog(ana)
+  await ana.goto('about:blank')
 }
 
 async function loseDisk(scene) {
@@ -130,7 +154,8 @@ test('webappFamily', { tag: '@chromium' }, async ({ adoptBrowser, kind, nodes, s
   const browser = adoptBrowser(await nodes.startBrowser())
   const [ana, ben, cleo, dan] = await Promise.all(['Ana', 'Ben', 'Cleo', 'Dan'].map((name) => newVisitor(browser, name, watch, PHONE)))
   const scene = { nodes, step, ana, ben, cleo, dan, server: await nodes.startServer('box') }
-  await found(scene)
+  scene.link = await found(scene)
+  scene.dan = await returnByWords(scene, await newVisitor(browser, 'Dan again', watch, PHONE))
   await writeInPrivate(scene)
   await sendVideo(scene)
   await remove(scene)
