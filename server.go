@@ -12,7 +12,8 @@ type ServerView struct {
 	ServesApp bool   `json:"serves_app" doc:"It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat."`
 	InUse     bool   `json:"in_use" doc:"The chat's mailbox is there."`
 
-	TakesChats bool `json:"takes_chats,omitempty" doc:"This chat's members may add it to further chats."`
+	TakesChats  bool `json:"takes_chats,omitempty" doc:"This chat's members may add it to further chats."`
+	SendsPushes bool `json:"sends_pushes,omitempty" doc:"While it is in use, it wakes the members who use a browser."`
 }
 
 // ServerCheck is one result of a server's test of itself.

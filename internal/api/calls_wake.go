@@ -11,7 +11,7 @@ import (
 
 func (s *Server) registerWake() {
 	route.Register(s.routes, route.Operation("get-wake", http.MethodGet, "/wake", http.StatusOK, "In the browser app: whether members wake this browser by Web Push, and the key to subscribe with"), getWake)
-	route.Register(s.routes, route.Operation("subscribe-to-wake", http.MethodPut, "/wake", http.StatusOK, "In the browser app: give the members of all chats this browser's subscription"), subscribeToWake)
+	route.Register(s.routes, route.Operation("subscribe-to-wake", http.MethodPut, "/wake", http.StatusOK, "In the browser app: give the servers or members of all chats this browser's subscription"), subscribeToWake)
 	route.Register(s.routes, route.Operation("unsubscribe-from-wake", http.MethodDelete, "/wake", http.StatusAccepted, "In the browser app: withdraw the subscription"), unsubscribeFromWake)
 }
 
@@ -22,11 +22,13 @@ func getWake(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[dem
 type wakeInput struct {
 	Body struct {
 		Endpoint string `json:"endpoint" doc:"Of the browser's subscription: an https address of at most 2,048 characters."`
+		P256dh   []byte `json:"p256dh,omitempty" doc:"Its public key. Without it pushes have no body, and some services drop them."`
+		Auth     []byte `json:"auth,omitempty" doc:"Its authentication secret."`
 	}
 }
 
 func subscribeToWake(ctx context.Context, n *node.Node, in *wakeInput) (*route.Answer[demes.WakeView], error) {
-	if err := n.Wake().Subscribe(in.Body.Endpoint); err != nil {
+	if err := n.Wake().SubscribeWithKeys(in.Body.Endpoint, in.Body.P256dh, in.Body.Auth); err != nil {
 		return nil, err
 	}
 	return getWake(ctx, n, nil)

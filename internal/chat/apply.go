@@ -59,6 +59,7 @@ func (c *Chat) recordSettled(s ledger.Entry, void string, before *memberlog.Snap
 	c.retention.add(sizeOf(entry))
 	c.replication.Settled(entry)
 	c.mailbox.Settled(entry)
+	recordForPushes(c, entry.Event)
 	c.snapshots.Settled()
 	c.hosting.Settled()
 	c.owner.RecordSettled()

@@ -65,6 +65,8 @@ type Chat struct {
 	mailbox     *mailbox.Mailbox
 	servers     *server.Offers
 	announcer   *server.Announcer
+	pushes      *server.Pushes
+	pushNotes   *server.PushNotes
 	fanout      *fanout.Fanout
 
 	links        *Links
@@ -114,7 +116,9 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 		Recovery: c.recovery, Proofs: c.proofs, Replication: c.replication, Council: c.mailRaft, StepEvents: c.stepEvents, UpdatePhase: c.updatePhase,
 	})
 	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)
-	c.announcer = server.NewAnnouncer(c.facts, c.roster, c.peers)
+	c.pushes = server.NewPushes(c.facts, c.roster, c.out)
+	c.pushNotes = server.NewPushNotes(c.facts, c.roster, c.peers, c.out, c.servers, c.mailbox)
+	c.announcer = server.NewAnnouncer(c.facts, c.roster, c.peers, c.pushes)
 	c.fanout = fanout.New(c.facts, c.peers, c.hosts, func(host demes.DeviceID, f *wire.Frame) error { return c.Step(c.facts.Now(), host, f) })
 	c.links = &Links{
 		facts: c.facts, roster: c.roster, peers: c.peers, hosts: c.hosts, reads: c.reads, out: c.out, owner: c.owner,

@@ -177,7 +177,11 @@ var frameKinds = map[reflect.Type]frameKind{
 		return nil
 	}},
 	reflect.TypeFor[*wire.Frame_Server](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
-		return c.servers.Step(from, f.GetServer())
+		if err := c.servers.Step(from, f.GetServer()); err != nil {
+			return err
+		}
+		c.pushNotes.Step(from, f.GetServer())
+		return nil
 	}},
 
 	// The node handles these frames, and never passes them to a chat.

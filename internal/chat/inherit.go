@@ -62,6 +62,8 @@ func (c *Chat) Inherit(saved *journal.Saved, stayed bool) error {
 	b.Unsettle = &keep
 	c.changes.Inherit(saved.Values, keep)
 	c.servers.Restore(saved.Values)
+	c.pushes.Restore(saved.Values)
+	c.pushNotes.Restore(saved.Values)
 	c.elections.Restore(saved.Values)
 	c.elections.Unsettle(keep)
 	c.metadata.Inherit(saved.Values, keep)

@@ -134,6 +134,8 @@ func (c *Chat) readValues(values journal.Values) error {
 	c.retention.restore(values)
 	c.elections.Restore(values)
 	c.servers.Restore(values)
+	c.pushes.Restore(values)
+	c.pushNotes.Restore(values)
 	c.outbox.ReadMarks().RestoreRead(values)
 	c.outbox.RestoreSent(values)
 	c.contents.Features().Restore(values)

@@ -141,6 +141,7 @@ func (c *Chat) onAccepted(e *demes.Event, from demes.DeviceID) {
 	}
 	c.contents.OpenPending(e)
 	c.keys.ReportCommit(e)
+	recordForPushes(c, e)
 	c.hosting.Sequencer().Enqueue(e)
 	c.heartbeat.RecordPending()
 	if e.Kind == demes.KindLeave {
@@ -174,6 +175,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.mailbox.SendBox(from)
 	c.proofs.Connected(from)
 	c.announcer.SendOffer(from)
+	c.pushes.RecordOpen(from)
 	if c.roster.IsMine(from) {
 		c.readSync.sharedRead = readState{} // it may have missed updates while offline
 	}

@@ -76,6 +76,8 @@ var memberTimers = []timer{
 	{at: func(c *Chat) int64 { return c.audit.NextCheckAt() }},
 	{at: func(c *Chat) int64 { return c.history.Deadline() }},
 	{at: func(c *Chat) int64 { return c.mailbox.Deadline() }},
+	{at: func(c *Chat) int64 { return c.pushes.Deadline() }},
+	{at: func(c *Chat) int64 { return c.pushNotes.Deadline() }},
 	{at: func(c *Chat) int64 { return c.mailRaft.Deadline() }},
 }
 

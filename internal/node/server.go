@@ -14,6 +14,8 @@ type Server interface {
 	Offer() session.Server
 	// SetAccess sets who may use a chat's mailbox.
 	SetAccess(demes.ChatID, server.Access)
+	// SetPushBoxes sets the secrets of a chat's push boxes, and the handler of their notes.
+	SetPushBoxes(demes.ChatID, map[demes.DeviceID]demes.Hash, func(context.Context, demes.DeviceID, []byte) error)
 	// Expect opens the mailbox of a chat that the keeper is joining.
 	Expect(chat demes.ChatID, tag string) (release func())
 	// Check tests the server from the outside, which takes seconds.
@@ -44,7 +46,12 @@ func (s *services) setAccess(id demes.ChatID, access server.Access) {
 }
 
 // revokeAccess closes a chat's mailbox at the node's server.
-func (s *services) revokeAccess(id demes.ChatID) { s.setAccess(id, server.Access{}) }
+func (s *services) revokeAccess(id demes.ChatID) {
+	s.setAccess(id, server.Access{})
+	if s.server != nil {
+		s.server.SetPushBoxes(id, nil, nil)
+	}
+}
 
 // CheckServer tests this node's name, port and certificate. It returns nil if the node is no server.
 func (n *Node) CheckServer(ctx context.Context) []demes.ServerCheck {

@@ -26,6 +26,9 @@ func (s *fakeServer) configure(cfg *node.Config)          { cfg.Keeper, cfg.Serv
 func (s *fakeServer) Offer() session.Server               { return session.Server{Origin: s.origin} }
 func (*fakeServer) SetAccess(demes.ChatID, server.Access) {}
 
+func (*fakeServer) SetPushBoxes(demes.ChatID, map[demes.DeviceID]demes.Hash, func(context.Context, demes.DeviceID, []byte) error) {
+}
+
 func (s *fakeServer) Expect(chat demes.ChatID, tag string) func() {
 	s.tags.Store(chat, tag)
 	return func() { s.tags.Delete(chat) }

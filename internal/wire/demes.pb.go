@@ -185,7 +185,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76, 0}
+	return file_demes_proto_rawDescGZIP(), []int{77, 0}
 }
 
 type CallPresence_Picture int32
@@ -234,7 +234,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76, 1}
+	return file_demes_proto_rawDescGZIP(), []int{77, 1}
 }
 
 type Cells_Column int32
@@ -295,7 +295,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113, 0}
+	return file_demes_proto_rawDescGZIP(), []int{114, 0}
 }
 
 type Slip_Farewell int32
@@ -344,7 +344,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132, 0}
+	return file_demes_proto_rawDescGZIP(), []int{133, 0}
 }
 
 type VoterState_Role int32
@@ -396,7 +396,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137, 0}
+	return file_demes_proto_rawDescGZIP(), []int{138, 0}
 }
 
 type JoinAnswer_State int32
@@ -454,7 +454,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153, 0}
+	return file_demes_proto_rawDescGZIP(), []int{154, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -504,7 +504,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157, 0}
+	return file_demes_proto_rawDescGZIP(), []int{158, 0}
 }
 
 type Sleep_Minder int32
@@ -553,7 +553,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158, 0}
+	return file_demes_proto_rawDescGZIP(), []int{159, 0}
 }
 
 // Why there are no notes, or not all.
@@ -618,7 +618,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169, 0}
+	return file_demes_proto_rawDescGZIP(), []int{170, 0}
 }
 
 type Event struct {
@@ -6994,6 +6994,9 @@ type ServerOffer struct {
 	Pass          string                 `protobuf:"bytes,2,opt,name=pass,proto3" json:"pass,omitempty"`                                // the last segment of its mailbox's path
 	ServesApp     bool                   `protobuf:"varint,3,opt,name=serves_app,json=servesApp,proto3" json:"serves_app,omitempty"`    // the origin also serves the browser app
 	TakesChats    bool                   `protobuf:"varint,4,opt,name=takes_chats,json=takesChats,proto3" json:"takes_chats,omitempty"` // this is a home chat, whose members may bring further chats
+	PushBox       []byte                 `protobuf:"bytes,10,opt,name=push_box,json=pushBox,proto3" json:"push_box,omitempty"`          // the secret of the receiver's push box; empty: the server sends no pushes
+	Subscription  []byte                 `protobuf:"bytes,11,opt,name=subscription,proto3" json:"subscription,omitempty"`               // SHA-256 of the receiver's Subscription that the server has
+	Lapsed        bool                   `protobuf:"varint,12,opt,name=lapsed,proto3" json:"lapsed,omitempty"`                          // its push service has ended that one
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7056,6 +7059,112 @@ func (x *ServerOffer) GetTakesChats() bool {
 	return false
 }
 
+func (x *ServerOffer) GetPushBox() []byte {
+	if x != nil {
+		return x.PushBox
+	}
+	return nil
+}
+
+func (x *ServerOffer) GetSubscription() []byte {
+	if x != nil {
+		return x.Subscription
+	}
+	return nil
+}
+
+func (x *ServerOffer) GetLapsed() bool {
+	if x != nil {
+		return x.Lapsed
+	}
+	return false
+}
+
+// What a device posts in its push box at a server (server.md#pushes).
+type PushNote struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Subscription  []byte                 `protobuf:"bytes,2,opt,name=subscription,proto3" json:"subscription,omitempty"` // a Subscription; empty: the sender wants no pushes for this chat
+	Blocked       [][]byte               `protobuf:"bytes,3,rep,name=blocked,proto3" json:"blocked,omitempty"`           // devices whose people must not wake the sender
+	Held          []*Mark                `protobuf:"bytes,4,rep,name=held,proto3" json:"held,omitempty"`                 // the last message that the sender holds of each author, without hash
+	Message       uint64                 `protobuf:"varint,5,opt,name=message,proto3" json:"message,omitempty"`          // the sequence number of a message that the sender has posted in a letter
+	Awaited       [][]byte               `protobuf:"bytes,6,rep,name=awaited,proto3" json:"awaited,omitempty"`           // the voters for whom a join or removal waits
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PushNote) Reset() {
+	*x = PushNote{}
+	mi := &file_demes_proto_msgTypes[74]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PushNote) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PushNote) ProtoMessage() {}
+
+func (x *PushNote) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[74]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PushNote.ProtoReflect.Descriptor instead.
+func (*PushNote) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{74}
+}
+
+func (x *PushNote) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *PushNote) GetSubscription() []byte {
+	if x != nil {
+		return x.Subscription
+	}
+	return nil
+}
+
+func (x *PushNote) GetBlocked() [][]byte {
+	if x != nil {
+		return x.Blocked
+	}
+	return nil
+}
+
+func (x *PushNote) GetHeld() []*Mark {
+	if x != nil {
+		return x.Held
+	}
+	return nil
+}
+
+func (x *PushNote) GetMessage() uint64 {
+	if x != nil {
+		return x.Message
+	}
+	return 0
+}
+
+func (x *PushNote) GetAwaited() [][]byte {
+	if x != nil {
+		return x.Awaited
+	}
+	return nil
+}
+
 // ServeAsk asks a server to join a chat (spec/server.md#adding-a-server).
 type ServeAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7067,7 +7176,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7079,7 +7188,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7092,7 +7201,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -7122,7 +7231,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7134,7 +7243,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7147,7 +7256,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -7203,7 +7312,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7215,7 +7324,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7228,7 +7337,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -7357,7 +7466,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7369,7 +7478,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7382,7 +7491,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -7480,7 +7589,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7492,7 +7601,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7505,7 +7614,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -7535,7 +7644,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7547,7 +7656,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7560,7 +7669,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -7603,7 +7712,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7615,7 +7724,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7628,7 +7737,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -7663,7 +7772,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7675,7 +7784,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7688,7 +7797,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -7723,7 +7832,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7735,7 +7844,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7748,7 +7857,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -7776,7 +7885,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7788,7 +7897,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7801,7 +7910,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -7832,7 +7941,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7844,7 +7953,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7857,7 +7966,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -7901,7 +8010,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7913,7 +8022,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7926,7 +8035,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -7976,7 +8085,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7988,7 +8097,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8001,7 +8110,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -8035,7 +8144,7 @@ type Signers struct {
 
 func (x *Signers) Reset() {
 	*x = Signers{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8047,7 +8156,7 @@ func (x *Signers) String() string {
 func (*Signers) ProtoMessage() {}
 
 func (x *Signers) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8060,7 +8169,7 @@ func (x *Signers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signers.ProtoReflect.Descriptor instead.
 func (*Signers) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Signers) GetExcept() [][]byte {
@@ -8080,7 +8189,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8092,7 +8201,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8105,7 +8214,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -8118,7 +8227,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8130,7 +8239,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8143,7 +8252,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -8163,7 +8272,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8175,7 +8284,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8188,7 +8297,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -8216,7 +8325,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8228,7 +8337,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8241,7 +8350,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -8269,7 +8378,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8281,7 +8390,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8294,7 +8403,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -8324,7 +8433,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8336,7 +8445,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8349,7 +8458,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -8393,7 +8502,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8405,7 +8514,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8418,7 +8527,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -8468,7 +8577,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8480,7 +8589,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8493,7 +8602,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -8529,7 +8638,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8541,7 +8650,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8554,7 +8663,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -8580,7 +8689,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8592,7 +8701,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8605,7 +8714,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -8626,7 +8735,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8638,7 +8747,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8651,7 +8760,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -8678,7 +8787,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8690,7 +8799,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8703,7 +8812,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -8781,7 +8890,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8793,7 +8902,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8806,7 +8915,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -8914,7 +9023,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8926,7 +9035,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8939,7 +9048,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Have) GetHead() *Head {
@@ -9040,7 +9149,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9052,7 +9161,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9065,7 +9174,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -9113,7 +9222,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9125,7 +9234,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9138,7 +9247,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -9160,7 +9269,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9172,7 +9281,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9185,7 +9294,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -9219,7 +9328,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9231,7 +9340,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9244,7 +9353,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -9265,7 +9374,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9277,7 +9386,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9290,7 +9399,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -9325,7 +9434,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9337,7 +9446,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9350,7 +9459,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -9379,7 +9488,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9391,7 +9500,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9404,7 +9513,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -9439,7 +9548,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9451,7 +9560,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9464,7 +9573,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -9489,7 +9598,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9501,7 +9610,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9514,7 +9623,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -9582,7 +9691,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9594,7 +9703,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9607,7 +9716,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -9673,7 +9782,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9685,7 +9794,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9698,7 +9807,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -9741,7 +9850,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9753,7 +9862,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9766,7 +9875,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -9803,7 +9912,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9815,7 +9924,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9828,7 +9937,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -9870,7 +9979,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9882,7 +9991,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9895,7 +10004,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -9926,7 +10035,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9938,7 +10047,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9951,7 +10060,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -10000,7 +10109,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10012,7 +10121,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10025,7 +10134,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -10053,7 +10162,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10065,7 +10174,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10078,7 +10187,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -10115,7 +10224,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10127,7 +10236,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10140,7 +10249,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -10225,7 +10334,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10237,7 +10346,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10250,7 +10359,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -10283,7 +10392,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10295,7 +10404,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10308,7 +10417,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -10323,7 +10432,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10335,7 +10444,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10348,7 +10457,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -10385,7 +10494,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10397,7 +10506,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10410,7 +10519,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -10456,7 +10565,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10468,7 +10577,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10481,7 +10590,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -10495,7 +10604,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10507,7 +10616,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10520,7 +10629,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -10548,7 +10657,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10560,7 +10669,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10573,7 +10682,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -10600,7 +10709,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10612,7 +10721,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10625,7 +10734,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -10652,7 +10761,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10664,7 +10773,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10677,7 +10786,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -10748,7 +10857,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10760,7 +10869,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10773,7 +10882,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -10837,7 +10946,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10849,7 +10958,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10862,7 +10971,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -11100,7 +11209,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11112,7 +11221,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11125,7 +11234,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -11162,7 +11271,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11174,7 +11283,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11187,7 +11296,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -11318,7 +11427,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11330,7 +11439,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11343,7 +11452,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -11378,14 +11487,16 @@ func (x *Expulsion) GetNote() *RemovalNote {
 type Subscription struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Endpoint      string                 `protobuf:"bytes,1,opt,name=endpoint,proto3" json:"endpoint,omitempty"`
-	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"` // the private P-256 key that signs the pushes (RFC 8292), 32 bytes
+	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`       // the private P-256 key that signs the pushes (RFC 8292), 32 bytes
+	P256Dh        []byte                 `protobuf:"bytes,3,opt,name=p256dh,proto3" json:"p256dh,omitempty"` // the browser's public key (RFC 8291); empty: pushes have no body
+	Auth          []byte                 `protobuf:"bytes,4,opt,name=auth,proto3" json:"auth,omitempty"`     // its authentication secret
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11397,7 +11508,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11410,7 +11521,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -11423,6 +11534,20 @@ func (x *Subscription) GetEndpoint() string {
 func (x *Subscription) GetKey() []byte {
 	if x != nil {
 		return x.Key
+	}
+	return nil
+}
+
+func (x *Subscription) GetP256Dh() []byte {
+	if x != nil {
+		return x.P256Dh
+	}
+	return nil
+}
+
+func (x *Subscription) GetAuth() []byte {
+	if x != nil {
+		return x.Auth
 	}
 	return nil
 }
@@ -11441,7 +11566,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11453,7 +11578,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11466,7 +11591,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -11518,7 +11643,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11530,7 +11655,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11543,7 +11668,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -11595,7 +11720,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11607,7 +11732,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11620,7 +11745,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -11711,7 +11836,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11723,7 +11848,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11736,7 +11861,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -11764,7 +11889,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11776,7 +11901,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11789,7 +11914,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -11823,7 +11948,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11835,7 +11960,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11848,7 +11973,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -11920,7 +12045,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11932,7 +12057,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11945,7 +12070,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -11991,7 +12116,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12003,7 +12128,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12016,7 +12141,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -12072,7 +12197,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12084,7 +12209,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12097,7 +12222,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -12128,7 +12253,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12140,7 +12265,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12153,7 +12278,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -12204,7 +12329,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12216,7 +12341,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12229,7 +12354,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -12283,7 +12408,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12295,7 +12420,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12308,7 +12433,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -12367,7 +12492,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12379,7 +12504,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12392,7 +12517,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -12459,7 +12584,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12471,7 +12596,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12484,7 +12609,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -12595,7 +12720,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12607,7 +12732,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12620,7 +12745,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Card) GetChat() []byte {
@@ -12733,7 +12858,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12745,7 +12870,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12758,7 +12883,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -12796,7 +12921,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12808,7 +12933,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12821,7 +12946,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -12879,7 +13004,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12891,7 +13016,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12904,7 +13029,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -12954,7 +13079,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12966,7 +13091,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12979,7 +13104,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -13108,7 +13233,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13120,7 +13245,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13133,7 +13258,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -13187,7 +13312,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13199,7 +13324,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13212,7 +13337,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -13287,7 +13412,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13299,7 +13424,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13312,7 +13437,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -13389,7 +13514,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13401,7 +13526,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13414,7 +13539,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -13496,7 +13621,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13508,7 +13633,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13521,7 +13646,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -13633,7 +13758,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13645,7 +13770,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13658,7 +13783,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -13735,7 +13860,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13747,7 +13872,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13760,7 +13885,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -13787,7 +13912,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13799,7 +13924,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13812,7 +13937,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -13840,7 +13965,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13852,7 +13977,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13865,7 +13990,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -13895,7 +14020,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13907,7 +14032,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13920,7 +14045,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -13962,7 +14087,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13974,7 +14099,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13987,7 +14112,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -14016,7 +14141,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14028,7 +14153,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14041,7 +14166,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -14077,7 +14202,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14089,7 +14214,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14102,7 +14227,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -14141,7 +14266,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14153,7 +14278,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14166,7 +14291,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -14230,7 +14355,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14242,7 +14367,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14255,7 +14380,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -14285,7 +14410,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14297,7 +14422,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14310,7 +14435,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -14359,7 +14484,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14371,7 +14496,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14384,7 +14509,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -14419,7 +14544,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14431,7 +14556,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14444,7 +14569,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -14472,7 +14597,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14484,7 +14609,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14497,7 +14622,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -14517,7 +14642,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14529,7 +14654,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14542,7 +14667,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -14570,7 +14695,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14582,7 +14707,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14595,7 +14720,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -14625,7 +14750,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14637,7 +14762,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14650,7 +14775,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -14705,7 +14830,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14717,7 +14842,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14730,7 +14855,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Link) GetChat() []byte {
@@ -14802,7 +14927,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14814,7 +14939,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14827,7 +14952,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -15373,14 +15498,25 @@ const file_demes_proto_rawDesc = "" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"y\n" +
+	"\x04kind\"\xd0\x01\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
 	"\n" +
 	"serves_app\x18\x03 \x01(\bR\tservesApp\x12\x1f\n" +
 	"\vtakes_chats\x18\x04 \x01(\bR\n" +
-	"takesChats\"D\n" +
+	"takesChats\x12\x19\n" +
+	"\bpush_box\x18\n" +
+	" \x01(\fR\apushBox\x12\"\n" +
+	"\fsubscription\x18\v \x01(\fR\fsubscription\x12\x16\n" +
+	"\x06lapsed\x18\f \x01(\bR\x06lapsed\"\xb4\x01\n" +
+	"\bPushNote\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
+	"\fsubscription\x18\x02 \x01(\fR\fsubscription\x12\x18\n" +
+	"\ablocked\x18\x03 \x03(\fR\ablocked\x12\"\n" +
+	"\x04held\x18\x04 \x03(\v2\x0e.demes.v1.MarkR\x04held\x12\x18\n" +
+	"\amessage\x18\x05 \x01(\x04R\amessage\x12\x18\n" +
+	"\aawaited\x18\x06 \x03(\fR\aawaited\"D\n" +
 	"\bServeAsk\x12\"\n" +
 	"\x04link\x18\x01 \x01(\v2\x0e.demes.v1.LinkR\x04link\x12\x14\n" +
 	"\x05setup\x18\x02 \x01(\fR\x05setup\"\x8a\x01\n" +
@@ -15739,10 +15875,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04left\x18\x03 \x01(\bR\x04left\x12)\n" +
-	"\x04note\x18\x04 \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\"<\n" +
+	"\x04note\x18\x04 \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\"h\n" +
 	"\fSubscription\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\x12\x10\n" +
-	"\x03key\x18\x02 \x01(\fR\x03key\"\x8b\x01\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x16\n" +
+	"\x06p256dh\x18\x03 \x01(\fR\x06p256dh\x12\x12\n" +
+	"\x04auth\x18\x04 \x01(\fR\x04auth\"\x8b\x01\n" +
 	"\x04Side\x12%\n" +
 	"\x05lines\x18\x01 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12\x12\n" +
 	"\x04host\x18\x02 \x01(\fR\x04host\x12\x12\n" +
@@ -16093,7 +16231,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 11)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 178)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 179)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
@@ -16180,110 +16318,111 @@ var file_demes_proto_goTypes = []any{
 	(*Retitled)(nil),          // 82: demes.v1.Retitled
 	(*Frame)(nil),             // 83: demes.v1.Frame
 	(*ServerOffer)(nil),       // 84: demes.v1.ServerOffer
-	(*ServeAsk)(nil),          // 85: demes.v1.ServeAsk
-	(*SetupLink)(nil),         // 86: demes.v1.SetupLink
-	(*CallPresence)(nil),      // 87: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 88: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 89: demes.v1.CallFeedback
-	(*Desk)(nil),              // 90: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 91: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 92: demes.v1.Deletions
-	(*Deletion)(nil),          // 93: demes.v1.Deletion
-	(*Knock)(nil),             // 94: demes.v1.Knock
-	(*SignedHead)(nil),        // 95: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 96: demes.v1.HeadBody
-	(*ProofLetter)(nil),       // 97: demes.v1.ProofLetter
-	(*Signers)(nil),           // 98: demes.v1.Signers
-	(*ContinueAsk)(nil),       // 99: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 100: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 101: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 102: demes.v1.Rejoin
-	(*Judge)(nil),             // 103: demes.v1.Judge
-	(*RevealAsk)(nil),         // 104: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 105: demes.v1.Revealed
-	(*Content)(nil),           // 106: demes.v1.Content
-	(*Raft)(nil),              // 107: demes.v1.Raft
-	(*Events)(nil),            // 108: demes.v1.Events
-	(*Appended)(nil),          // 109: demes.v1.Appended
-	(*Settled)(nil),           // 110: demes.v1.Settled
-	(*SettledEntry)(nil),      // 111: demes.v1.SettledEntry
-	(*Have)(nil),              // 112: demes.v1.Have
-	(*Power)(nil),             // 113: demes.v1.Power
-	(*PowerHeard)(nil),        // 114: demes.v1.PowerHeard
-	(*Version)(nil),           // 115: demes.v1.Version
-	(*Versions)(nil),          // 116: demes.v1.Versions
-	(*VersionKnown)(nil),      // 117: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 118: demes.v1.Fetch
-	(*Suspicion)(nil),         // 119: demes.v1.Suspicion
-	(*Latency)(nil),           // 120: demes.v1.Latency
-	(*Report)(nil),            // 121: demes.v1.Report
-	(*Status)(nil),            // 122: demes.v1.Status
-	(*StatusDelta)(nil),       // 123: demes.v1.StatusDelta
-	(*Cells)(nil),             // 124: demes.v1.Cells
-	(*Forward)(nil),           // 125: demes.v1.Forward
-	(*Forwarded)(nil),         // 126: demes.v1.Forwarded
-	(*Held)(nil),              // 127: demes.v1.Held
-	(*KnownMarks)(nil),        // 128: demes.v1.KnownMarks
-	(*Delivered)(nil),         // 129: demes.v1.Delivered
-	(*Marks)(nil),             // 130: demes.v1.Marks
-	(*Positions)(nil),         // 131: demes.v1.Positions
-	(*Goodbye)(nil),           // 132: demes.v1.Goodbye
-	(*Handover)(nil),          // 133: demes.v1.Handover
-	(*HandoverBody)(nil),      // 134: demes.v1.HandoverBody
-	(*Typing)(nil),            // 135: demes.v1.Typing
-	(*Hint)(nil),              // 136: demes.v1.Hint
-	(*Realtime)(nil),          // 137: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 138: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 139: demes.v1.Mailbox
-	(*Letter)(nil),            // 140: demes.v1.Letter
-	(*LetterBody)(nil),        // 141: demes.v1.LetterBody
-	(*Acceptance)(nil),        // 142: demes.v1.Acceptance
-	(*Slip)(nil),              // 143: demes.v1.Slip
-	(*Expulsion)(nil),         // 144: demes.v1.Expulsion
-	(*Subscription)(nil),      // 145: demes.v1.Subscription
-	(*Side)(nil),              // 146: demes.v1.Side
-	(*CouncilLetter)(nil),     // 147: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 148: demes.v1.VoterState
-	(*Dispatch)(nil),          // 149: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 150: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 151: demes.v1.FileLetter
-	(*FilePart)(nil),          // 152: demes.v1.FilePart
-	(*EnclosureAsk)(nil),      // 153: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),     // 154: demes.v1.HistoryCursor
-	(*Enclosure)(nil),         // 155: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 156: demes.v1.Enclosed
-	(*Beat)(nil),              // 157: demes.v1.Beat
-	(*Hosting)(nil),           // 158: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 159: demes.v1.JoinAsk
-	(*Card)(nil),              // 160: demes.v1.Card
-	(*Admission)(nil),         // 161: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 162: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 163: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 164: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 165: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 166: demes.v1.AddedChat
-	(*Contact)(nil),           // 167: demes.v1.Contact
-	(*Ways)(nil),              // 168: demes.v1.Ways
-	(*Sleep)(nil),             // 169: demes.v1.Sleep
-	(*FileAsk)(nil),           // 170: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 171: demes.v1.ListChanges
-	(*ListRow)(nil),           // 172: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 173: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 174: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 175: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 176: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 177: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 178: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 179: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 180: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 181: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 182: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 183: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 184: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 185: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 186: demes.v1.FileKnown
-	(*Link)(nil),              // 187: demes.v1.Link
-	(*DeviceLink)(nil),        // 188: demes.v1.DeviceLink
+	(*PushNote)(nil),          // 85: demes.v1.PushNote
+	(*ServeAsk)(nil),          // 86: demes.v1.ServeAsk
+	(*SetupLink)(nil),         // 87: demes.v1.SetupLink
+	(*CallPresence)(nil),      // 88: demes.v1.CallPresence
+	(*CallBeat)(nil),          // 89: demes.v1.CallBeat
+	(*CallFeedback)(nil),      // 90: demes.v1.CallFeedback
+	(*Desk)(nil),              // 91: demes.v1.Desk
+	(*DeletionsAsk)(nil),      // 92: demes.v1.DeletionsAsk
+	(*Deletions)(nil),         // 93: demes.v1.Deletions
+	(*Deletion)(nil),          // 94: demes.v1.Deletion
+	(*Knock)(nil),             // 95: demes.v1.Knock
+	(*SignedHead)(nil),        // 96: demes.v1.SignedHead
+	(*HeadBody)(nil),          // 97: demes.v1.HeadBody
+	(*ProofLetter)(nil),       // 98: demes.v1.ProofLetter
+	(*Signers)(nil),           // 99: demes.v1.Signers
+	(*ContinueAsk)(nil),       // 100: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 101: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 102: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 103: demes.v1.Rejoin
+	(*Judge)(nil),             // 104: demes.v1.Judge
+	(*RevealAsk)(nil),         // 105: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 106: demes.v1.Revealed
+	(*Content)(nil),           // 107: demes.v1.Content
+	(*Raft)(nil),              // 108: demes.v1.Raft
+	(*Events)(nil),            // 109: demes.v1.Events
+	(*Appended)(nil),          // 110: demes.v1.Appended
+	(*Settled)(nil),           // 111: demes.v1.Settled
+	(*SettledEntry)(nil),      // 112: demes.v1.SettledEntry
+	(*Have)(nil),              // 113: demes.v1.Have
+	(*Power)(nil),             // 114: demes.v1.Power
+	(*PowerHeard)(nil),        // 115: demes.v1.PowerHeard
+	(*Version)(nil),           // 116: demes.v1.Version
+	(*Versions)(nil),          // 117: demes.v1.Versions
+	(*VersionKnown)(nil),      // 118: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 119: demes.v1.Fetch
+	(*Suspicion)(nil),         // 120: demes.v1.Suspicion
+	(*Latency)(nil),           // 121: demes.v1.Latency
+	(*Report)(nil),            // 122: demes.v1.Report
+	(*Status)(nil),            // 123: demes.v1.Status
+	(*StatusDelta)(nil),       // 124: demes.v1.StatusDelta
+	(*Cells)(nil),             // 125: demes.v1.Cells
+	(*Forward)(nil),           // 126: demes.v1.Forward
+	(*Forwarded)(nil),         // 127: demes.v1.Forwarded
+	(*Held)(nil),              // 128: demes.v1.Held
+	(*KnownMarks)(nil),        // 129: demes.v1.KnownMarks
+	(*Delivered)(nil),         // 130: demes.v1.Delivered
+	(*Marks)(nil),             // 131: demes.v1.Marks
+	(*Positions)(nil),         // 132: demes.v1.Positions
+	(*Goodbye)(nil),           // 133: demes.v1.Goodbye
+	(*Handover)(nil),          // 134: demes.v1.Handover
+	(*HandoverBody)(nil),      // 135: demes.v1.HandoverBody
+	(*Typing)(nil),            // 136: demes.v1.Typing
+	(*Hint)(nil),              // 137: demes.v1.Hint
+	(*Realtime)(nil),          // 138: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 139: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 140: demes.v1.Mailbox
+	(*Letter)(nil),            // 141: demes.v1.Letter
+	(*LetterBody)(nil),        // 142: demes.v1.LetterBody
+	(*Acceptance)(nil),        // 143: demes.v1.Acceptance
+	(*Slip)(nil),              // 144: demes.v1.Slip
+	(*Expulsion)(nil),         // 145: demes.v1.Expulsion
+	(*Subscription)(nil),      // 146: demes.v1.Subscription
+	(*Side)(nil),              // 147: demes.v1.Side
+	(*CouncilLetter)(nil),     // 148: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 149: demes.v1.VoterState
+	(*Dispatch)(nil),          // 150: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 151: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 152: demes.v1.FileLetter
+	(*FilePart)(nil),          // 153: demes.v1.FilePart
+	(*EnclosureAsk)(nil),      // 154: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),     // 155: demes.v1.HistoryCursor
+	(*Enclosure)(nil),         // 156: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 157: demes.v1.Enclosed
+	(*Beat)(nil),              // 158: demes.v1.Beat
+	(*Hosting)(nil),           // 159: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 160: demes.v1.JoinAsk
+	(*Card)(nil),              // 161: demes.v1.Card
+	(*Admission)(nil),         // 162: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 163: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 164: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 165: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 166: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 167: demes.v1.AddedChat
+	(*Contact)(nil),           // 168: demes.v1.Contact
+	(*Ways)(nil),              // 169: demes.v1.Ways
+	(*Sleep)(nil),             // 170: demes.v1.Sleep
+	(*FileAsk)(nil),           // 171: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 172: demes.v1.ListChanges
+	(*ListRow)(nil),           // 173: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 174: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 175: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 176: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 177: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 178: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 179: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 180: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 181: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 182: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 183: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 184: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 185: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 186: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 187: demes.v1.FileKnown
+	(*Link)(nil),              // 188: demes.v1.Link
+	(*DeviceLink)(nil),        // 189: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	13,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -16331,7 +16470,7 @@ var file_demes_proto_depIdxs = []int32{
 	54,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
 	61,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	62,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	139, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	140, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	15,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	11,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
 	19,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
@@ -16354,12 +16493,12 @@ var file_demes_proto_depIdxs = []int32{
 	68,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	11,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
 	82,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	161, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	162, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	35,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	82,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	139, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	140, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	78,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	98,  // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	99,  // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
 	81,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
 	80,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
 	15,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
@@ -16367,188 +16506,189 @@ var file_demes_proto_depIdxs = []int32{
 	81,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
 	11,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
 	11,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	107, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	108, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
-	110, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	112, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
-	118, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	119, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	108, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	109, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
+	111, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	113, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
+	119, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	120, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
 	68,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	99,  // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	120, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	122, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
-	132, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	133, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	138, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	135, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	130, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	109, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	100, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	101, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	102, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	103, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	104, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	105, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	95,  // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	94,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	91,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	92,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	137, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	113, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
-	114, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	90,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	87,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	139, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	187, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	168, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	150, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	166, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	100, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	121, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	123, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
+	133, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	134, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	139, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	136, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	131, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	110, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	101, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	102, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	103, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	104, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	105, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	106, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	96,  // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	95,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	92,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	93,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	138, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	114, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
+	115, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	91,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	88,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	140, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	188, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	169, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	151, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	167, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
 	84,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	125, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	126, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	136, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	126, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	127, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	137, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
 	17,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	187, // 122: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	167, // 123: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	2,   // 124: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	63,  // 125: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	3,   // 126: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	14,  // 127: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	13,  // 128: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	93,  // 129: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	11,  // 130: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	159, // 131: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	95,  // 132: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	14,  // 133: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	95,  // 134: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	14,  // 135: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	14,  // 136: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	63,  // 137: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	106, // 138: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	36,  // 139: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	133, // 140: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	11,  // 141: demes.v1.Events.events:type_name -> demes.v1.Event
-	13,  // 142: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	111, // 143: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	14,  // 144: demes.v1.Settled.head:type_name -> demes.v1.Head
-	95,  // 145: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	11,  // 146: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	19,  // 147: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	13,  // 148: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	14,  // 149: demes.v1.Have.head:type_name -> demes.v1.Head
-	13,  // 150: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	14,  // 151: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	115, // 152: demes.v1.Have.version:type_name -> demes.v1.Version
-	36,  // 153: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	113, // 154: demes.v1.Have.power:type_name -> demes.v1.Power
-	117, // 155: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	115, // 156: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	121, // 157: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	127, // 158: demes.v1.Status.held:type_name -> demes.v1.Held
-	121, // 159: demes.v1.Status.reports:type_name -> demes.v1.Report
-	95,  // 160: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	123, // 161: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	124, // 162: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	4,   // 163: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	131, // 164: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	127, // 165: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	129, // 166: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	131, // 167: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	14,  // 168: demes.v1.Marks.head:type_name -> demes.v1.Head
-	13,  // 169: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	131, // 170: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	131, // 171: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 172: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	63,  // 173: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	63,  // 174: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	112, // 175: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	11,  // 176: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	110, // 177: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	153, // 178: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	155, // 179: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	159, // 180: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	147, // 181: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	146, // 182: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	83,  // 183: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	131, // 184: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	16,  // 185: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	142, // 186: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	143, // 187: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	97,  // 188: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	14,  // 189: demes.v1.Slip.head:type_name -> demes.v1.Head
-	155, // 190: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	139, // 191: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	144, // 192: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	5,   // 193: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	155, // 194: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	36,  // 195: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	68,  // 196: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	148, // 197: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	110, // 198: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	6,   // 199: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	83,  // 200: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	166, // 201: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	152, // 202: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	63,  // 203: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	154, // 204: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	91,  // 205: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	154, // 206: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	154, // 207: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	111, // 208: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	106, // 209: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	79,  // 210: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	92,  // 211: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	81,  // 212: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	158, // 213: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	14,  // 214: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	44,  // 215: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	163, // 216: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	187, // 217: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	166, // 218: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	166, // 219: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	160, // 220: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	16,  // 221: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	85,  // 222: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	14,  // 223: demes.v1.Card.head:type_name -> demes.v1.Head
-	161, // 224: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	36,  // 225: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	7,   // 226: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	77,  // 227: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	167, // 228: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	165, // 229: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	160, // 230: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	15,  // 231: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	15,  // 232: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	84,  // 233: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	15,  // 234: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	166, // 235: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	167, // 236: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 237: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 238: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	175, // 239: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	183, // 240: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	176, // 241: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	179, // 242: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	171, // 243: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	171, // 244: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	172, // 245: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 246: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 247: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 248: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 249: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 250: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	182, // 251: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 252: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	181, // 253: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	184, // 254: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	186, // 255: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	167, // 256: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	167, // 257: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	258, // [258:258] is the sub-list for method output_type
-	258, // [258:258] is the sub-list for method input_type
-	258, // [258:258] is the sub-list for extension type_name
-	258, // [258:258] is the sub-list for extension extendee
-	0,   // [0:258] is the sub-list for field type_name
+	13,  // 122: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	188, // 123: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	168, // 124: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	2,   // 125: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	63,  // 126: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	3,   // 127: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	14,  // 128: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	13,  // 129: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	94,  // 130: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	11,  // 131: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	160, // 132: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	96,  // 133: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	14,  // 134: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	96,  // 135: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	14,  // 136: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	14,  // 137: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	63,  // 138: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	107, // 139: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	36,  // 140: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	134, // 141: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	11,  // 142: demes.v1.Events.events:type_name -> demes.v1.Event
+	13,  // 143: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	112, // 144: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	14,  // 145: demes.v1.Settled.head:type_name -> demes.v1.Head
+	96,  // 146: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	11,  // 147: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	19,  // 148: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	13,  // 149: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	14,  // 150: demes.v1.Have.head:type_name -> demes.v1.Head
+	13,  // 151: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	14,  // 152: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	116, // 153: demes.v1.Have.version:type_name -> demes.v1.Version
+	36,  // 154: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	114, // 155: demes.v1.Have.power:type_name -> demes.v1.Power
+	118, // 156: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	116, // 157: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	122, // 158: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	128, // 159: demes.v1.Status.held:type_name -> demes.v1.Held
+	122, // 160: demes.v1.Status.reports:type_name -> demes.v1.Report
+	96,  // 161: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	124, // 162: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	125, // 163: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	4,   // 164: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	132, // 165: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	128, // 166: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	130, // 167: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	132, // 168: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	14,  // 169: demes.v1.Marks.head:type_name -> demes.v1.Head
+	13,  // 170: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	132, // 171: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	132, // 172: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 173: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	63,  // 174: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	63,  // 175: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	113, // 176: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	11,  // 177: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	111, // 178: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	154, // 179: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	156, // 180: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	160, // 181: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	148, // 182: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	147, // 183: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	83,  // 184: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	132, // 185: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	16,  // 186: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	143, // 187: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	144, // 188: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	98,  // 189: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	14,  // 190: demes.v1.Slip.head:type_name -> demes.v1.Head
+	156, // 191: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	140, // 192: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	145, // 193: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	5,   // 194: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	156, // 195: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	36,  // 196: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	68,  // 197: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	149, // 198: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	111, // 199: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	6,   // 200: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	83,  // 201: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	167, // 202: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	153, // 203: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	63,  // 204: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	155, // 205: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	92,  // 206: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	155, // 207: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	155, // 208: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	112, // 209: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	107, // 210: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	79,  // 211: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	93,  // 212: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	81,  // 213: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	159, // 214: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	14,  // 215: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	44,  // 216: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	164, // 217: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	188, // 218: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	167, // 219: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	167, // 220: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	161, // 221: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	16,  // 222: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	86,  // 223: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	14,  // 224: demes.v1.Card.head:type_name -> demes.v1.Head
+	162, // 225: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	36,  // 226: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	7,   // 227: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	77,  // 228: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	168, // 229: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	166, // 230: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	161, // 231: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	15,  // 232: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	15,  // 233: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	84,  // 234: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	15,  // 235: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	167, // 236: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	168, // 237: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	8,   // 238: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	9,   // 239: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	176, // 240: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	184, // 241: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	177, // 242: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	180, // 243: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	172, // 244: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	172, // 245: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	173, // 246: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	14,  // 247: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	14,  // 248: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	14,  // 249: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	14,  // 250: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	63,  // 251: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	183, // 252: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	10,  // 253: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	182, // 254: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	185, // 255: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	187, // 256: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	168, // 257: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	168, // 258: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	259, // [259:259] is the sub-list for method output_type
+	259, // [259:259] is the sub-list for method input_type
+	259, // [259:259] is the sub-list for extension type_name
+	259, // [259:259] is the sub-list for extension extendee
+	0,   // [0:259] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -16646,12 +16786,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[100].OneofWrappers = []any{
+	file_demes_proto_msgTypes[101].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[132].OneofWrappers = []any{
+	file_demes_proto_msgTypes[133].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -16665,7 +16805,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      11,
-			NumMessages:   178,
+			NumMessages:   179,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -29,6 +29,15 @@ func ServerPass(key ed25519.PrivateKey, chat demes.ChatID, generation uint64) st
 	return pathSegment(mac.Sum(nil))
 }
 
+// PushBox returns the secret of the box in which a device posts its notes about pushes to a server.
+func PushBox(key ed25519.PrivateKey, chat demes.ChatID, d demes.DeviceID) demes.Hash {
+	mac := hmac.New(sha256.New, key.Seed())
+	mac.Write([]byte("DeMes 1 push box\x00"))
+	mac.Write(chat[:])
+	mac.Write(d[:])
+	return demes.Hash(mac.Sum(nil))
+}
+
 func pathSegment(secret []byte) string { return base64.RawURLEncoding.EncodeToString(secret[:16]) }
 
 // ValidServerPass reports whether a pass is well-formed.

@@ -2143,7 +2143,7 @@ export interface paths {
         };
         /** In the browser app: whether members wake this browser by Web Push, and the key to subscribe with */
         get: operations["get-wake"];
-        /** In the browser app: give the members of all chats this browser's subscription */
+        /** In the browser app: give the servers or members of all chats this browser's subscription */
         put: operations["subscribe-to-wake"];
         post?: never;
         /** In the browser app: withdraw the subscription */
@@ -2584,10 +2584,10 @@ export interface components {
             /** @description The address of the browser app with which every member's invite links begin. Whoever controls it can take the keys of guests who join there. Without it, each device's links name its own web_app. */
             web_app?: string;
             /**
-             * @description Only in a browser that wants pushes for this chat: whether some member has agreed to send them.
+             * @description Only in a browser that wants pushes for this chat: who sends them.
              * @enum {string}
              */
-            woken?: "members" | "nobody";
+            woken?: "members" | "nobody" | "server";
         };
         ChatEvent: {
             chat: string;
@@ -3001,6 +3001,8 @@ export interface components {
             keeper: string;
             /** @description Such as https://chat.example.org. */
             origin: string;
+            /** @description While it is in use, it wakes the members who use a browser. */
+            sends_pushes?: boolean;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
             serves_app: boolean;
             /** @description This chat's members may add it to further chats. */
@@ -4335,6 +4337,8 @@ export interface components {
             keeper: string;
             /** @description Such as https://chat.example.org. */
             origin: string;
+            /** @description While it is in use, it wakes the members who use a browser. */
+            sends_pushes?: boolean;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
             serves_app: boolean;
             /** @description This chat's members may add it to further chats. */
@@ -4647,8 +4651,12 @@ export interface components {
             subscribed: boolean;
         };
         WakeInputBody: {
+            /** @description Its authentication secret. */
+            auth?: string;
             /** @description Of the browser's subscription: an https address of at most 2,048 characters. */
             endpoint: string;
+            /** @description Its public key. Without it pushes have no body, and some services drop them. */
+            p256dh?: string;
         };
         WithdrawEvent: {
             chat: string;

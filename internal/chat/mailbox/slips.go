@@ -1,6 +1,8 @@
 package mailbox
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
@@ -69,6 +71,15 @@ func (q *SlipQueue) Done(now demes.Now, s *Slip, posted bool) {
 		q.add(s)
 	}
 }
+
+// Post queues a slip. It calls onPosted if a relay takes it.
+func (q *SlipQueue) Post(s *Slip, onPosted func()) {
+	s.onPosted = onPosted
+	q.add(s)
+}
+
+// Has reports whether a slip is still queued.
+func (q *SlipQueue) Has(s *Slip) bool { return slices.Contains(q.queued, s) }
 
 func (q *SlipQueue) add(s *Slip) { q.queued = append(q.queued, s) }
 

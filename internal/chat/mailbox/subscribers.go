@@ -24,6 +24,9 @@ func (m *Mailbox) WakeState() demes.WakeState {
 	if !m.waking.IsSubscribed() {
 		return ""
 	}
+	if m.waking.IsServed() {
+		return demes.WokenByServer
+	}
 	for d, r := range m.stored.Recipients {
 		isOtherMember := !m.roster.IsOut(d) && !m.roster.IsMine(d)
 		if r.Wakes && isOtherMember && m.IsReadBy(d) {

@@ -27,7 +27,8 @@ type offer struct {
 	HasServed bool // keys that it may have taken stay taken
 	Answered  bool // by the user, or by another admin who accepted it
 
-	TakesChats bool `json:",omitempty"`
+	TakesChats  bool `json:",omitempty"`
+	SendsPushes bool `json:",omitempty"`
 
 	isCurrent bool // it was received in this run
 	isDue     bool // its pass has yet to be compared with the chat's relays
@@ -76,13 +77,15 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	}
 	last := o.all[from]
 	isSame := last.Relay == relay && last.ServesApp == m.GetServesApp() && last.TakesChats == m.GetTakesChats()
-	if last.isCurrent && isSame {
+	sendsPushes := len(m.GetPushBox()) > 0
+	if last.isCurrent && isSame && last.SendsPushes == sendsPushes {
 		return nil
 	}
 	asksForMore := last.Origin != m.GetOrigin() || m.GetServesApp() && !last.ServesApp
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
 		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
+		SendsPushes: sendsPushes,
 	})
 	return nil
 }
@@ -147,7 +150,7 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 		return nil
 	}
 	relays, _ := o.chosenRelays()
-	return &demes.ServerView{Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats}
+	return &demes.ServerView{Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats, SendsPushes: one.SendsPushes}
 }
 
 // Question returns the server about which the user has to decide, or nil.

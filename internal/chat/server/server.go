@@ -1,5 +1,6 @@
 // Package server is a chat's side of its own server: a keeper that also runs a relay (spec/server.md). The keeper
 // offers its mailbox to the members (this file), and an admin decides whether the chat uses it (offers.go).
+// The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go).
 package server
 
 import (
@@ -23,14 +24,15 @@ type Announcer struct {
 	facts  *session.Facts
 	roster *session.Roster
 	peers  *session.Peers
+	pushes *Pushes
 
 	access   Access
 	reviewed demes.Head // from which access was derived
 }
 
 // NewAnnouncer returns the announcer of a chat.
-func NewAnnouncer(facts *session.Facts, roster *session.Roster, peers *session.Peers) *Announcer {
-	return &Announcer{facts: facts, roster: roster, peers: peers}
+func NewAnnouncer(facts *session.Facts, roster *session.Roster, peers *session.Peers, pushes *Pushes) *Announcer {
+	return &Announcer{facts: facts, roster: roster, peers: peers, pushes: pushes}
 }
 
 // Access returns who may use the chat's mailbox at this server.
@@ -78,6 +80,7 @@ func (a *Announcer) SendOffer(to demes.DeviceID) {
 		own := a.facts.Config().Server
 		offer := &wire.ServerOffer{Origin: own.Origin, Pass: a.access.Pass, ServesApp: own.ServesApp}
 		offer.TakesChats = own.Homes != nil && own.Homes.IsHome(a.facts.ChatID())
+		a.pushes.describe(to, offer)
 		a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: offer}})
 	}
 }

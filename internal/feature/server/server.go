@@ -3,6 +3,7 @@
 //
 //	server.go       the routes, and their lifetime
 //	access.go       which paths lead to a mailbox
+//	push_boxes.go   the notes that ask for pushes
 //	listen.go       ports, and their limits
 //	certificate.go  TLS by ACME
 //	site.go         the files of the browser app
@@ -65,6 +66,7 @@ type Server struct {
 	dir          string
 	log          *slog.Logger
 	relay        *relay.Relay
+	pushBoxes    pushBoxes
 	certificates *certificates // nil: plain HTTP
 	instance     string        // tells Check that it has reached this process
 
@@ -85,7 +87,7 @@ func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error)
 	}
 	file := filepath.Join(s.dir, notesFile)
 	// Any page may connect: the browser app can be at another origin, and the path is the credential.
-	s.relay, err = relay.Open(relay.Config{File: file, Grant: s.grant, HasRoom: s.hasRoom, Origins: []string{"*"}, Log: log})
+	s.relay, err = relay.Open(relay.Config{File: file, Grant: s.grant, OnNote: s.pushBoxes.deliver, HasRoom: s.hasRoom, Origins: []string{"*"}, Log: log})
 	if err != nil {
 		return nil, &demes.Error{Code: demes.CodeInternal, Cause: err, Title: "The server's mailboxes cannot be opened",
 			Detail: fmt.Sprintf("Check the disk (%v). If the file is damaged, delete it: the members send again what has not arrived.", err)}

@@ -12,6 +12,9 @@ import (
 // maxEndpoint is the longest endpoint that the members accept.
 const maxEndpoint = 2048
 
+// authSize is the length of a subscription's authentication secret.
+const authSize = 16
+
 // A browser makes its own signing key, and gives it to the members with its endpoint. Their pushes can then do
 // nothing but wake it.
 
@@ -24,16 +27,22 @@ func (s *Service) Subscription() (demes.WakeView, error) {
 	return demes.WakeView{On: now.On, Subscribed: now.Endpoint != "", Key: now.PublicKey}, nil
 }
 
-// Subscribe asks the members of all chats to wake this browser at an endpoint. Errors are user-facing.
-func (s *Service) Subscribe(endpoint string) error {
+// Subscribe asks the servers or members of all chats to wake this browser at an endpoint. Errors are user-facing.
+func (s *Service) Subscribe(endpoint string) error { return s.SubscribeWithKeys(endpoint, nil, nil) }
+
+// SubscribeWithKeys is Subscribe with the browser's keys of RFC 8291, which let a push have a body.
+func (s *Service) SubscribeWithKeys(endpoint string, p256dh, auth []byte) error {
 	if err := s.requireKey(); err != nil {
 		return err
 	}
-	if !strings.HasPrefix(endpoint, "https://") || len(endpoint) > maxEndpoint {
+	_, err := ecdh.P256().NewPublicKey(p256dh)
+	areKeysValid := len(p256dh)+len(auth) == 0 || err == nil && len(auth) == authSize
+	if !areKeysValid || !strings.HasPrefix(endpoint, "https://") || len(endpoint) > maxEndpoint {
 		return demes.Problem(demes.CodeBadInput, "The address of the push service is not valid", "")
 	}
 	return s.update(func(next *state) error {
 		next.On, next.Endpoint = true, endpoint
+		next.P256dh, next.Auth = p256dh, auth
 		return nil
 	})
 }

@@ -1,5 +1,5 @@
-// Package wake lets installed members wake a member's closed browser, by a Web Push without content
-// (spec/members.md#waking). Both users must have agreed.
+// Package wake lets servers and installed members wake a member's closed browser, by a Web Push without content
+// (spec/members.md#waking). The users must have agreed.
 //
 // Package chat/mailbox carries the subscriptions in letters, and decides whom to wake. This package stores the
 // user's choices, and sends the pushes.
@@ -37,7 +37,7 @@ type Store interface {
 
 // Pusher sends pushes without content; see push.Waker. Its errors may be a serviceError.
 type Pusher interface {
-	Wake(ctx context.Context, endpoint string, key []byte) error
+	Wake(ctx context.Context, endpoint string, key, p256dh, auth []byte) error
 	Close()
 }
 
@@ -60,6 +60,8 @@ type state struct {
 	PrivateKey []byte `json:"private_key,omitempty"`
 	PublicKey  string `json:"public_key,omitempty"`
 	Endpoint   string `json:"endpoint,omitempty"` // empty: the page has not subscribed with this key
+	P256dh     []byte `json:"p256dh,omitempty"`
+	Auth       []byte `json:"auth,omitempty"`
 }
 
 // Service is a node's part in waking browsers. It is safe for concurrent use.
@@ -143,21 +145,29 @@ func (s *Service) SetWakesOthers(on bool) error {
 }
 
 // Prepare gives a chat the user's choice and the outcomes of its pushes. In a browser it gives it the subscription,
-// unless the user has muted that chat. The chat's goroutine calls it before each iteration of its event loop.
+// unless the user has muted or blocked that chat, or has yet to accept it.
+// The chat's goroutine calls it before each iteration of its event loop.
 func (s *Service) Prepare(c *chat.Chat, isMuted func() bool) {
 	schedule, now := c.Mailbox().Waking(), s.current()
 	if !s.cfg.Browser {
 		schedule.SetWakes(now.WakesOthers && s.cfg.Pusher != nil)
 		for _, one := range s.drainOutcomes(c.Facts().ChatID()) {
-			schedule.Finished(one.wake, one.result)
+			senderOf(c).Finished(one.wake, one.result)
 		}
 		return
 	}
+	s.Resubscribe(c, isMuted)
+}
+
+// Resubscribe gives a chat this browser's current subscription, and reports whether that has changed. The page may be
+// closed right after a mute, so the chat's goroutine also calls it before it rests.
+func (s *Service) Resubscribe(c *chat.Chat, isMuted func() bool) bool {
+	now := s.current()
 	var subscription *wire.Subscription
-	if now.Endpoint != "" && !isMuted() {
-		subscription = &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey}
+	if now.Endpoint != "" && !isMuted() && !c.Roster().IsSilent() {
+		subscription = &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey, P256Dh: now.P256dh, Auth: now.Auth}
 	}
-	schedule.SetSubscription(subscription)
+	return c.Mailbox().Waking().SetSubscription(subscription)
 }
 
 // Update sends the pushes that a chat asks for, and replaces a subscription that is of no more use. The chat's
@@ -168,7 +178,10 @@ func (s *Service) Update(c *chat.Chat) {
 			s.cfg.Log.Warn("the key of the push subscription was not replaced", "err", err)
 		}
 	}
-	for _, wake := range c.Mailbox().Waking().DrainWakes() {
+	if s.cfg.Pusher == nil {
+		return
+	}
+	for _, wake := range senderOf(c).DrainWakes() {
 		id := c.Facts().ChatID()
 		s.pushes.Go(func() { s.push(id, wake) })
 	}

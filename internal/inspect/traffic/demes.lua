@@ -1349,6 +1349,9 @@ schema = {
     [2] = { name = "pass", form = "size", encoding = 2 },
     [3] = { name = "serves_app", form = "bool", encoding = 0 },
     [4] = { name = "takes_chats", form = "bool", encoding = 0 },
+    [10] = { name = "push_box", form = "size", encoding = 2 },
+    [11] = { name = "subscription", form = "size", encoding = 2 },
+    [12] = { name = "lapsed", form = "bool", encoding = 0 },
   },
   ["settings"] = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },

@@ -104,7 +104,8 @@ func (d *device) open() error {
 	n, err := node.New(node.Config{
 		Store: profile, Files: drive, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
 		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: d.world.partBytes, Server: d.server, Keeper: d.server != nil,
-		Mail: mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits},
+		Pusher: d.world.newPusher(),
+		Mail:   mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits},
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {
 				return *frozen

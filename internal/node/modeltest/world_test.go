@@ -69,6 +69,8 @@ type world struct {
 	unsynced           []*decision
 	timerMayRun        bool // it was on at the last sync, or was changed since
 	postingMayBeClosed bool // the same for admins-only posting
+
+	pushes pushService
 }
 
 // newEmptyWorld returns a world without devices and relays.

@@ -287,7 +287,7 @@ export class Api {
   subscribe = (browser: string, body: NewSubscription) => this.#send('put', '/push/{id}', { path: { id: browser }, body })
   unsubscribe = (browser: string) => this.#send('delete', '/push/{id}', { path: { id: browser } })
   wake = () => this.#send('get', '/wake')
-  subscribeToWake = (endpoint: string) => this.#send('put', '/wake', { body: { endpoint } })
+  subscribeToWake = (endpoint: string, p256dh: string, auth: string) => this.#send('put', '/wake', { body: { endpoint, p256dh, auth } })
   unsubscribeFromWake = () => this.#send('delete', '/wake')
   setRole = (chat: string, account: string, role: 'admin' | 'member') =>
     this.#send('put', '/chats/{chat}/members/{account}/role', { path: { chat, account }, body: { role } })

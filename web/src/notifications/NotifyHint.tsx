@@ -22,7 +22,8 @@ function browserToAskAbout({ network, rooms }: State) {
   const isUnasked = network?.wake_asked === false && !isWebapp()
   const chats = isUnasked ? Object.values(rooms).map(({ chat }) => chat) : []
   const mailed = chats.filter((chat) => network?.mailboxes === true || usesMailbox({ network }, chat))
-  return mailed.filter(({ phase }) => phase === 'live').flatMap(({ members }) => members).find(({ browser }) => browser === true)
+  const unserved = mailed.filter(({ members }) => !members.some(({ server }) => server?.in_use === true && server.sends_pushes === true))
+  return unserved.filter(({ phase }) => phase === 'live').flatMap(({ members }) => members).find(({ browser }) => browser === true)
 }
 
 const somebodyWrote = (state: State) =>

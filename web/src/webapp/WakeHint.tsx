@@ -34,7 +34,7 @@ function Offer({ onAnswer }: { onAnswer: () => void }) {
   const turnOn = () => run(() => turnWakeOn(api).then(onAnswer))
   return (
     <section className="list-hint" aria-label={t('Notifications')}>
-      <p><strong>{t('Get notified about new messages?')}</strong> {t('Your browser’s maker then sees when a member notifies you, and from where, but no names or texts.')}</p>
+      <p><strong>{t('Get notified about new messages?')}</strong> {t('Your browser’s maker then sees when a server or member notifies you, and from where, but no names or texts.')}</p>
       <ProblemText problem={problem} />
       <div className="account-buttons">
         <Button look="primary" aria-busy={busy} onClick={() => busy || void turnOn()}>{t('Turn on')}</Button>

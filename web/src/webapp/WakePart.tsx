@@ -28,7 +28,7 @@ export function WakePart() {
         <input type="checkbox" checked={on} aria-busy={busy} aria-describedby={hint} onChange={(event) => busy || void change(event.target.checked)} />
         <span>{t('Notify me')}</span>
       </label>
-      <p id={hint} className="hint">{t('Members with the installed DeMes can then notify you, if they agree. Your browser’s maker sees when and from where, but no names or texts.')}</p>
+      <p id={hint} className="hint">{t('A chat’s server then notifies you, and learns what you mute or block there. Without one, members with the installed DeMes can, if they agree. Your browser’s maker sees when and from where, but no names or texts.')}</p>
       {on && <NobodyWakes />}
       <ProblemText problem={problem} />
     </div>

@@ -1,4 +1,4 @@
-/** This browser's Web Push subscription, through which installed members wake it. The node gives it to the members. */
+/** This browser's Web Push subscription, through which servers and installed members wake it. The node gives it to them. */
 import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
 import type { Wake } from '../api/types'
@@ -15,14 +15,16 @@ const SUBSCRIBE_TIMEOUT_MS = 60_000
 
 const refusal = (title: string, detail: string) => new ApiError({ code: 'push', title, detail })
 
+const toBase64 = (base64url: string) => btoa(atob(base64url.replaceAll('-', '+').replaceAll('_', '/')))
+
 /** Subscribes with the node's current key, and hands the endpoint to the node. */
 async function subscribe(api: Api, { key }: Wake): Promise<void> {
   const timeout = new Promise<never>((_, reject) => void setTimeout(reject, SUBSCRIBE_TIMEOUT_MS))
   const subscribed = navigator.serviceWorker.ready.then(({ pushManager }) => subscribeWith(pushManager, key))
-  const { endpoint } = await Promise.race([subscribed, timeout]).catch(() => {
+  const { endpoint, keys } = await Promise.race([subscribed, timeout]).catch(() => {
     throw refusal(t('This browser can’t reach its push service'), t('Check your connection. Private windows and some browsers have push turned off.'))
   })
-  await api.subscribeToWake(endpoint)
+  await api.subscribeToWake(endpoint, toBase64(keys.p256dh), toBase64(keys.auth))
 }
 
 /** Call it straight from a click: Safari asks for the permission only then. */

@@ -110,13 +110,13 @@ export const webapp = {
     'در مرورگر، DeMes از یک وب‌سایت می‌آید. هر کس آن سایت را در اختیار دارد می‌تواند این گفتگو را بخواند.',
   ],
   'Notify me': ['Mich benachrichtigen', 'به من اطلاع بده'],
-  'Members with the installed DeMes can then notify you, if they agree. Your browser’s maker sees when and from where, but no names or texts.': [
-    'Mitglieder mit installiertem DeMes können dich dann benachrichtigen, wenn sie zustimmen. Der Hersteller deines Browsers sieht, wann und woher, aber keine Namen oder Texte.',
-    'آن‌گاه اعضایی که DeMes را نصب کرده‌اند، اگر موافق باشند، می‌توانند به شما اطلاع دهند. سازندهٔ مرورگرتان زمان و مبدأ را می‌بیند، اما نام‌ها و متن‌ها را نه.',
+  'A chat’s server then notifies you, and learns what you mute or block there. Without one, members with the installed DeMes can, if they agree. Your browser’s maker sees when and from where, but no names or texts.': [
+    'Der Server eines Chats benachrichtigt dich dann und erfährt, was du dort stummschaltest oder blockierst. Ohne Server können es Mitglieder mit installiertem DeMes tun, wenn sie zustimmen. Der Hersteller deines Browsers sieht, wann und woher, aber keine Namen oder Texte.',
+    'آن‌گاه سرور گفتگو به شما اطلاع می‌دهد و می‌فهمد آنجا چه چیزی را بی‌صدا یا مسدود کرده‌اید. بدون سرور، اعضایی که DeMes را نصب کرده‌اند، اگر موافق باشند، می‌توانند اطلاع دهند. سازندهٔ مرورگرتان زمان و مبدأ را می‌بیند، اما نام‌ها و متن‌ها را نه.',
   ],
-  'Your browser’s maker then sees when a member notifies you, and from where, but no names or texts.': [
-    'Der Hersteller deines Browsers sieht dann, wann und woher dich ein Mitglied benachrichtigt, aber keine Namen oder Texte.',
-    'آن‌گاه سازندهٔ مرورگرتان می‌بیند که عضوی کِی و از کجا به شما اطلاع می‌دهد، اما نام‌ها و متن‌ها را نه.',
+  'Your browser’s maker then sees when a server or member notifies you, and from where, but no names or texts.': [
+    'Der Hersteller deines Browsers sieht dann, wann und woher dich ein Server oder Mitglied benachrichtigt, aber keine Namen oder Texte.',
+    'آن‌گاه سازندهٔ مرورگرتان می‌بیند که یک سرور یا عضو چه زمانی و از کجا به شما اطلاع می‌دهد، اما نام‌ها و متن‌ها را نه.',
   ],
   'Nobody in {chats} notifies you yet while DeMes is closed. Ask a member who has installed DeMes to turn on “Wake members who use a browser” in their network settings.': [
     'In {chats} benachrichtigt dich noch niemand, solange DeMes geschlossen ist. Bitte ein Mitglied mit installiertem DeMes, in den Netzwerkeinstellungen „Mitglieder wecken, die einen Browser nutzen“ einzuschalten.',

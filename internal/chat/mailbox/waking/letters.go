@@ -11,18 +11,22 @@ import (
 type postedSubscription struct {
 	Hash demes.Hash // zero: there was none
 	Gone int        // how many former members the chat had when the subscription was first posted
+
+	IsWithheld bool `json:",omitempty"` // the letter left it to the server
 }
 
 // SetSubscription sets the push subscription that this device's letters list. nil means none.
-func (w *Schedule) SetSubscription(s *wire.Subscription) {
+func (w *Schedule) SetSubscription(s *wire.Subscription) (hasChanged bool) {
 	var next []byte
 	if s != nil {
 		next = wire.Marshal(s)
 	}
-	if !bytes.Equal(next, w.own) {
-		w.own = next
-		w.onChanged()
+	if bytes.Equal(next, w.own) {
+		return false
 	}
+	w.own = next
+	w.onChanged()
+	return true
 }
 
 // MustResubscribe reports whether the caller should replace the key of this device's subscription. Either its push
@@ -33,10 +37,25 @@ func (w *Schedule) MustResubscribe() bool {
 	return w.own != nil && (isExposed || w.ownEnded == hash)
 }
 
-// IsSubscribed reports whether this device's letters list a subscription.
+// IsSubscribed reports whether this browser wants pushes for the chat.
 func (w *Schedule) IsSubscribed() bool { return w.own != nil }
 
-func (w *Schedule) handleLapsed(hashes [][]byte) {
+// Subscription returns this browser's encoded subscription, or nil.
+func (w *Schedule) Subscription() []byte { return w.own }
+
+// SetServed sets whether the chat's server sends the pushes. The members then get no subscription, and send none.
+func (w *Schedule) SetServed(isServed bool) {
+	if w.isServed != isServed {
+		w.isServed = isServed
+		w.onChanged()
+	}
+}
+
+// IsServed reports whether the chat's server wakes this browser.
+func (w *Schedule) IsServed() bool { return w.isServed && w.own != nil }
+
+// HandleLapsed records whether this browser's subscription is among those that their services have ended.
+func (w *Schedule) HandleLapsed(hashes [][]byte) {
 	for _, raw := range hashes {
 		if w.own != nil && wire.HashOf(raw) == demes.Sum(w.own) {
 			w.ownEnded = demes.Sum(w.own)
@@ -47,6 +66,9 @@ func (w *Schedule) handleLapsed(hashes [][]byte) {
 // Compose adds to a letter what this device says about pushes.
 func (w *Schedule) Compose(l *wire.LetterBody) {
 	l.Subscription, l.Wakes = w.own, w.wakes && w.hasBrowser()
+	if w.isServed {
+		l.Subscription = nil
+	}
 	for _, d := range demes.SortedDevices(w.stored.Lapsed) {
 		hash := w.stored.Lapsed[d]
 		l.Lapsed = append(l.Lapsed, hash[:])
@@ -66,14 +88,21 @@ func (w *Schedule) hasBrowser() bool {
 func (w *Schedule) HasUnposted() bool {
 	next := &wire.LetterBody{}
 	w.Compose(next)
-	return w.stored.Subscription.Hash != hashOrZero(w.own) || w.stored.NewsPosted != newsHash(next)
+	posted := w.stored.Subscription
+	return posted.Hash != hashOrZero(w.own) || posted.IsWithheld != w.IsServed() || w.stored.NewsPosted != newsHash(next)
 }
 
 // Posted records a letter that a relay has accepted.
 func (w *Schedule) Posted(l *wire.LetterBody) {
-	if hash := hashOrZero(l.GetSubscription()); hash != w.stored.Subscription.Hash {
+	hash := hashOrZero(l.GetSubscription())
+	isWithheld := w.IsServed() && len(l.GetSubscription()) == 0
+	if isWithheld { // an earlier letter may have listed it, so a removal still replaces it
+		hash = demes.Sum(w.own)
+	}
+	if hash != w.stored.Subscription.Hash {
 		w.stored.Subscription = postedSubscription{Hash: hash, Gone: len(w.facts.State().Gone)}
 	}
+	w.stored.Subscription.IsWithheld = isWithheld
 	w.stored.NewsPosted = newsHash(l)
 	w.Add(l.GetEvents())
 }

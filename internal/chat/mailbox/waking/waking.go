@@ -16,14 +16,14 @@ import (
 const (
 	// wakeDelay is how long a browser that may still be open has to acknowledge a message, in ms.
 	wakeDelay = 10_000
-	// wakeInterval is the minimum time between two pushes to a browser that has not written in between, in ms.
-	wakeInterval = 5 * 60_000
+	// Interval is the minimum time between two pushes to a browser that has not written in between, in ms.
+	Interval = 5 * 60_000
 	// openWindow is how long after its last letter a browser may still be open, in ms.
 	openWindow = 600_000
-	// wakeTTL is for how long after a message its push is tried, in ms.
-	wakeTTL = 24 * 3_600_000
-	// maxSubscriptionBytes bounds what is stored of another device's subscription.
-	maxSubscriptionBytes = 2200
+	// TTL is for how long after a message its push is tried, in ms.
+	TTL = 24 * 3_600_000
+	// MaxSubscriptionBytes bounds what is stored of another device's subscription.
+	MaxSubscriptionBytes = 2200
 )
 
 // Readers is what the mailbox knows of the other devices.
@@ -68,6 +68,7 @@ type Schedule struct {
 	onChanged func()
 
 	wakes    bool                     // the user has agreed to send pushes
+	isServed bool                     // the chat's server wakes this browser, so its letters list no subscription
 	own      []byte                   // this browser's encoded subscription; nil: it wants no pushes for this chat
 	ownEnded demes.Hash               // a subscription of this browser that a member has reported as lapsed
 	sentAt   map[demes.DeviceID]int64 // Unix ms of the last push; deleted by the browser's next letter
@@ -105,8 +106,8 @@ func (w *Schedule) SetWakes(on bool) { w.wakes = on }
 // nil if that does not count.
 func (w *Schedule) HandleLetter(from demes.DeviceID, l *wire.LetterBody) []byte {
 	delete(w.sentAt, from)
-	w.handleLapsed(l.GetLapsed())
-	if !w.facts.State().Members[from].IsBrowser() || len(l.GetSubscription()) > maxSubscriptionBytes {
+	w.HandleLapsed(l.GetLapsed())
+	if !w.facts.State().Members[from].IsBrowser() || len(l.GetSubscription()) > MaxSubscriptionBytes {
 		return nil
 	}
 	return bytes.Clone(l.GetSubscription())
@@ -171,10 +172,10 @@ func (w *Schedule) canWake(d demes.DeviceID, r Subscriber) bool {
 // limitedUntil returns when a browser may get its next push, in Unix ms, or 0 if it may now.
 func (w *Schedule) limitedUntil(d demes.DeviceID) int64 {
 	sentAt, wasWoken := w.sentAt[d]
-	if since := w.facts.Now().Wall - sentAt; !wasWoken || since < 0 || since >= wakeInterval {
+	if since := w.facts.Now().Wall - sentAt; !wasWoken || since < 0 || since >= Interval {
 		return 0
 	}
-	return sentAt + wakeInterval
+	return sentAt + Interval
 }
 
 // Untried returns the sequence number of this device's first message that waits for a first push to some browser, or
@@ -219,7 +220,7 @@ func (w *Schedule) advance(d demes.DeviceID, u *untold, r Subscriber) bool {
 	if u.Oldest != u.Newest && w.readers.HasAcknowledged(d, u.Oldest) {
 		u.Oldest, u.At = u.Newest, max(u.At, u.NewestAt)
 	}
-	isStale := now-u.NewestAt > wakeTTL || u.At-now > wakeTTL // or the clock was set back
+	isStale := now-u.NewestAt > TTL || u.At-now > TTL // or the clock was set back
 	if isStale || w.readers.HasAcknowledged(d, u.Oldest) || wire.Unmarshal(r.Subscription, subscription) != nil {
 		return false
 	}

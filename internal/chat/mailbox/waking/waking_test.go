@@ -47,7 +47,7 @@ func TestABrowserIsWokenUnlessItAnswersOrWasJustWoken(t *testing.T) {
 	}
 	wantPushes("while it may answer", wakeDelay-1, 0)
 	wantPushes("after that", 1, 1)
-	wantPushes("for a repost", wakeInterval, 0)
+	wantPushes("for a repost", Interval, 0)
 	writeNext()
 	wantPushes("for the next message", wakeDelay, 1)
 	writeNext()
@@ -57,7 +57,7 @@ func TestABrowserIsWokenUnlessItAnswersOrWasJustWoken(t *testing.T) {
 	wantPushes("after its next letter", wakeDelay, 1)
 	writeNext()
 	browser.held = message.ID.Seq
-	wantPushes("when it has the message", wakeInterval, 0)
+	wantPushes("when it has the message", Interval, 0)
 }
 
 func TestAnInstalledDeviceCannotSubscribe(t *testing.T) {

@@ -56,6 +56,8 @@ type Config struct {
 	HasRoom func() bool // reports whether the disk may take more; nil: until it is full
 	Origins []string    // patterns for the hosts of the web pages that may connect
 	Log     *slog.Logger
+	// OnNote, if set, gets each valid note before it is stored. An error refuses the note.
+	OnNote func(ctx context.Context, chat string, e *nip01.Event) error
 }
 
 // Relay stores notes, and sends them to subscribers. It is an http.Handler.

@@ -143,6 +143,9 @@ func (s *session) publish(pool Pool, e *nip01.Event) error {
 	if err != nil {
 		return err
 	}
+	if r.cfg.OnNote != nil && r.cfg.OnNote(s.ctx, s.chat, e) != nil {
+		return refusal("error: the chat is not running")
+	}
 	n.row, err = r.store.add(pool, n)
 	if err == nil {
 		r.broadcast(s.chat, n.header)

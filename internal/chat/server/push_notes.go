@@ -1,0 +1,198 @@
+package server
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// valuePushBoxes is the key of a member's push boxes, as JSON.
+var valuePushBoxes = storekey.NewChat("push boxes", storekey.NotInBackup, storekey.KeptOnRejoin)
+
+// ackInterval is the minimum time between a note and one that only acknowledges messages, in ms.
+const ackInterval = 1_000
+
+// pushBox is this device's box at one server.
+type pushBox struct {
+	Secret   demes.Hash
+	Settings []byte // the subscription and blocks that the server has, as an encoded note
+	Message  uint64 // this device's last message, while the server may not know of it
+
+	slip        *mailbox.Slip // the last note
+	queuedAt    int64         // Mono ms
+	acked       int           // PushNotes.received at the last note
+	awaited     []demes.DeviceID
+	isOutOfStep bool // the server has another subscription than Settings
+}
+
+// PushNotes is a member's side of a server's pushes. Its notes go through the relay, because a hidden page has no link.
+type PushNotes struct {
+	facts   *session.Facts
+	roster  *session.Roster
+	peers   *session.Peers
+	out     *session.Turn
+	offers  *Offers
+	mailbox *mailbox.Mailbox
+
+	boxes    map[demes.DeviceID]*pushBox // by keeper
+	held     marks                       // the messages that have arrived in this run
+	received int                         // counts them
+	ackAt    int64                       // Mono ms; 0: no acknowledgement waits
+}
+
+// NewPushNotes returns the push notes of a chat.
+func NewPushNotes(facts *session.Facts, roster *session.Roster, peers *session.Peers, out *session.Turn, o *Offers, m *mailbox.Mailbox) *PushNotes {
+	return &PushNotes{facts: facts, roster: roster, peers: peers, out: out, offers: o, mailbox: m, boxes: map[demes.DeviceID]*pushBox{}, held: marks{}}
+}
+
+// Restore loads the stored boxes.
+func (n *PushNotes) Restore(values journal.Values) {
+	_ = json.Unmarshal(values[valuePushBoxes], &n.boxes) // servers repeat what is missing
+}
+
+func (n *PushNotes) persist() {
+	maps.DeleteFunc(n.boxes, func(d demes.DeviceID, _ *pushBox) bool { return n.facts.State().Keepers[d] == nil })
+	value, _ := json.Marshal(n.boxes) // never fails
+	n.out.Put(valuePushBoxes, value)
+}
+
+// Step records what a valid offer says of pushes. That of version 0.0.6 says nothing.
+func (n *PushNotes) Step(keeper demes.DeviceID, m *wire.ServerOffer) {
+	if len(m.GetPushBox()) != len(demes.Hash{}) {
+		return
+	}
+	b, secret := n.boxes[keeper], wire.HashOf(m.GetPushBox())
+	if b == nil || b.Secret != secret {
+		b = &pushBox{Secret: secret}
+		n.boxes[keeper] = b
+		n.persist()
+	}
+	var want demes.Hash
+	if own := n.mailbox.Waking().Subscription(); own != nil && n.pusher() == keeper {
+		want = demes.Sum(own)
+	}
+	b.isOutOfStep = want != wire.HashOf(m.GetSubscription())
+	if m.GetLapsed() {
+		n.mailbox.Waking().HandleLapsed([][]byte{m.GetSubscription()})
+	}
+}
+
+// pusher returns the server that sends the chat's pushes, or zero. A replacement precedes the keeper that it replaces.
+func (n *PushNotes) pusher() (found demes.DeviceID) {
+	for _, d := range demes.SortedDevices(n.boxes) {
+		relay := n.offers.Relay(d)
+		if slices.Contains(n.mailbox.Relays(), relay) {
+			return d
+		}
+		if relay != "" && (offer{Relay: relay}).isAmong(n.mailbox.Relays()) {
+			found = d
+		}
+	}
+	return found
+}
+
+// AddMessage records a message that this device has written or received.
+func (n *PushNotes) AddMessage(id demes.EventID) {
+	if len(n.boxes) == 0 || id.Seq <= n.held[id.Device] {
+		return
+	}
+	n.held[id.Device] = id.Seq
+	if id.Device != n.facts.Self() {
+		n.received++
+	} else if b := n.boxes[n.pusher()]; b != nil {
+		b.Message = id.Seq
+		n.persist()
+	}
+}
+
+// Review queues the notes that are due. awaited returns the voters for whom a join or removal waits.
+func (n *PushNotes) Review(awaited func() []demes.DeviceID) {
+	pusher := n.pusher()
+	n.mailbox.Waking().SetServed(!pusher.IsZero())
+	n.ackAt = 0
+	for _, d := range demes.SortedDevices(n.boxes) {
+		b := n.boxes[d]
+		switch {
+		case n.offers.Relay(d) == "" || n.mailbox.Slips(mailbox.Short).Has(b.slip):
+		case d == pusher && n.mailbox.IsRead():
+			n.update(d, b, awaited())
+		case d != pusher && len(b.Settings) > 0 && n.peers.IsConnected(d):
+			n.post(d, b, &wire.PushNote{}, func() { b.Settings = nil })
+		}
+	}
+}
+
+// update posts a note if the server lacks something.
+func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited []demes.DeviceID) {
+	note := n.settings()
+	settings, received := wire.Marshal(note), n.received
+	if n.peers.IsConnected(keeper) && n.peers.Peer(keeper).Holds()[n.facts.Self()] >= b.Message {
+		b.Message = 0
+	}
+	if b.Message <= n.facts.Mail().Last { // whoever is woken finds it
+		note.Message = b.Message
+	}
+	b.awaited = slices.DeleteFunc(b.awaited, func(d demes.DeviceID) bool { return !slices.Contains(awaited, d) })
+	for _, d := range awaited {
+		if !slices.Contains(b.awaited, d) {
+			note.Awaited = append(note.Awaited, d[:])
+		}
+	}
+	hasSettings := b.isOutOfStep || !bytes.Equal(settings, b.Settings)
+	hasNews := hasSettings || note.Message != 0 || len(note.Awaited) > 0
+	owesAck := note.Subscription != nil && b.acked != received
+	if !hasNews && !owesAck {
+		return
+	}
+	if at := b.queuedAt + ackInterval; !hasNews && n.facts.Now().Mono < at {
+		n.ackAt = at
+		return
+	}
+	if owesAck {
+		for _, d := range demes.SortedDevices(n.held) {
+			note.Held = append(note.Held, &wire.Mark{Device: d[:], Seq: n.held[d]})
+		}
+	}
+	n.post(keeper, b, note, func() {
+		b.Settings, b.isOutOfStep = settings, false
+		b.acked, b.awaited = received, awaited
+		if b.Message == note.Message {
+			b.Message = 0
+		}
+	})
+}
+
+// settings returns a note with this browser's subscription, and the devices that must not wake it.
+func (n *PushNotes) settings() *wire.PushNote {
+	note := &wire.PushNote{Subscription: n.mailbox.Waking().Subscription()}
+	if note.Subscription == nil {
+		return note
+	}
+	for _, d := range demes.SortedDevices(n.facts.State().Members) {
+		if n.roster.Blocks(d) {
+			note.Blocked = append(note.Blocked, d[:])
+		}
+	}
+	return note
+}
+
+func (n *PushNotes) post(keeper demes.DeviceID, b *pushBox, note *wire.PushNote, onPosted func()) {
+	note.Chat = n.facts.RawChatID()
+	b.queuedAt = n.facts.Now().Mono
+	b.slip = &mailbox.Slip{Relays: []string{n.offers.Relay(keeper)}, Secret: b.Secret, Raw: wire.Marshal(note), IsUrgent: true}
+	n.mailbox.Slips(mailbox.Short).Post(b.slip, func() {
+		onPosted()
+		n.persist()
+	})
+}
+
+// Deadline returns when Review must next be called, in monotonic ms, or 0.
+func (n *PushNotes) Deadline() int64 { return n.ackAt }

@@ -1,0 +1,58 @@
+package server
+
+import (
+	"context"
+	"sync"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
+	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
+)
+
+// pushBoxes finds the notes that are addressed to the server itself (spec/server.md#pushes).
+type pushBoxes struct {
+	mu    sync.Mutex
+	chats map[string]chatBoxes
+}
+
+// chatBoxes are the push boxes of one chat. It is immutable.
+type chatBoxes struct {
+	openers map[demes.DeviceID]nostr.Opener
+	handle  func(context.Context, demes.DeviceID, []byte) error
+}
+
+// SetPushBoxes sets the secrets of a chat's push boxes, and the handler of their notes. A device's secret never changes.
+func (s *Server) SetPushBoxes(chat demes.ChatID, secrets map[demes.DeviceID]demes.Hash, handle func(context.Context, demes.DeviceID, []byte) error) {
+	p := &s.pushBoxes
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(secrets) == 0 {
+		delete(p.chats, chat.String())
+		return
+	}
+	last, next := p.chats[chat.String()], chatBoxes{map[demes.DeviceID]nostr.Opener{}, handle}
+	for d, secret := range secrets {
+		opener, exists := last.openers[d]
+		if !exists {
+			opener = nostr.NewOpener(nostr.Secret(secret))
+		}
+		next.openers[d] = opener
+	}
+	if p.chats == nil {
+		p.chats = map[string]chatBoxes{}
+	}
+	p.chats[chat.String()] = next
+}
+
+// deliver passes a note to its chat if it is in a push box.
+func (p *pushBoxes) deliver(ctx context.Context, chat string, e *nip01.Event) error {
+	p.mu.Lock()
+	boxes := p.chats[chat]
+	p.mu.Unlock()
+	for d, opener := range boxes.openers {
+		if note, ok := opener.Open(e); ok {
+			return boxes.handle(ctx, d, note)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,184 @@
+package modeltest
+
+import (
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/notify/push"
+	"github.com/demes-chat/demes/internal/notify/push/pushtest"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// pushService is a world's push service, which exists from the first subscription.
+type pushService struct {
+	atomic.Pointer[pushtest.Service]
+}
+
+func (s *pushService) RoundTrip(r *http.Request) (*http.Response, error) {
+	return s.Load().RoundTrip(r)
+}
+
+func (w *world) newPusher() *push.Waker { return push.NewWaker(push.Options{Transport: &w.pushes}) }
+
+// pushAim is the virtual time within which a push follows its reason.
+const pushAim = 5 * time.Second
+
+// subscribeAndClose turns a browser's notifications on, and closes it.
+func (f *family) subscribeAndClose(r *resident) *pushtest.Browser {
+	f.pushes.CompareAndSwap(nil, &pushtest.Service{T: f.t, Origin: "https://push.example"})
+	view, err := r.Wake().Subscription()
+	f.must(err)
+	b := f.pushes.Load().Subscribe(view.Key)
+	f.must(r.Wake().SubscribeWithKeys(b.Endpoint, b.Key, b.Auth))
+	f.pass(10 * time.Second)
+	if got := r.view().Woken; got != demes.WokenByServer {
+		f.fatalf("%s is woken by %q, want the server", r.name, got)
+	}
+	r.stop()
+	return b
+}
+
+func (f *family) wantPushes(b *pushtest.Browser, within time.Duration, want int, why string) {
+	f.t.Helper()
+	f.pass(within)
+	got := b.Drain()
+	if len(got) != want {
+		f.t.Errorf("%s: %d pushes, want %d", why, len(got), want)
+	}
+	if len(got) > 0 && got[0].Size == 0 {
+		f.t.Errorf("%s: the push has no body", why)
+	}
+}
+
+// hide cuts a browser's links, and leaves it the mailbox.
+func (r *resident) hide() { r.endpoint.Load().SetFaults([]wire.Fault{{Cut: true}}) }
+
+func TestServerPushesToClosedBrowsersAtItsRate(t *testing.T) {
+	withFamily(t, func(f *family) {
+		cy := f.subscribeAndClose(f.cy)
+		f.write(f.ana, 1, 10)
+		f.wantPushes(cy, pushAim, 1, "a message")
+		f.write(f.ben, 3, 10)
+		f.wantPushes(cy, 2*pushAim, 0, "within the rate limit")
+		f.close()
+		f.server.stop()
+		f.server.start()
+		f.wantPushes(cy, 4*time.Minute, 0, "after a restart")
+		f.wantPushes(cy, time.Minute, 1, "after the rate limit")
+		f.come(f.residents...)
+		f.write(f.ana, 1, 10)
+		f.wantPushes(cy, 2*pushAim, 0, "while it is open")
+		f.cy.stop()
+		f.ben.stop()
+		f.ana.hide()
+		f.write(f.ana, 1, 10)
+		f.wantPushes(cy, pushAim, 1, "a hidden page's message")
+	})
+}
+
+func TestServerPushesNothingForMutesRequestsAndBlocks(t *testing.T) {
+	withFamily(t, func(f *family) {
+		request := f.agreeAndMessage(f.ben, f.cy)
+		f.requireUse(request, f.ben, f.cy)
+		f.must(f.cy.SetBlocked(ctx, f.ana.owner.account, true))
+		cy := f.subscribeAndClose(f.cy)
+		f.sayIn(f.ben.device, request)
+		f.wantPushes(cy, 2*pushAim, 0, "a chat request")
+		f.write(f.ana, 1, 10)
+		f.wantPushes(cy, 2*pushAim, 0, "a blocked person")
+		f.come(f.cy)
+		f.must(f.cy.AcceptChat(ctx, request))
+		_, err := f.cy.SetDesk(ctx, f.chat, demes.DeskChange{Notify: new(demes.NotifyNone)})
+		f.must(err)
+		f.pass(time.Second / 2)
+		f.cy.kill()
+		f.write(f.ben, 1, 10)
+		f.wantPushes(cy, 2*pushAim, 0, "a muted chat")
+		f.sayIn(f.ben.device, request)
+		f.wantPushes(cy, pushAim, 1, "an accepted chat")
+	})
+}
+
+func TestServerPushesEndBothWaysWithARemoval(t *testing.T) {
+	withFamily(t, func(f *family) {
+		ana, cy := f.subscribeAndClose(f.ana), f.subscribeAndClose(f.cy)
+		f.remove(f.ben, f.cy)
+		f.pass(time.Minute)
+		f.ben.stop()
+		ana.Drain()
+		f.pass(5 * time.Minute)
+		f.cy.setOffline(true)
+		f.cy.start()
+		f.write(f.cy, 1, 10)
+		f.cy.setOffline(false)
+		f.wantPushes(ana, time.Minute, 0, "a removed person's message")
+		f.cy.stop()
+		f.come(f.ben)
+		f.write(f.ben, 1, 10)
+		f.wantPushes(cy, 2*pushAim, 0, "to a removed person")
+		f.wantPushes(ana, 0, 1, "to a member")
+	})
+}
+
+func TestServerPushesToTheVoterOfAChange(t *testing.T) {
+	for name, change := range map[string]func(*family){
+		"removal": func(f *family) { f.remove(f.ana, f.cy) },
+		"join":    func(f *family) { f.askToJoin(f.ana, f.makeLink(f.ana), daily) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			withFamily(t, func(f *family) {
+				f.must(f.ben.SetRole(ctx, f.chat, f.ana.owner.account, demes.RoleAdmin))
+				f.pass(time.Second)
+				f.ana.stop()
+				f.cy.stop()
+				ben := f.subscribeAndClose(f.ben)
+				f.come(f.ana)
+				f.wantPushes(ben, pushAim, 0, "while nothing waits")
+				change(f)
+				f.wantPushes(ben, 30*time.Second, 1, "while the change waits")
+			})
+		})
+	}
+}
+
+func TestServerPushesInsteadOfAnInstalledMember(t *testing.T) {
+	longtest.Only(t)
+	withFamily(t, func(f *family) {
+		f.addResident(daily).stop() // the last name that has a browser
+		laptop := f.askToJoin(f.ben, f.makeLink(f.ben), daily)
+		f.waitUntil(time.Minute, laptop.isMember)
+		f.must(laptop.ChangeNetworkSettings(ctx, demes.NetworkChange{WakeBrowsers: new(true)}))
+		cy := f.subscribeAndClose(f.cy)
+		f.write(laptop, 1, 10)
+		f.wantPushes(cy, time.Minute, 1, "an installed member's message")
+	})
+}
+
+func TestServerPushesAfterItsReplacementAndRetries(t *testing.T) {
+	longtest.Only(t)
+	withFamily(t, func(f *family) {
+		f.subscribeAndClose(f.cy)
+		f.come(f.cy)
+		f.server.stop()
+		f.pass(time.Minute)
+		f.addServerBySetupLink()
+		f.requireUse(f.chat, f.residents...)
+		cy := f.subscribeAndClose(f.cy) // as the page does with a new key
+		cy.Answer(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Retry-After", "30")
+			w.WriteHeader(http.StatusTooManyRequests)
+		})
+		f.write(f.ana, 1, 10)
+		f.wantPushes(cy, pushAim, 1, "from the new server")
+		cy.Answer(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusGone) })
+		f.wantPushes(cy, time.Minute, 1, "the retry")
+		f.come(f.cy)
+		if view, _ := f.cy.Wake().Subscription(); view.Subscribed {
+			f.fatalf("Cy keeps a subscription that has ended")
+		}
+	})
+}
