@@ -47,7 +47,7 @@ func TestWhatTheLastReleaseHasPostedStaysMailed(t *testing.T) {
 
 func TestARepeatedWelcomeRestartsNoBudget(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
-	m, guest := &Mailbox{localLog: localLog{sessiontest.As(log, log.A[0]).Facts}}, log.A[1].ID
+	m, guest := &Mailbox{localLog: localLog{facts: sessiontest.As(log, log.A[0]).Facts}}, log.A[1].ID
 	m.readers = &readers{localLog: m.localLog, stored: &m.stored}
 	m.joinBoxes = joinbox.New(m.facts, nil, nil, &joinbox.Stored{Requests: []joinbox.Request{{Device: guest, Since: day}}}, joinbox.Owner{})
 	for i, want := range []bool{true, true, false} {

@@ -95,7 +95,7 @@ func reportMailStatus(ctx context.Context, t *task.Task, m demes.MessageView) {
 	switch sign := wording.MailSign(t.Chat, m); {
 	case sign == "":
 	case wording.AwaitsInvited(t.Chat):
-		t.Warn(sign, "Once they have opened DeMes, open it again yourself: your messages then follow.")
+		t.Warn(sign, "They have to open DeMes first. After that, your messages follow when you open DeMes again.")
 	case !m.Mailed || isUnposted(m):
 		t.Warn(sign, "The message is saved. To see whether the mailbox has it: demes chat mailbox")
 	case hasUnpostedBacklog(ctx, t):
