@@ -88,6 +88,7 @@ var measurements = []measurement{
 	{"one-more-file", fmt.Sprintf("processor time for a file after %d, against after %d", manyFiles, fewFiles), "≤ 1.5 times", oneMoreFile},
 	{"export", fmt.Sprintf("memory for exporting %d messages", exportMessages), "≤ 150 MB", exportAll},
 	{"server", "a server with 32 chats and 200 readers, at 10,000 and 100,000 notes", "≤ 256 MB; a query ≤ 2 times", serverLoad},
+	{"family", "a server with 300 chats and 60 linked browsers", "a guest ≤ 5 s; ≤ 400 MB", familyLoad},
 	{"past", fmt.Sprintf("processor time for an imported past of %d messages, against %d", longPast, shortPast), "≤ 12 times, < 250 MB", importedPast},
 	{"disk", fmt.Sprintf("disk per message, %d messages", diskMessages), "–", disk},
 	{"size", "binary, stripped (-trimpath -ldflags='-s -w')", "≤ 54 MB", size},

@@ -125,6 +125,7 @@ var routes = map[string]route{
 	"JoinAsk.place":       {mailedAs: "Frame.place"},
 	"JoinAsk.own":         {mailedAs: "AccountSync.chats"},
 	"JoinAsk.consent":     {mailedAs: "AccountSync.consent"},
+	"JoinAsk.serve":       {notMailed: "a server is always on, and reads no letters"},
 }
 
 // routeOf returns the route of a frame. It is the zero value for a kind from a newer release.
