@@ -20,7 +20,7 @@ function onPhone() {
   document.head.innerHTML = '<meta name="demes-webapp" content="{}">'
   const shown = new Map()
   const registration = {
-    pushManager: { getSubscription: async () => null, subscribe: async () => ({ toJSON: () => ({ endpoint: 'https://push.example/1' }) }) },
+    pushManager: { getSubscription: async () => null, subscribe: async () => ({ toJSON: () => ({ endpoint: 'https://push.example/1', keys: { p256dh: '-_8', auth: 'AQ' } }) }) },
     showNotification: async (title: string, options: NotificationOptions) => void shown.set(options.tag, { title, ...options }),
     getNotifications: async ({ tag }: { tag: string }) => [{ close: () => shown.delete(tag) }],
   }
@@ -46,7 +46,7 @@ it('subscribes with one tap, before anybody has written, and then says that nobo
   const becomes = (woken: string) => act(() => session.store.dispatch({ type: 'opened', node, chats: [family({ woken })], asOf: 1, at: 0 }))
   fireEvent.click(await screen.findByRole('button', { name: 'Turn on' }))
   await screen.findByText('another hint')
-  expect(subscribeToWake).toHaveBeenCalledWith('https://push.example/1')
+  expect(subscribeToWake).toHaveBeenCalledWith('https://push.example/1', '+/8=', 'AQ==')
   becomes('nobody')
   await screen.findByText(/Nobody in .?Family.? notifies you yet/)
   becomes('members')

@@ -53,6 +53,30 @@ async function found({ server, ana, ben, cleo, dan, step }) {
   return link
 }
 
+async function notify({ nodes: { pushes }, ben, cleo, step }) {
+  step('family: Cleo turns notifications on, and closes her page')
+  const offer = cleo.getByRole('region', { name: 'Notifications' })
+  await button(offer, 'Turn on').click()
+  await offer.waitFor({ state: 'detached' })
+  await say(cleo, 'Call me for dinner')
+  await row(ben, 'Call me for dinner').waitFor()
+  await cleo.goto('about:blank')
+  step('family: Ben writes and hides his page at once, and the server wakes Cleo')
+  await composer(ben).fill('Dinner is ready')
+  const began = Date.now()
+  await composer(ben).press('Enter')
+  await setHidden(ben, true)
+  await eventually('the server pushes', async () => pushes.received().length > 0)
+  const [push] = pushes.received()
+  console.log(`a push, with no installed member: ${push.at - began} ms`)
+  assert.equal(push.path, '/cleo')
+  assert.ok(push.bytes > 0, 'the push has no body')
+  await setHidden(ben, false)
+  await cleo.goto(ORIGIN)
+  await openChat(cleo, /Family/u)
+  await row(cleo, 'Dinner is ready').waitFor()
+}
+
 async function returnByWords({ link, ana, dan, step }, fresh) {
   step('family: Dan is led to his 24 words')
   await button(dan.getByRole('region', { name: 'Notifications' }), 'Not now').click()
@@ -154,7 +178,9 @@ test('webappFamily', { tag: '@chromium' }, async ({ adoptBrowser, kind, nodes, s
   const browser = adoptBrowser(await nodes.startBrowser())
   const [ana, ben, cleo, dan] = await Promise.all(['Ana', 'Ben', 'Cleo', 'Dan'].map((name) => newVisitor(browser, name, watch, PHONE)))
   const scene = { nodes, step, ana, ben, cleo, dan, server: await nodes.startServer('box') }
+  await nodes.pushes.install(cleo, '/cleo')
   scene.link = await found(scene)
+  await notify(scene)
   scene.dan = await returnByWords(scene, await newVisitor(browser, 'Dan again', watch, PHONE))
   await writeInPrivate(scene)
   await sendVideo(scene)
