@@ -27,6 +27,9 @@ type ServerCheck struct {
 // ServerMailPath begins the path of every mailbox at a server.
 const ServerMailPath = "/demes/mail/"
 
+// ServerProofPath, followed by a nonce, is where a server proves that it has its keeper's key.
+const ServerProofPath = "/demes/proof/"
+
 // IsServerRelay reports whether a relay's URL is spelled like a mailbox at a server. That is no reason to trust it.
 func IsServerRelay(url string) bool {
 	_, rest, _ := strings.Cut(url, "://")

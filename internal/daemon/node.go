@@ -93,6 +93,7 @@ func openNode(ctx context.Context, cfg Config, key keystore.KeySource) (*openedN
 	n, err := node.New(node.Config{
 		Store: backed, Files: files, MaxFiles: maxFiles,
 		OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (_ node.Transport, err error) {
+			web.setKey(key)
 			transport, err = openAtUsual(kept, cfg.UsualP2PPort, p2p.Config{
 				Key: key, Port: cfg.P2PPort, Handler: handler, Log: cfg.Log, Values: backed,
 				Loopback: cfg.Loopback, Public: cfg.Public, DHT: cfg.DHT, NoPortMapping: cfg.NoPortMapping,

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"path/filepath"
 
@@ -42,6 +43,12 @@ func (w webServer) forNode() node.Server {
 		return nil
 	}
 	return w.server
+}
+
+func (w webServer) setKey(key ed25519.PrivateKey) {
+	if w.server != nil {
+		w.server.SetKey(key)
+	}
 }
 
 func (w webServer) close() error {

@@ -72,3 +72,15 @@ func WithoutPass(url string) string {
 	_, pass := SplitServerPath(url)
 	return strings.TrimSuffix(url, "/"+pass)
 }
+
+// ServerProof returns a keeper's signature that it is the server with a host name (spec/server.md#at-home).
+func ServerProof(key ed25519.PrivateKey, host, nonce string) []byte {
+	return Sign(key, LabelServer, serverProofBody(host, nonce))
+}
+
+// VerifyServerProof reports whether a keeper has made a proof.
+func VerifyServerProof(keeper demes.DeviceID, host, nonce string, proof []byte) bool {
+	return Verify(keeper[:], LabelServer, serverProofBody(host, nonce), proof)
+}
+
+func serverProofBody(host, nonce string) []byte { return []byte(host + "\x00" + nonce) }

@@ -46,6 +46,7 @@ const (
 	LabelLetter     Label = "DeMes 1 letter\x00"
 	LabelFileLetter Label = "DeMes 1 file letter\x00"
 	LabelForward    Label = "DeMes 1 forward\x00"
+	LabelServer     Label = "DeMes 1 server proof\x00"
 )
 
 // Errors in messages from a peer.

@@ -109,7 +109,9 @@ func (ms *Mailboxes) Courier(id demes.ChatID, call Call, drive *replicate.Drive)
 // Prepare notifies the chat of the known servers, and whether it may use its relays. The chat's goroutine calls
 // it before each iteration of its event loop.
 func (co *Courier) Prepare(c *chat.Chat, now demes.Now) {
-	if vouched := serversOf(c); !slices.Equal(vouched, co.vouched) {
+	vouched := serversOf(c)
+	co.ms.keepers.set(claimSource{chat: c.Facts().ChatID()}, keeperClaim{vouched, demes.SortedDevices(c.Facts().State().Keepers)})
+	if !slices.Equal(vouched, co.vouched) {
 		if len(co.vouched) > 0 { // a replacement has opened the mailbox again
 			co.ms.NetworkChanged()
 		}

@@ -77,6 +77,7 @@ type Mailboxes struct {
 	cfg     Config
 	client  *nostr.Client
 	budget  *budget
+	keepers *serverKeepers
 	allowed atomic.Bool
 	servers atomic.Pointer[mailbox.Servers] // replaced, never modified
 
@@ -93,7 +94,9 @@ type Mailboxes struct {
 // user has consented to using relays. If that setting cannot be read, mailboxes stay off.
 func Open(cfg Config) *Mailboxes {
 	cfg.Client.Log = cfg.Log
-	ms := &Mailboxes{cfg: cfg, client: nostr.New(cfg.Client), changed: make(chan struct{}), couriers: map[demes.ChatID]*Courier{}}
+	keepers := &serverKeepers{claims: map[claimSource]keeperClaim{}}
+	cfg.Client.VerifierFor = keepers.verifierFor
+	ms := &Mailboxes{cfg: cfg, keepers: keepers, client: nostr.New(cfg.Client), changed: make(chan struct{}), couriers: map[demes.ChatID]*Courier{}}
 	ms.budget = loadBudget(cfg.Store, cfg.Files.daily())
 	ms.loadServers()
 	answer, err := cfg.Store.Value(valueConsent)

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -21,8 +20,8 @@ const (
 	checkPath, instanceHeader = "/demes/check", "Demes-Instance"
 	// checkTimeout bounds each test.
 	checkTimeout = 5 * time.Second
-	// overdueShare: a certificate is renewed with a third of its lifetime left, so one with a tenth left is overdue.
-	overdueShare = 10
+	// criticalShare: any proxy has renewed a certificate before a tenth of its lifetime is left.
+	criticalShare = 10
 )
 
 func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) {
@@ -35,7 +34,12 @@ func (s *Server) serveCheck(w http.ResponseWriter, r *http.Request) {
 
 // Check follows a member's way to this server, up to the first step that fails, and looks at the mailboxes' space.
 func (s *Server) Check(ctx context.Context) (results []demes.ServerCheck) {
-	for _, test := range []func(context.Context) demes.ServerCheck{s.checkName, s.checkPort, s.checkCertificate, s.checkRoute} {
+	tests := []func(context.Context) demes.ServerCheck{s.checkName, s.checkPort}
+	failedOrder := s.checkOrder()
+	if failedOrder == nil {
+		tests = append(tests, s.checkCertificate, s.checkRoute)
+	}
+	for _, test := range tests {
 		step, cancel := context.WithTimeout(ctx, checkTimeout)
 		result := test(step)
 		cancel()
@@ -44,7 +48,28 @@ func (s *Server) Check(ctx context.Context) (results []demes.ServerCheck) {
 			break
 		}
 	}
+	results = append(results, failedOrder...)
 	return append(results, s.checkSpace())
+}
+
+// checkOrder returns a problem if the server lacks its certificate, or its last order has failed.
+func (s *Server) checkOrder() []demes.ServerCheck {
+	if s.certificates == nil {
+		return nil
+	}
+	current, last := s.certificates.current.Load(), s.certificates.attempts.Load()
+	detail := "The server has no certificate: "
+	switch {
+	case last.Reason == "" && current != nil:
+		return nil
+	case last.Reason == "":
+		return []demes.ServerCheck{{Name: "tls", Detail: "The certificate is being ordered", Advice: "Run demes node doctor again in a minute."}}
+	case current != nil:
+		detail = "The certificate ends on " + current.Leaf.NotAfter.UTC().Format("2 January 2006") + ", and was not renewed: "
+	}
+	return []demes.ServerCheck{{Name: "tls", Detail: detail + last.Reason,
+		Advice: "The certificate authority must reach port 443 or 80 of this server from the Internet, at every address of the name. DeMes tries again on " +
+			last.RetryAt.UTC().Format("2 January at 15:04 MST") + ", and no sooner after a restart."}}
 }
 
 func (s *Server) dial(ctx context.Context, _, _ string) (net.Conn, error) {
@@ -67,7 +92,7 @@ func (s *Server) checkName(ctx context.Context) demes.ServerCheck {
 	}
 	result := demes.ServerCheck{Name: "name", OK: true, Detail: fmt.Sprintf("The name %s leads to %v", name, found)}
 	if !slices.ContainsFunc(found, publicnet.IsPublic) {
-		result.Advice = "That is no public address. If members get the same one, they need: demes run --local-mailboxes"
+		result.Advice = "That is no public address. Members in other networks must get a public one for this name."
 	}
 	return result
 }
@@ -78,11 +103,12 @@ func (s *Server) checkPort(ctx context.Context) demes.ServerCheck {
 		_ = conn.Close()
 		return demes.ServerCheck{Name: "port", OK: true, Detail: "Port " + s.port() + " answers at that name, as seen from this machine"}
 	}
-	advice := "Check that the name has this server's address. Open the TCP port in its firewall and the provider's, or forward it in your router."
+	advice := "Check that the name has this server's address. Open the TCP port in its firewall and the provider's, or forward it in your router. " +
+		"If it works from outside, your router does not lead its own network back in: give the name this server's private address in your local DNS."
 	if s.opts.Listen != "" {
 		advice = "Start the proxy that passes the name on to " + s.opts.Listen + ". " + advice
 	}
-	return demes.ServerCheck{Name: "port", Detail: "Port " + s.port() + " does not answer at that name", Advice: advice}
+	return demes.ServerCheck{Name: "port", Detail: "Port " + s.port() + " does not answer at that name, as seen from this machine", Advice: advice}
 }
 
 func (s *Server) checkCertificate(ctx context.Context) demes.ServerCheck {
@@ -91,14 +117,7 @@ func (s *Server) checkCertificate(ctx context.Context) demes.ServerCheck {
 		return demes.ServerCheck{Name: "tls", OK: true, Detail: "A trial on this machine needs no certificate"}
 	}
 	if s.certificates != nil {
-		result.Advice = "The certificate authority must reach port 443 or 80 of this server from the Internet, at every address of the name. DeMes tries again by itself, and at once after a restart."
-		switch err := s.certificates.currentStatus(); {
-		case errors.Is(err, errOrdering):
-			return demes.ServerCheck{Name: "tls", Detail: "The certificate is being ordered", Advice: "Run demes node doctor again in a minute."}
-		case err != nil:
-			result.Detail = "The server has no certificate: " + err.Error()
-			return result
-		}
+		result.Advice = "Check this machine's clock, and that the name has this server's address."
 	}
 	state, err := s.handshake(ctx)
 	if err != nil {
@@ -107,7 +126,7 @@ func (s *Server) checkCertificate(ctx context.Context) demes.ServerCheck {
 	}
 	leaf := state.PeerCertificates[0]
 	until := leaf.NotAfter.UTC().Format("2 January 2006")
-	if time.Until(leaf.NotAfter) < leaf.NotAfter.Sub(leaf.NotBefore)/overdueShare {
+	if untilShareLeft(leaf, criticalShare) < 0 {
 		result.Detail = "The certificate expires on " + until + ", and was not renewed"
 		return result
 	}

@@ -33,18 +33,18 @@ func (s *Server) ListenWith(listen func(address string) (net.Listener, error), l
 	if err != nil {
 		return err
 	}
-	if s.opts.Listen != "" || s.origin.Scheme == "http" {
+	if s.certificates == nil {
 		s.Serve(listener, links)
 		return nil
 	}
-	s.certificates = newCertificates(s.origin.Hostname(), s.opts.ACMEDirectory, s.dir, s.log)
 	s.Serve(tls.NewListener(listener, s.certificates.tlsConfig()), links)
 	// Port 80 is optional: it redirects, and is a second way to prove the name.
 	plain, err := listen(s.addressAt("80"))
 	if err == nil {
-		s.serveHTTP(plain, s.certificates.manager.HTTPHandler(http.RedirectHandler(s.opts.Origin+"/", http.StatusFound)))
+		s.serveHTTP(plain, s.certificates.authority.httpHandler(http.RedirectHandler(s.opts.Origin+"/", http.StatusFound)))
 	}
-	go s.certificates.obtain(s.ctx) // Close does not wait: autocert cannot cancel a request
+	hasPort80 := err == nil
+	s.work.Go(func() { s.certificates.maintain(s.ctx, hasPort80) })
 	return nil
 }
 

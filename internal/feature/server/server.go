@@ -5,7 +5,9 @@
 //	access.go       which paths lead to a mailbox
 //	push_boxes.go   the notes that ask for pushes
 //	listen.go       ports, and their limits
-//	certificate.go  TLS by ACME
+//	certificate.go  the certificate, and when it is ordered
+//	acme.go         one order
+//	proof.go        the proof of the keeper's key
 //	site.go         the files of the browser app
 //	check.go        the tests of demes node doctor
 //	relay/          the mailboxes
@@ -13,6 +15,7 @@ package server
 
 import (
 	"context"
+	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -64,6 +67,7 @@ type Server struct {
 	opts         Options
 	origin       *url.URL
 	dir          string
+	key          ed25519.PrivateKey
 	log          *slog.Logger
 	relay        *relay.Relay
 	pushBoxes    pushBoxes
@@ -84,6 +88,9 @@ func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error)
 	}
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, fmt.Errorf("open the server: %w", err)
+	}
+	if opts.Listen == "" && s.origin.Scheme == "https" {
+		s.certificates = newCertificates(s.origin.Hostname(), opts.ACMEDirectory, s.dir, log)
 	}
 	file := filepath.Join(s.dir, notesFile)
 	// Any page may connect: the browser app can be at another origin, and the path is the credential.
@@ -116,6 +123,8 @@ func (s *Server) hasRoom() bool {
 func (s *Server) Serve(listener net.Listener, links http.Handler) {
 	routes := http.NewServeMux()
 	routes.Handle("GET "+demes.ServerMailPath, s.relay)
+	routes.Handle("OPTIONS "+demes.ServerMailPath, s.relay)
+	routes.HandleFunc("GET "+demes.ServerProofPath+"{nonce}", s.serveProof)
 	routes.Handle("GET "+pipe.Path, links)
 	routes.HandleFunc("GET "+checkPath, s.serveCheck)
 	if s.opts.SiteDir != "" {

@@ -24,6 +24,7 @@ type Mail interface {
 	MayUse(relays []string) bool
 	HasServer(relays []string) bool
 	TrustServers(relays []string)
+	TrustKeepers(chat demes.ChatID, relays []string, contacts []*wire.Contact)
 	Join(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk, seed []byte, onProgress func(posted bool, waiting *wire.JoinAnswer)) (*wire.JoinAnswer, demes.DeviceID, error)
 }
 

@@ -63,6 +63,12 @@ func (p Proxy) exempts(target *url.URL) bool {
 	return server == nil && err == nil
 }
 
+// IsDirect reports whether a URL is reached without a proxy.
+func (p Proxy) IsDirect(target *url.URL) bool {
+	server, err := p.serverFor(target)
+	return server == nil && err == nil
+}
+
 // NameFor returns the proxy for an HTTP URL without its credentials, or "" if there is no valid one.
 func (p Proxy) NameFor(address string) string {
 	target, err := url.Parse(address)

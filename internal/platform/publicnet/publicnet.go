@@ -20,6 +20,7 @@ var ErrNotAllowed = errors.New("the address is not allowed")
 // It uses no proxy and sends no TCP keep-alives.
 type Dialer struct {
 	Private      bool          // also allow addresses that are not public
+	HomeOnly     bool          // allow only what the zero value refuses, and no link-local address
 	LoopbackOnly bool          // refuse all but loopback addresses, and never ask the DNS
 	Resolver     *net.Resolver // nil: the system's
 }
@@ -63,6 +64,10 @@ func (d Dialer) check(address string) error {
 func (d Dialer) Allows(ip netip.Addr) bool {
 	if d.LoopbackOnly && !ip.Unmap().IsLoopback() {
 		return false
+	}
+	if d.HomeOnly {
+		isUnicast := ip.IsGlobalUnicast() || ip.IsLoopback()
+		return isUnicast && !Dialer{}.Allows(ip)
 	}
 	return d.Private || IsPublic(ip) && !isHome(ip)
 }

@@ -16,6 +16,9 @@ func newHTTPClient(cfg Config) *http.Client {
 		MaxResponseHeaderBytes: maxInfo,
 	}
 	guarded := cfg.Proxy.Transport(transport, publicnet.Dialer{Private: cfg.Local, LoopbackOnly: cfg.LoopbackOnly})
+	if cfg.VerifierFor != nil && !cfg.Local && !cfg.LoopbackOnly {
+		guarded = &homeTransport{base: transport, public: guarded, proxy: cfg.Proxy, verifierFor: cfg.VerifierFor}
+	}
 	if cfg.Dial != nil {
 		transport.DialContext, transport.DialTLSContext = cfg.Dial, cfg.Dial
 		guarded = transport

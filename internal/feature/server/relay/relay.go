@@ -120,6 +120,12 @@ func (r *Relay) sweepLoop() {
 // ServeHTTP serves a WebSocket, or else the relay's information document.
 func (r *Relay) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	w.Header().Set("Access-Control-Allow-Origin", "*") // as NIP-11 demands
+	w.Header().Set("Access-Control-Allow-Headers", "*")
+	w.Header().Set("Access-Control-Allow-Methods", "GET, OPTIONS")
+	if request.Method == http.MethodOptions {
+		w.WriteHeader(http.StatusNoContent)
+		return
+	}
 	pool, ok := r.cfg.Grant(request.URL.Path)
 	if !ok {
 		http.Error(w, "This server has no such mailbox.", http.StatusNotFound)
