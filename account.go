@@ -128,7 +128,11 @@ type StorageView struct {
 
 	Imports  int64 `json:"imports,omitempty" doc:"The chats that were imported on this device. A shared one is also the file of a message, in used."`
 	Database int64 `json:"database,omitempty" doc:"Messages, the search index and settings."`
-	Total    int64 `json:"total,omitempty" doc:"The sum of used, imports and database."`
+	Total    int64 `json:"total,omitempty" doc:"The sum of used, imports, database and mailboxes."`
+
+	Mailboxes int64             `json:"mailboxes,omitempty" doc:"The mail that waits on a server."`
+	Chats     []ChatStorageView `json:"chats,omitempty" doc:"Only on a keeper."`
+	Room      Room              `json:"room,omitempty" enum:"low,full" doc:"Set on a keeper whose limit or disk is reached, or soon will be."`
 }
 
 // NotifyView is what a notification says. It lacks what NotifySettings hide.

@@ -3,6 +3,7 @@ package demes
 import (
 	"slices"
 	"strings"
+	"time"
 )
 
 // ServerView describes a server: a keeper that has a name on the web, a mailbox, and links for browsers.
@@ -14,6 +15,28 @@ type ServerView struct {
 
 	TakesChats  bool `json:"takes_chats,omitempty" doc:"This chat's members may add it to further chats."`
 	SendsPushes bool `json:"sends_pushes,omitempty" doc:"While it is in use, it wakes the members who use a browser."`
+
+	Room            Room       `json:"room,omitempty" enum:"low,full" doc:"Set if it refuses this chat's files or mail, or soon will. Warn the admins."`
+	CertificateEnds *time.Time `json:"certificate_ends,omitempty" doc:"Set while the renewal of its certificate is overdue. Warn the admins."`
+}
+
+// Room says whether a keeper's space runs out. It is empty if there is enough.
+type Room string
+
+// The shortages of space.
+const (
+	RoomLow  Room = "low"
+	RoomFull Room = "full"
+)
+
+// ChatStorageView is the space that one chat takes on a keeper, in bytes.
+type ChatStorageView struct {
+	Chat      string `json:"chat"`
+	BroughtBy string `json:"brought_by,omitempty" doc:"The account that has added the server to it. Missing if the operator has."`
+	Files     int64  `json:"files"`
+	Limit     int64  `json:"limit" doc:"Of its files."`
+	Mailbox   int64  `json:"mailbox"`
+	Room      Room   `json:"room,omitempty" enum:"low,full" doc:"Set if its files are refused, or soon will be."`
 }
 
 // ServerCheck is one result of a server's test of itself.

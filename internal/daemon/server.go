@@ -68,5 +68,6 @@ func (w webServer) attach(running *openedNode) (*openedNode, error) {
 	if err := w.server.Listen(w.pipes); err != nil {
 		return nil, errors.Join(err, running.leave())
 	}
+	w.server.Watch(running.node)
 	return running, nil
 }

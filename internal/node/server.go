@@ -18,6 +18,8 @@ type Server interface {
 	SetPushBoxes(demes.ChatID, map[demes.DeviceID]demes.Hash, func(context.Context, demes.DeviceID, []byte) error)
 	// Expect opens the mailbox of a chat that the keeper is joining.
 	Expect(chat demes.ChatID, tag string) (release func())
+	// MailBytes returns the size of the mailboxes, by chat.
+	MailBytes() map[string]int64
 	// Check tests the server from the outside, which takes seconds.
 	Check(context.Context) []demes.ServerCheck
 }
@@ -60,3 +62,6 @@ func (n *Node) CheckServer(ctx context.Context) []demes.ServerCheck {
 	}
 	return n.server.Check(ctx)
 }
+
+// AnnounceWarnings has the chats send their offers again where the server's warnings have changed.
+func (n *Node) AnnounceWarnings() { n.wakeAll() }

@@ -1,8 +1,10 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -33,8 +35,33 @@ func (n *Node) Storage(context.Context) (demes.StorageView, error) {
 	if backed, is := n.store.(interface{ ReservedBytes() int64 }); is {
 		v.Database += backed.ReservedBytes()
 	}
-	v.Total = v.Used + v.Imports + v.Database
+	if err == nil && n.keeper {
+		err = n.addChatStorage(&v)
+	}
+	v.Total = v.Used + v.Imports + v.Database + v.Mailboxes
 	return v, err
+}
+
+// addChatStorage adds what each chat takes on a keeper.
+func (n *Node) addChatStorage(v *demes.StorageView) (err error) {
+	var ids []demes.ChatID
+	for _, r := range n.runners() {
+		ids = append(ids, r.id)
+	}
+	slices.SortFunc(ids, func(a, b demes.ChatID) int { return bytes.Compare(a[:], b[:]) })
+	v.Room, v.Chats, err = n.drive.Rooms(ids)
+	if err != nil || n.server == nil {
+		return err
+	}
+	mail := n.server.MailBytes()
+	for _, size := range mail {
+		v.Mailboxes += size
+	}
+	for i, id := range ids {
+		v.Chats[i].BroughtBy = n.admissions.BroughtBy(id)
+		v.Chats[i].Mailbox = mail[id.String()]
+	}
+	return nil
 }
 
 // SetStorage sets and persists the limit on the disk space for files, in bytes. Files that are already stored are

@@ -24,6 +24,9 @@ func (t *Transport) Network(ctx context.Context) demes.NetworkView {
 	v.Router, v.RouterProblem, v.Pinhole = t.portMappingStatus(), status.Problem, status.Pinhole
 	for _, addr := range status.Open {
 		v.Open = append(v.Open, addr.String())
+		if !ma.Contains(status.Confirmed, addr) {
+			v.Unconfirmed = append(v.Unconfirmed, addr.String())
+		}
 	}
 	for _, relay := range t.sleep.relayState.Load().relays {
 		v.Minders = append(v.Minders, relay.String())

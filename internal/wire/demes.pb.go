@@ -136,6 +136,55 @@ func (CallStep_Kind) EnumDescriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{40, 0}
 }
 
+type ServerOffer_Room int32
+
+const (
+	ServerOffer_ENOUGH ServerOffer_Room = 0
+	ServerOffer_LOW    ServerOffer_Room = 1
+	ServerOffer_FULL   ServerOffer_Room = 2
+)
+
+// Enum value maps for ServerOffer_Room.
+var (
+	ServerOffer_Room_name = map[int32]string{
+		0: "ENOUGH",
+		1: "LOW",
+		2: "FULL",
+	}
+	ServerOffer_Room_value = map[string]int32{
+		"ENOUGH": 0,
+		"LOW":    1,
+		"FULL":   2,
+	}
+)
+
+func (x ServerOffer_Room) Enum() *ServerOffer_Room {
+	p := new(ServerOffer_Room)
+	*p = x
+	return p
+}
+
+func (x ServerOffer_Room) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ServerOffer_Room) Descriptor() protoreflect.EnumDescriptor {
+	return file_demes_proto_enumTypes[2].Descriptor()
+}
+
+func (ServerOffer_Room) Type() protoreflect.EnumType {
+	return &file_demes_proto_enumTypes[2]
+}
+
+func (x ServerOffer_Room) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ServerOffer_Room.Descriptor instead.
+func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{73, 0}
+}
+
 type CallPresence_Role int32
 
 const (
@@ -172,11 +221,11 @@ func (x CallPresence_Role) String() string {
 }
 
 func (CallPresence_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[2].Descriptor()
+	return file_demes_proto_enumTypes[3].Descriptor()
 }
 
 func (CallPresence_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[2]
+	return &file_demes_proto_enumTypes[3]
 }
 
 func (x CallPresence_Role) Number() protoreflect.EnumNumber {
@@ -221,11 +270,11 @@ func (x CallPresence_Picture) String() string {
 }
 
 func (CallPresence_Picture) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[3].Descriptor()
+	return file_demes_proto_enumTypes[4].Descriptor()
 }
 
 func (CallPresence_Picture) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[3]
+	return &file_demes_proto_enumTypes[4]
 }
 
 func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
@@ -282,11 +331,11 @@ func (x Cells_Column) String() string {
 }
 
 func (Cells_Column) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[4].Descriptor()
+	return file_demes_proto_enumTypes[5].Descriptor()
 }
 
 func (Cells_Column) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[4]
+	return &file_demes_proto_enumTypes[5]
 }
 
 func (x Cells_Column) Number() protoreflect.EnumNumber {
@@ -331,11 +380,11 @@ func (x Slip_Farewell) String() string {
 }
 
 func (Slip_Farewell) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[5].Descriptor()
+	return file_demes_proto_enumTypes[6].Descriptor()
 }
 
 func (Slip_Farewell) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[5]
+	return &file_demes_proto_enumTypes[6]
 }
 
 func (x Slip_Farewell) Number() protoreflect.EnumNumber {
@@ -383,11 +432,11 @@ func (x VoterState_Role) String() string {
 }
 
 func (VoterState_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[6].Descriptor()
+	return file_demes_proto_enumTypes[7].Descriptor()
 }
 
 func (VoterState_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[6]
+	return &file_demes_proto_enumTypes[7]
 }
 
 func (x VoterState_Role) Number() protoreflect.EnumNumber {
@@ -441,11 +490,11 @@ func (x JoinAnswer_State) String() string {
 }
 
 func (JoinAnswer_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[7].Descriptor()
+	return file_demes_proto_enumTypes[8].Descriptor()
 }
 
 func (JoinAnswer_State) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[7]
+	return &file_demes_proto_enumTypes[8]
 }
 
 func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
@@ -491,11 +540,11 @@ func (x Ways_NAT) String() string {
 }
 
 func (Ways_NAT) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[8].Descriptor()
+	return file_demes_proto_enumTypes[9].Descriptor()
 }
 
 func (Ways_NAT) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[8]
+	return &file_demes_proto_enumTypes[9]
 }
 
 func (x Ways_NAT) Number() protoreflect.EnumNumber {
@@ -540,11 +589,11 @@ func (x Sleep_Minder) String() string {
 }
 
 func (Sleep_Minder) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[9].Descriptor()
+	return file_demes_proto_enumTypes[10].Descriptor()
 }
 
 func (Sleep_Minder) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[9]
+	return &file_demes_proto_enumTypes[10]
 }
 
 func (x Sleep_Minder) Number() protoreflect.EnumNumber {
@@ -605,11 +654,11 @@ func (x JourneyAnswer_Lack) String() string {
 }
 
 func (JourneyAnswer_Lack) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[10].Descriptor()
+	return file_demes_proto_enumTypes[11].Descriptor()
 }
 
 func (JourneyAnswer_Lack) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[10]
+	return &file_demes_proto_enumTypes[11]
 }
 
 func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
@@ -6989,16 +7038,18 @@ func (*Frame_Hint) isFrame_Kind() {}
 
 // ServerOffer is what a keeper with a name on the web offers to a member (spec/server.md#the-offer).
 type ServerOffer struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Origin        string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`                            // such as https://chat.example.org
-	Pass          string                 `protobuf:"bytes,2,opt,name=pass,proto3" json:"pass,omitempty"`                                // the last segment of its mailbox's path
-	ServesApp     bool                   `protobuf:"varint,3,opt,name=serves_app,json=servesApp,proto3" json:"serves_app,omitempty"`    // the origin also serves the browser app
-	TakesChats    bool                   `protobuf:"varint,4,opt,name=takes_chats,json=takesChats,proto3" json:"takes_chats,omitempty"` // this is a home chat, whose members may bring further chats
-	PushBox       []byte                 `protobuf:"bytes,10,opt,name=push_box,json=pushBox,proto3" json:"push_box,omitempty"`          // the secret of the receiver's push box; empty: the server sends no pushes
-	Subscription  []byte                 `protobuf:"bytes,11,opt,name=subscription,proto3" json:"subscription,omitempty"`               // SHA-256 of the receiver's Subscription that the server has
-	Lapsed        bool                   `protobuf:"varint,12,opt,name=lapsed,proto3" json:"lapsed,omitempty"`                          // its push service has ended that one
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Origin            string                 `protobuf:"bytes,1,opt,name=origin,proto3" json:"origin,omitempty"`                                                    // such as https://chat.example.org
+	Pass              string                 `protobuf:"bytes,2,opt,name=pass,proto3" json:"pass,omitempty"`                                                        // the last segment of its mailbox's path
+	ServesApp         bool                   `protobuf:"varint,3,opt,name=serves_app,json=servesApp,proto3" json:"serves_app,omitempty"`                            // the origin also serves the browser app
+	TakesChats        bool                   `protobuf:"varint,4,opt,name=takes_chats,json=takesChats,proto3" json:"takes_chats,omitempty"`                         // this is a home chat, whose members may bring further chats
+	PushBox           []byte                 `protobuf:"bytes,10,opt,name=push_box,json=pushBox,proto3" json:"push_box,omitempty"`                                  // the secret of the receiver's push box; empty: the server sends no pushes
+	Subscription      []byte                 `protobuf:"bytes,11,opt,name=subscription,proto3" json:"subscription,omitempty"`                                       // SHA-256 of the receiver's Subscription that the server has
+	Lapsed            bool                   `protobuf:"varint,12,opt,name=lapsed,proto3" json:"lapsed,omitempty"`                                                  // its push service has ended that one
+	Room              ServerOffer_Room       `protobuf:"varint,13,opt,name=room,proto3,enum=demes.v1.ServerOffer_Room" json:"room,omitempty"`                       // for this chat's files and notes
+	CertificateEndsMs int64                  `protobuf:"varint,14,opt,name=certificate_ends_ms,json=certificateEndsMs,proto3" json:"certificate_ends_ms,omitempty"` // only while its renewal is overdue
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *ServerOffer) Reset() {
@@ -7078,6 +7129,20 @@ func (x *ServerOffer) GetLapsed() bool {
 		return x.Lapsed
 	}
 	return false
+}
+
+func (x *ServerOffer) GetRoom() ServerOffer_Room {
+	if x != nil {
+		return x.Room
+	}
+	return ServerOffer_ENOUGH
+}
+
+func (x *ServerOffer) GetCertificateEndsMs() int64 {
+	if x != nil {
+		return x.CertificateEndsMs
+	}
+	return 0
 }
 
 // What a device posts in its push box at a server (server.md#pushes).
@@ -15498,7 +15563,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"\xd0\x01\n" +
+	"\x04kind\"\xd7\x02\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
@@ -15509,7 +15574,14 @@ const file_demes_proto_rawDesc = "" +
 	"\bpush_box\x18\n" +
 	" \x01(\fR\apushBox\x12\"\n" +
 	"\fsubscription\x18\v \x01(\fR\fsubscription\x12\x16\n" +
-	"\x06lapsed\x18\f \x01(\bR\x06lapsed\"\xb4\x01\n" +
+	"\x06lapsed\x18\f \x01(\bR\x06lapsed\x12.\n" +
+	"\x04room\x18\r \x01(\x0e2\x1a.demes.v1.ServerOffer.RoomR\x04room\x12.\n" +
+	"\x13certificate_ends_ms\x18\x0e \x01(\x03R\x11certificateEndsMs\"%\n" +
+	"\x04Room\x12\n" +
+	"\n" +
+	"\x06ENOUGH\x10\x00\x12\a\n" +
+	"\x03LOW\x10\x01\x12\b\n" +
+	"\x04FULL\x10\x02\"\xb4\x01\n" +
 	"\bPushNote\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\fR\fsubscription\x12\x18\n" +
@@ -16230,465 +16302,467 @@ func file_demes_proto_rawDescGZIP() []byte {
 	return file_demes_proto_rawDescData
 }
 
-var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 11)
+var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 12)
 var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 179)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
-	(CallPresence_Role)(0),    // 2: demes.v1.CallPresence.Role
-	(CallPresence_Picture)(0), // 3: demes.v1.CallPresence.Picture
-	(Cells_Column)(0),         // 4: demes.v1.Cells.Column
-	(Slip_Farewell)(0),        // 5: demes.v1.Slip.Farewell
-	(VoterState_Role)(0),      // 6: demes.v1.VoterState.Role
-	(JoinAnswer_State)(0),     // 7: demes.v1.JoinAnswer.State
-	(Ways_NAT)(0),             // 8: demes.v1.Ways.NAT
-	(Sleep_Minder)(0),         // 9: demes.v1.Sleep.Minder
-	(JourneyAnswer_Lack)(0),   // 10: demes.v1.JourneyAnswer.Lack
-	(*Event)(nil),             // 11: demes.v1.Event
-	(*EventBody)(nil),         // 12: demes.v1.EventBody
-	(*Mark)(nil),              // 13: demes.v1.Mark
-	(*Head)(nil),              // 14: demes.v1.Head
-	(*DeviceCert)(nil),        // 15: demes.v1.DeviceCert
-	(*Revocation)(nil),        // 16: demes.v1.Revocation
-	(*AccountNews)(nil),       // 17: demes.v1.AccountNews
-	(*DeviceName)(nil),        // 18: demes.v1.DeviceName
-	(*Record)(nil),            // 19: demes.v1.Record
-	(*RecordBody)(nil),        // 20: demes.v1.RecordBody
-	(*HostRecord)(nil),        // 21: demes.v1.HostRecord
-	(*PlanRecord)(nil),        // 22: demes.v1.PlanRecord
-	(*RulesRecord)(nil),       // 23: demes.v1.RulesRecord
-	(*Rank)(nil),              // 24: demes.v1.Rank
-	(*Found)(nil),             // 25: demes.v1.Found
-	(*Start)(nil),             // 26: demes.v1.Start
-	(*Commit)(nil),            // 27: demes.v1.Commit
-	(*Change)(nil),            // 28: demes.v1.Change
-	(*Leave)(nil),             // 29: demes.v1.Leave
-	(*KeeperChange)(nil),      // 30: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),       // 31: demes.v1.KeeperPlace
-	(*Invite)(nil),            // 32: demes.v1.Invite
-	(*Revoke)(nil),            // 33: demes.v1.Revoke
-	(*Exclusions)(nil),        // 34: demes.v1.Exclusions
-	(*Removal)(nil),           // 35: demes.v1.Removal
-	(*RemovalNote)(nil),       // 36: demes.v1.RemovalNote
-	(*RemovalBody)(nil),       // 37: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),   // 38: demes.v1.CancelledInvite
-	(*Profile)(nil),           // 39: demes.v1.Profile
-	(*Role)(nil),              // 40: demes.v1.Role
-	(*Settings)(nil),          // 41: demes.v1.Settings
-	(*Credential)(nil),        // 42: demes.v1.Credential
-	(*Voucher)(nil),           // 43: demes.v1.Voucher
-	(*JoinRequest)(nil),       // 44: demes.v1.JoinRequest
-	(*JoinBody)(nil),          // 45: demes.v1.JoinBody
-	(*Message)(nil),           // 46: demes.v1.Message
-	(*MessageContent)(nil),    // 47: demes.v1.MessageContent
-	(*LinkPreview)(nil),       // 48: demes.v1.LinkPreview
-	(*Activity)(nil),          // 49: demes.v1.Activity
-	(*Call)(nil),              // 50: demes.v1.Call
-	(*CallStep)(nil),          // 51: demes.v1.CallStep
-	(*App)(nil),               // 52: demes.v1.App
-	(*Poll)(nil),              // 53: demes.v1.Poll
-	(*Action)(nil),            // 54: demes.v1.Action
-	(*AppUpdate)(nil),         // 55: demes.v1.AppUpdate
-	(*AppPart)(nil),           // 56: demes.v1.AppPart
-	(*AppNotice)(nil),         // 57: demes.v1.AppNotice
-	(*Choice)(nil),            // 58: demes.v1.Choice
-	(*File)(nil),              // 59: demes.v1.File
-	(*Amend)(nil),             // 60: demes.v1.Amend
-	(*BoardChange)(nil),       // 61: demes.v1.BoardChange
-	(*Portrait)(nil),          // 62: demes.v1.Portrait
-	(*EventRef)(nil),          // 63: demes.v1.EventRef
-	(*Entry)(nil),             // 64: demes.v1.Entry
-	(*Continuation)(nil),      // 65: demes.v1.Continuation
-	(*Stand)(nil),             // 66: demes.v1.Stand
-	(*StandBody)(nil),         // 67: demes.v1.StandBody
-	(*Lines)(nil),             // 68: demes.v1.Lines
-	(*State)(nil),             // 69: demes.v1.State
-	(*Instant)(nil),           // 70: demes.v1.Instant
-	(*MemberState)(nil),       // 71: demes.v1.MemberState
-	(*KeeperState)(nil),       // 72: demes.v1.KeeperState
-	(*GoneState)(nil),         // 73: demes.v1.GoneState
-	(*InviteState)(nil),       // 74: demes.v1.InviteState
-	(*KnownDevice)(nil),       // 75: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),        // 76: demes.v1.HistoryEnd
-	(*Base)(nil),              // 77: demes.v1.Base
-	(*PrologueGrants)(nil),    // 78: demes.v1.PrologueGrants
-	(*Prologue)(nil),          // 79: demes.v1.Prologue
-	(*PrologueState)(nil),     // 80: demes.v1.PrologueState
-	(*PrologueEvent)(nil),     // 81: demes.v1.PrologueEvent
-	(*Retitled)(nil),          // 82: demes.v1.Retitled
-	(*Frame)(nil),             // 83: demes.v1.Frame
-	(*ServerOffer)(nil),       // 84: demes.v1.ServerOffer
-	(*PushNote)(nil),          // 85: demes.v1.PushNote
-	(*ServeAsk)(nil),          // 86: demes.v1.ServeAsk
-	(*SetupLink)(nil),         // 87: demes.v1.SetupLink
-	(*CallPresence)(nil),      // 88: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 89: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 90: demes.v1.CallFeedback
-	(*Desk)(nil),              // 91: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 92: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 93: demes.v1.Deletions
-	(*Deletion)(nil),          // 94: demes.v1.Deletion
-	(*Knock)(nil),             // 95: demes.v1.Knock
-	(*SignedHead)(nil),        // 96: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 97: demes.v1.HeadBody
-	(*ProofLetter)(nil),       // 98: demes.v1.ProofLetter
-	(*Signers)(nil),           // 99: demes.v1.Signers
-	(*ContinueAsk)(nil),       // 100: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 101: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 102: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 103: demes.v1.Rejoin
-	(*Judge)(nil),             // 104: demes.v1.Judge
-	(*RevealAsk)(nil),         // 105: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 106: demes.v1.Revealed
-	(*Content)(nil),           // 107: demes.v1.Content
-	(*Raft)(nil),              // 108: demes.v1.Raft
-	(*Events)(nil),            // 109: demes.v1.Events
-	(*Appended)(nil),          // 110: demes.v1.Appended
-	(*Settled)(nil),           // 111: demes.v1.Settled
-	(*SettledEntry)(nil),      // 112: demes.v1.SettledEntry
-	(*Have)(nil),              // 113: demes.v1.Have
-	(*Power)(nil),             // 114: demes.v1.Power
-	(*PowerHeard)(nil),        // 115: demes.v1.PowerHeard
-	(*Version)(nil),           // 116: demes.v1.Version
-	(*Versions)(nil),          // 117: demes.v1.Versions
-	(*VersionKnown)(nil),      // 118: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 119: demes.v1.Fetch
-	(*Suspicion)(nil),         // 120: demes.v1.Suspicion
-	(*Latency)(nil),           // 121: demes.v1.Latency
-	(*Report)(nil),            // 122: demes.v1.Report
-	(*Status)(nil),            // 123: demes.v1.Status
-	(*StatusDelta)(nil),       // 124: demes.v1.StatusDelta
-	(*Cells)(nil),             // 125: demes.v1.Cells
-	(*Forward)(nil),           // 126: demes.v1.Forward
-	(*Forwarded)(nil),         // 127: demes.v1.Forwarded
-	(*Held)(nil),              // 128: demes.v1.Held
-	(*KnownMarks)(nil),        // 129: demes.v1.KnownMarks
-	(*Delivered)(nil),         // 130: demes.v1.Delivered
-	(*Marks)(nil),             // 131: demes.v1.Marks
-	(*Positions)(nil),         // 132: demes.v1.Positions
-	(*Goodbye)(nil),           // 133: demes.v1.Goodbye
-	(*Handover)(nil),          // 134: demes.v1.Handover
-	(*HandoverBody)(nil),      // 135: demes.v1.HandoverBody
-	(*Typing)(nil),            // 136: demes.v1.Typing
-	(*Hint)(nil),              // 137: demes.v1.Hint
-	(*Realtime)(nil),          // 138: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 139: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 140: demes.v1.Mailbox
-	(*Letter)(nil),            // 141: demes.v1.Letter
-	(*LetterBody)(nil),        // 142: demes.v1.LetterBody
-	(*Acceptance)(nil),        // 143: demes.v1.Acceptance
-	(*Slip)(nil),              // 144: demes.v1.Slip
-	(*Expulsion)(nil),         // 145: demes.v1.Expulsion
-	(*Subscription)(nil),      // 146: demes.v1.Subscription
-	(*Side)(nil),              // 147: demes.v1.Side
-	(*CouncilLetter)(nil),     // 148: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 149: demes.v1.VoterState
-	(*Dispatch)(nil),          // 150: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 151: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 152: demes.v1.FileLetter
-	(*FilePart)(nil),          // 153: demes.v1.FilePart
-	(*EnclosureAsk)(nil),      // 154: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),     // 155: demes.v1.HistoryCursor
-	(*Enclosure)(nil),         // 156: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 157: demes.v1.Enclosed
-	(*Beat)(nil),              // 158: demes.v1.Beat
-	(*Hosting)(nil),           // 159: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 160: demes.v1.JoinAsk
-	(*Card)(nil),              // 161: demes.v1.Card
-	(*Admission)(nil),         // 162: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 163: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 164: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 165: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 166: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 167: demes.v1.AddedChat
-	(*Contact)(nil),           // 168: demes.v1.Contact
-	(*Ways)(nil),              // 169: demes.v1.Ways
-	(*Sleep)(nil),             // 170: demes.v1.Sleep
-	(*FileAsk)(nil),           // 171: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 172: demes.v1.ListChanges
-	(*ListRow)(nil),           // 173: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 174: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 175: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 176: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 177: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 178: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 179: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 180: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 181: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 182: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 183: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 184: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 185: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 186: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 187: demes.v1.FileKnown
-	(*Link)(nil),              // 188: demes.v1.Link
-	(*DeviceLink)(nil),        // 189: demes.v1.DeviceLink
+	(ServerOffer_Room)(0),     // 2: demes.v1.ServerOffer.Room
+	(CallPresence_Role)(0),    // 3: demes.v1.CallPresence.Role
+	(CallPresence_Picture)(0), // 4: demes.v1.CallPresence.Picture
+	(Cells_Column)(0),         // 5: demes.v1.Cells.Column
+	(Slip_Farewell)(0),        // 6: demes.v1.Slip.Farewell
+	(VoterState_Role)(0),      // 7: demes.v1.VoterState.Role
+	(JoinAnswer_State)(0),     // 8: demes.v1.JoinAnswer.State
+	(Ways_NAT)(0),             // 9: demes.v1.Ways.NAT
+	(Sleep_Minder)(0),         // 10: demes.v1.Sleep.Minder
+	(JourneyAnswer_Lack)(0),   // 11: demes.v1.JourneyAnswer.Lack
+	(*Event)(nil),             // 12: demes.v1.Event
+	(*EventBody)(nil),         // 13: demes.v1.EventBody
+	(*Mark)(nil),              // 14: demes.v1.Mark
+	(*Head)(nil),              // 15: demes.v1.Head
+	(*DeviceCert)(nil),        // 16: demes.v1.DeviceCert
+	(*Revocation)(nil),        // 17: demes.v1.Revocation
+	(*AccountNews)(nil),       // 18: demes.v1.AccountNews
+	(*DeviceName)(nil),        // 19: demes.v1.DeviceName
+	(*Record)(nil),            // 20: demes.v1.Record
+	(*RecordBody)(nil),        // 21: demes.v1.RecordBody
+	(*HostRecord)(nil),        // 22: demes.v1.HostRecord
+	(*PlanRecord)(nil),        // 23: demes.v1.PlanRecord
+	(*RulesRecord)(nil),       // 24: demes.v1.RulesRecord
+	(*Rank)(nil),              // 25: demes.v1.Rank
+	(*Found)(nil),             // 26: demes.v1.Found
+	(*Start)(nil),             // 27: demes.v1.Start
+	(*Commit)(nil),            // 28: demes.v1.Commit
+	(*Change)(nil),            // 29: demes.v1.Change
+	(*Leave)(nil),             // 30: demes.v1.Leave
+	(*KeeperChange)(nil),      // 31: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),       // 32: demes.v1.KeeperPlace
+	(*Invite)(nil),            // 33: demes.v1.Invite
+	(*Revoke)(nil),            // 34: demes.v1.Revoke
+	(*Exclusions)(nil),        // 35: demes.v1.Exclusions
+	(*Removal)(nil),           // 36: demes.v1.Removal
+	(*RemovalNote)(nil),       // 37: demes.v1.RemovalNote
+	(*RemovalBody)(nil),       // 38: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),   // 39: demes.v1.CancelledInvite
+	(*Profile)(nil),           // 40: demes.v1.Profile
+	(*Role)(nil),              // 41: demes.v1.Role
+	(*Settings)(nil),          // 42: demes.v1.Settings
+	(*Credential)(nil),        // 43: demes.v1.Credential
+	(*Voucher)(nil),           // 44: demes.v1.Voucher
+	(*JoinRequest)(nil),       // 45: demes.v1.JoinRequest
+	(*JoinBody)(nil),          // 46: demes.v1.JoinBody
+	(*Message)(nil),           // 47: demes.v1.Message
+	(*MessageContent)(nil),    // 48: demes.v1.MessageContent
+	(*LinkPreview)(nil),       // 49: demes.v1.LinkPreview
+	(*Activity)(nil),          // 50: demes.v1.Activity
+	(*Call)(nil),              // 51: demes.v1.Call
+	(*CallStep)(nil),          // 52: demes.v1.CallStep
+	(*App)(nil),               // 53: demes.v1.App
+	(*Poll)(nil),              // 54: demes.v1.Poll
+	(*Action)(nil),            // 55: demes.v1.Action
+	(*AppUpdate)(nil),         // 56: demes.v1.AppUpdate
+	(*AppPart)(nil),           // 57: demes.v1.AppPart
+	(*AppNotice)(nil),         // 58: demes.v1.AppNotice
+	(*Choice)(nil),            // 59: demes.v1.Choice
+	(*File)(nil),              // 60: demes.v1.File
+	(*Amend)(nil),             // 61: demes.v1.Amend
+	(*BoardChange)(nil),       // 62: demes.v1.BoardChange
+	(*Portrait)(nil),          // 63: demes.v1.Portrait
+	(*EventRef)(nil),          // 64: demes.v1.EventRef
+	(*Entry)(nil),             // 65: demes.v1.Entry
+	(*Continuation)(nil),      // 66: demes.v1.Continuation
+	(*Stand)(nil),             // 67: demes.v1.Stand
+	(*StandBody)(nil),         // 68: demes.v1.StandBody
+	(*Lines)(nil),             // 69: demes.v1.Lines
+	(*State)(nil),             // 70: demes.v1.State
+	(*Instant)(nil),           // 71: demes.v1.Instant
+	(*MemberState)(nil),       // 72: demes.v1.MemberState
+	(*KeeperState)(nil),       // 73: demes.v1.KeeperState
+	(*GoneState)(nil),         // 74: demes.v1.GoneState
+	(*InviteState)(nil),       // 75: demes.v1.InviteState
+	(*KnownDevice)(nil),       // 76: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),        // 77: demes.v1.HistoryEnd
+	(*Base)(nil),              // 78: demes.v1.Base
+	(*PrologueGrants)(nil),    // 79: demes.v1.PrologueGrants
+	(*Prologue)(nil),          // 80: demes.v1.Prologue
+	(*PrologueState)(nil),     // 81: demes.v1.PrologueState
+	(*PrologueEvent)(nil),     // 82: demes.v1.PrologueEvent
+	(*Retitled)(nil),          // 83: demes.v1.Retitled
+	(*Frame)(nil),             // 84: demes.v1.Frame
+	(*ServerOffer)(nil),       // 85: demes.v1.ServerOffer
+	(*PushNote)(nil),          // 86: demes.v1.PushNote
+	(*ServeAsk)(nil),          // 87: demes.v1.ServeAsk
+	(*SetupLink)(nil),         // 88: demes.v1.SetupLink
+	(*CallPresence)(nil),      // 89: demes.v1.CallPresence
+	(*CallBeat)(nil),          // 90: demes.v1.CallBeat
+	(*CallFeedback)(nil),      // 91: demes.v1.CallFeedback
+	(*Desk)(nil),              // 92: demes.v1.Desk
+	(*DeletionsAsk)(nil),      // 93: demes.v1.DeletionsAsk
+	(*Deletions)(nil),         // 94: demes.v1.Deletions
+	(*Deletion)(nil),          // 95: demes.v1.Deletion
+	(*Knock)(nil),             // 96: demes.v1.Knock
+	(*SignedHead)(nil),        // 97: demes.v1.SignedHead
+	(*HeadBody)(nil),          // 98: demes.v1.HeadBody
+	(*ProofLetter)(nil),       // 99: demes.v1.ProofLetter
+	(*Signers)(nil),           // 100: demes.v1.Signers
+	(*ContinueAsk)(nil),       // 101: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),           // 102: demes.v1.KeysAsk
+	(*KeysInfo)(nil),          // 103: demes.v1.KeysInfo
+	(*Rejoin)(nil),            // 104: demes.v1.Rejoin
+	(*Judge)(nil),             // 105: demes.v1.Judge
+	(*RevealAsk)(nil),         // 106: demes.v1.RevealAsk
+	(*Revealed)(nil),          // 107: demes.v1.Revealed
+	(*Content)(nil),           // 108: demes.v1.Content
+	(*Raft)(nil),              // 109: demes.v1.Raft
+	(*Events)(nil),            // 110: demes.v1.Events
+	(*Appended)(nil),          // 111: demes.v1.Appended
+	(*Settled)(nil),           // 112: demes.v1.Settled
+	(*SettledEntry)(nil),      // 113: demes.v1.SettledEntry
+	(*Have)(nil),              // 114: demes.v1.Have
+	(*Power)(nil),             // 115: demes.v1.Power
+	(*PowerHeard)(nil),        // 116: demes.v1.PowerHeard
+	(*Version)(nil),           // 117: demes.v1.Version
+	(*Versions)(nil),          // 118: demes.v1.Versions
+	(*VersionKnown)(nil),      // 119: demes.v1.VersionKnown
+	(*Fetch)(nil),             // 120: demes.v1.Fetch
+	(*Suspicion)(nil),         // 121: demes.v1.Suspicion
+	(*Latency)(nil),           // 122: demes.v1.Latency
+	(*Report)(nil),            // 123: demes.v1.Report
+	(*Status)(nil),            // 124: demes.v1.Status
+	(*StatusDelta)(nil),       // 125: demes.v1.StatusDelta
+	(*Cells)(nil),             // 126: demes.v1.Cells
+	(*Forward)(nil),           // 127: demes.v1.Forward
+	(*Forwarded)(nil),         // 128: demes.v1.Forwarded
+	(*Held)(nil),              // 129: demes.v1.Held
+	(*KnownMarks)(nil),        // 130: demes.v1.KnownMarks
+	(*Delivered)(nil),         // 131: demes.v1.Delivered
+	(*Marks)(nil),             // 132: demes.v1.Marks
+	(*Positions)(nil),         // 133: demes.v1.Positions
+	(*Goodbye)(nil),           // 134: demes.v1.Goodbye
+	(*Handover)(nil),          // 135: demes.v1.Handover
+	(*HandoverBody)(nil),      // 136: demes.v1.HandoverBody
+	(*Typing)(nil),            // 137: demes.v1.Typing
+	(*Hint)(nil),              // 138: demes.v1.Hint
+	(*Realtime)(nil),          // 139: demes.v1.Realtime
+	(*HandoverAsk)(nil),       // 140: demes.v1.HandoverAsk
+	(*Mailbox)(nil),           // 141: demes.v1.Mailbox
+	(*Letter)(nil),            // 142: demes.v1.Letter
+	(*LetterBody)(nil),        // 143: demes.v1.LetterBody
+	(*Acceptance)(nil),        // 144: demes.v1.Acceptance
+	(*Slip)(nil),              // 145: demes.v1.Slip
+	(*Expulsion)(nil),         // 146: demes.v1.Expulsion
+	(*Subscription)(nil),      // 147: demes.v1.Subscription
+	(*Side)(nil),              // 148: demes.v1.Side
+	(*CouncilLetter)(nil),     // 149: demes.v1.CouncilLetter
+	(*VoterState)(nil),        // 150: demes.v1.VoterState
+	(*Dispatch)(nil),          // 151: demes.v1.Dispatch
+	(*AccountSync)(nil),       // 152: demes.v1.AccountSync
+	(*FileLetter)(nil),        // 153: demes.v1.FileLetter
+	(*FilePart)(nil),          // 154: demes.v1.FilePart
+	(*EnclosureAsk)(nil),      // 155: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),     // 156: demes.v1.HistoryCursor
+	(*Enclosure)(nil),         // 157: demes.v1.Enclosure
+	(*Enclosed)(nil),          // 158: demes.v1.Enclosed
+	(*Beat)(nil),              // 159: demes.v1.Beat
+	(*Hosting)(nil),           // 160: demes.v1.Hosting
+	(*JoinAsk)(nil),           // 161: demes.v1.JoinAsk
+	(*Card)(nil),              // 162: demes.v1.Card
+	(*Admission)(nil),         // 163: demes.v1.Admission
+	(*AdmissionBody)(nil),     // 164: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),         // 165: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),        // 166: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),       // 167: demes.v1.DeviceAdded
+	(*AddedChat)(nil),         // 168: demes.v1.AddedChat
+	(*Contact)(nil),           // 169: demes.v1.Contact
+	(*Ways)(nil),              // 170: demes.v1.Ways
+	(*Sleep)(nil),             // 171: demes.v1.Sleep
+	(*FileAsk)(nil),           // 172: demes.v1.FileAsk
+	(*ListChanges)(nil),       // 173: demes.v1.ListChanges
+	(*ListRow)(nil),           // 174: demes.v1.ListRow
+	(*ListAnswer)(nil),        // 175: demes.v1.ListAnswer
+	(*FileAnswer)(nil),        // 176: demes.v1.FileAnswer
+	(*FilesHeld)(nil),         // 177: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),        // 178: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),      // 179: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),  // 180: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),        // 181: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),     // 182: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),       // 183: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),     // 184: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),       // 185: demes.v1.FilesWanted
+	(*FileWanted)(nil),        // 186: demes.v1.FileWanted
+	(*FilesKnown)(nil),        // 187: demes.v1.FilesKnown
+	(*FileKnown)(nil),         // 188: demes.v1.FileKnown
+	(*Link)(nil),              // 189: demes.v1.Link
+	(*DeviceLink)(nil),        // 190: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
-	13,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
-	14,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
-	15,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
-	15,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
-	16,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
-	15,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
-	18,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
-	15,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	21,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	22,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	23,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	14,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
+	15,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
+	16,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
+	16,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
+	17,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
+	16,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
+	19,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	16,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	22,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	23,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	24,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
 	0,   // 11: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
-	24,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	15,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	28,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	36,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	44,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	44,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	31,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	35,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	38,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	36,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	15,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	15,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	63,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	60,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	59,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	49,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	59,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	48,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	53,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	52,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
-	50,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
+	25,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	16,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	29,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	37,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	45,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	45,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	32,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	36,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	39,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	37,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	16,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	16,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	64,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	61,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	60,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	50,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	60,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	49,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	54,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	53,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
+	51,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
 	1,   // 33: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	15,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	58,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	55,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	56,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	51,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	57,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	55,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	63,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	54,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
-	61,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	62,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	140, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	15,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	11,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
-	19,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
-	14,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	25,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	66,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	71,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
-	73,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	74,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	24,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
-	41,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
-	70,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	72,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	15,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	70,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	15,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	15,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	14,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	69,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
-	68,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	11,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
-	82,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	162, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	35,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	82,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	140, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	78,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	99,  // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
-	81,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	80,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	15,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	63,  // 77: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	81,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	11,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	11,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	108, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	109, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
-	111, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	113, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
-	119, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	120, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	68,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	100, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	121, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	123, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
-	133, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	134, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	139, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	136, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	131, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	110, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	101, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	102, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	103, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	104, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	105, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	106, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	96,  // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	95,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	92,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	93,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	138, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	114, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
-	115, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	91,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	88,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	140, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	188, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	169, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	151, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	167, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	84,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	126, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	127, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	137, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	17,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	13,  // 122: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	188, // 123: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	168, // 124: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	2,   // 125: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	63,  // 126: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	3,   // 127: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	14,  // 128: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	13,  // 129: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	94,  // 130: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	11,  // 131: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	160, // 132: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	96,  // 133: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	14,  // 134: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	96,  // 135: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	14,  // 136: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	14,  // 137: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	63,  // 138: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	107, // 139: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	36,  // 140: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	134, // 141: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	11,  // 142: demes.v1.Events.events:type_name -> demes.v1.Event
-	13,  // 143: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	112, // 144: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	14,  // 145: demes.v1.Settled.head:type_name -> demes.v1.Head
-	96,  // 146: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	11,  // 147: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	19,  // 148: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	13,  // 149: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	14,  // 150: demes.v1.Have.head:type_name -> demes.v1.Head
-	13,  // 151: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	14,  // 152: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	116, // 153: demes.v1.Have.version:type_name -> demes.v1.Version
-	36,  // 154: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	114, // 155: demes.v1.Have.power:type_name -> demes.v1.Power
-	118, // 156: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	116, // 157: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	122, // 158: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	128, // 159: demes.v1.Status.held:type_name -> demes.v1.Held
-	122, // 160: demes.v1.Status.reports:type_name -> demes.v1.Report
-	96,  // 161: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	124, // 162: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	125, // 163: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	4,   // 164: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	132, // 165: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	128, // 166: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	130, // 167: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	132, // 168: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	14,  // 169: demes.v1.Marks.head:type_name -> demes.v1.Head
-	13,  // 170: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	132, // 171: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	132, // 172: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 173: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	63,  // 174: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	63,  // 175: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	113, // 176: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	11,  // 177: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	111, // 178: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	154, // 179: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	156, // 180: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	160, // 181: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	148, // 182: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	147, // 183: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	83,  // 184: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	132, // 185: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	16,  // 186: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	143, // 187: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	144, // 188: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	98,  // 189: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	14,  // 190: demes.v1.Slip.head:type_name -> demes.v1.Head
-	156, // 191: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	140, // 192: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	145, // 193: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	5,   // 194: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	156, // 195: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	36,  // 196: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	68,  // 197: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	149, // 198: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	111, // 199: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	6,   // 200: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	83,  // 201: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	167, // 202: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	153, // 203: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	63,  // 204: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	155, // 205: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	92,  // 206: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	155, // 207: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	155, // 208: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	112, // 209: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	107, // 210: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	79,  // 211: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	93,  // 212: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	81,  // 213: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	159, // 214: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	14,  // 215: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	44,  // 216: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	164, // 217: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	188, // 218: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	167, // 219: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	167, // 220: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	161, // 221: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	16,  // 222: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	86,  // 223: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	14,  // 224: demes.v1.Card.head:type_name -> demes.v1.Head
-	162, // 225: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	36,  // 226: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	7,   // 227: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	77,  // 228: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	168, // 229: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	166, // 230: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	161, // 231: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	15,  // 232: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	15,  // 233: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	84,  // 234: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	15,  // 235: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	167, // 236: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	168, // 237: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	8,   // 238: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	9,   // 239: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	176, // 240: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	184, // 241: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	177, // 242: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	180, // 243: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	172, // 244: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	172, // 245: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	173, // 246: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	14,  // 247: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	14,  // 248: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	14,  // 249: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	14,  // 250: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	63,  // 251: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	183, // 252: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	10,  // 253: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	182, // 254: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	185, // 255: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	187, // 256: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	168, // 257: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	168, // 258: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	259, // [259:259] is the sub-list for method output_type
-	259, // [259:259] is the sub-list for method input_type
-	259, // [259:259] is the sub-list for extension type_name
-	259, // [259:259] is the sub-list for extension extendee
-	0,   // [0:259] is the sub-list for field type_name
+	16,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	59,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	56,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	57,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	52,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	58,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	56,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	64,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	55,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
+	62,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	63,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	141, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	16,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	12,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
+	20,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
+	15,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	26,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	67,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	72,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
+	74,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	75,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	25,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
+	42,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
+	71,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	73,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	16,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	71,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	16,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	16,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	15,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	70,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
+	69,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	12,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
+	83,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	163, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	36,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	83,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	141, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	79,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
+	100, // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	82,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	81,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	16,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	64,  // 77: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	82,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	12,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	12,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	109, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	110, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
+	112, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	114, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
+	120, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	121, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	69,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	101, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	122, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	124, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
+	134, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	135, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	140, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	137, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	132, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	111, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	102, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	103, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	104, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	105, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	106, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	107, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	97,  // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	96,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	93,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	94,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	139, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	115, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
+	116, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	92,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	89,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	141, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	189, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	170, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	152, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	168, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	85,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	127, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	128, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	138, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	18,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 122: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	14,  // 123: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	189, // 124: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	169, // 125: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	3,   // 126: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	64,  // 127: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	4,   // 128: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	15,  // 129: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	14,  // 130: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	95,  // 131: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	12,  // 132: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	161, // 133: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	97,  // 134: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	15,  // 135: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	97,  // 136: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	15,  // 137: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	15,  // 138: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	64,  // 139: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	108, // 140: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	37,  // 141: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	135, // 142: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	12,  // 143: demes.v1.Events.events:type_name -> demes.v1.Event
+	14,  // 144: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	113, // 145: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	15,  // 146: demes.v1.Settled.head:type_name -> demes.v1.Head
+	97,  // 147: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	12,  // 148: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	20,  // 149: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	14,  // 150: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	15,  // 151: demes.v1.Have.head:type_name -> demes.v1.Head
+	14,  // 152: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	15,  // 153: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	117, // 154: demes.v1.Have.version:type_name -> demes.v1.Version
+	37,  // 155: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	115, // 156: demes.v1.Have.power:type_name -> demes.v1.Power
+	119, // 157: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	117, // 158: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	123, // 159: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	129, // 160: demes.v1.Status.held:type_name -> demes.v1.Held
+	123, // 161: demes.v1.Status.reports:type_name -> demes.v1.Report
+	97,  // 162: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	125, // 163: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	126, // 164: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	5,   // 165: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	133, // 166: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	129, // 167: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	131, // 168: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	133, // 169: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	15,  // 170: demes.v1.Marks.head:type_name -> demes.v1.Head
+	14,  // 171: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	133, // 172: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	133, // 173: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 174: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	64,  // 175: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	64,  // 176: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	114, // 177: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	12,  // 178: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	112, // 179: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	155, // 180: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	157, // 181: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	161, // 182: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	149, // 183: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	148, // 184: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	84,  // 185: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	133, // 186: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	17,  // 187: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	144, // 188: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	145, // 189: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	99,  // 190: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	15,  // 191: demes.v1.Slip.head:type_name -> demes.v1.Head
+	157, // 192: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	141, // 193: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	146, // 194: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	6,   // 195: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	157, // 196: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	37,  // 197: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	69,  // 198: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	150, // 199: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	112, // 200: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	7,   // 201: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	84,  // 202: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	168, // 203: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	154, // 204: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	64,  // 205: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	156, // 206: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	93,  // 207: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	156, // 208: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	156, // 209: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	113, // 210: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	108, // 211: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	80,  // 212: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	94,  // 213: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	82,  // 214: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	160, // 215: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	15,  // 216: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	45,  // 217: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	165, // 218: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	189, // 219: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	168, // 220: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	168, // 221: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	162, // 222: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	17,  // 223: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	87,  // 224: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	15,  // 225: demes.v1.Card.head:type_name -> demes.v1.Head
+	163, // 226: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	37,  // 227: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	8,   // 228: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	78,  // 229: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	169, // 230: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	167, // 231: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	162, // 232: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	16,  // 233: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	16,  // 234: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	85,  // 235: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	16,  // 236: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	168, // 237: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	169, // 238: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	9,   // 239: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	10,  // 240: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	177, // 241: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	185, // 242: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	178, // 243: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	181, // 244: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	173, // 245: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	173, // 246: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	174, // 247: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	15,  // 248: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	15,  // 249: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	15,  // 250: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	15,  // 251: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	64,  // 252: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	184, // 253: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	11,  // 254: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	183, // 255: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	186, // 256: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	188, // 257: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	169, // 258: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	169, // 259: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	260, // [260:260] is the sub-list for method output_type
+	260, // [260:260] is the sub-list for method input_type
+	260, // [260:260] is the sub-list for extension type_name
+	260, // [260:260] is the sub-list for extension extendee
+	0,   // [0:260] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -16804,7 +16878,7 @@ func file_demes_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
-			NumEnums:      11,
+			NumEnums:      12,
 			NumMessages:   179,
 			NumExtensions: 0,
 			NumServices:   0,

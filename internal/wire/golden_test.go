@@ -88,7 +88,7 @@ func TestSignedBytesAreWhatTheyWere(t *testing.T) {
 }
 
 func TestEverySignedObjectHasALabelOfItsOwn(t *testing.T) {
-	labels := []Label{LabelEvent, LabelBurst, LabelRecord, LabelCert, LabelJoinDevice, LabelJoinInvite, LabelHandover, LabelHead, LabelAck, LabelStand, LabelConfirm, LabelLeaf, LabelRejoin, LabelJourney}
+	labels := []Label{LabelEvent, LabelBurst, LabelRecord, LabelCert, LabelJoinDevice, LabelJoinInvite, LabelHandover, LabelHead, LabelAck, LabelStand, LabelConfirm, LabelLeaf, LabelRejoin, LabelJourney, LabelServer}
 	key := testKey(1)
 	device := deviceOf(key)
 	for i, a := range labels {

@@ -2604,6 +2604,25 @@ export interface components {
             /** @enum {string} */
             type: "host" | "members" | "latency" | "mode" | "election" | "cleared";
         };
+        ChatStorage: {
+            /** @description The account that has added the server to it. Missing if the operator has. */
+            brought_by?: string;
+            chat: string;
+            /** Format: int64 */
+            files: number;
+            /**
+             * Format: int64
+             * @description Of its files.
+             */
+            limit: number;
+            /** Format: int64 */
+            mailbox: number;
+            /**
+             * @description Set if its files are refused, or soon will be.
+             * @enum {string}
+             */
+            room?: "low" | "full";
+        };
         ChatsOutput: {
             chats: components["schemas"]["Chat"][];
             /** @description The private chats that others have begun with the user, and that this device is still joining. */
@@ -2993,6 +3012,11 @@ export interface components {
             skipped?: components["schemas"]["Skipped"][];
         };
         HomeServer: {
+            /**
+             * Format: date-time
+             * @description Set while the renewal of its certificate is overdue. Warn the admins.
+             */
+            certificate_ends?: string;
             /** @description The chat whose members it serves. */
             chat: string;
             /** @description The chat's mailbox is there. */
@@ -3001,6 +3025,11 @@ export interface components {
             keeper: string;
             /** @description Such as https://chat.example.org. */
             origin: string;
+            /**
+             * @description Set if it refuses this chat's files or mail, or soon will. Warn the admins.
+             * @enum {string}
+             */
+            room?: "low" | "full";
             /** @description While it is in use, it wakes the members who use a browser. */
             sends_pushes?: boolean;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
@@ -3624,6 +3653,8 @@ export interface components {
             router_problem?: "silent" | "refuses" | "full" | "offline" | "private";
             /** @enum {string} */
             search: "off" | "idle" | "starting" | "works" | "silent";
+            /** @description Those of open that are configured or assumed, and that no member has tested. */
+            unconfirmed?: string[];
             /**
              * Format: int64
              * @description How many devices of members were online in the last 45 minutes, and could not connect.
@@ -3675,6 +3706,8 @@ export interface components {
             keylog?: string;
             name: string;
             name_guessed?: boolean;
+            /** @description Where this node is a server, such as https://chat.example.org. */
+            origin?: string;
             peer_id: string;
             /** @description The user's picture: see GET /pictures/{picture}. */
             picture?: string;
@@ -4331,12 +4364,22 @@ export interface components {
             width?: number;
         };
         Server: {
+            /**
+             * Format: date-time
+             * @description Set while the renewal of its certificate is overdue. Warn the admins.
+             */
+            certificate_ends?: string;
             /** @description The chat's mailbox is there. */
             in_use: boolean;
             /** @description Its device. */
             keeper: string;
             /** @description Such as https://chat.example.org. */
             origin: string;
+            /**
+             * @description Set if it refuses this chat's files or mail, or soon will. Warn the admins.
+             * @enum {string}
+             */
+            room?: "low" | "full";
             /** @description While it is in use, it wakes the members who use a browser. */
             sends_pushes?: boolean;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
@@ -4455,6 +4498,8 @@ export interface components {
             text: string;
         };
         Storage: {
+            /** @description Only on a keeper. */
+            chats?: components["schemas"]["ChatStorage"][];
             /**
              * Format: int64
              * @description Messages, the search index and settings.
@@ -4471,7 +4516,17 @@ export interface components {
             limit: number;
             /**
              * Format: int64
-             * @description The sum of used, imports and database.
+             * @description The mail that waits on a server.
+             */
+            mailboxes?: number;
+            /**
+             * @description Set on a keeper whose limit or disk is reached, or soon will be.
+             * @enum {string}
+             */
+            room?: "low" | "full";
+            /**
+             * Format: int64
+             * @description The sum of used, imports, database and mailboxes.
              */
             total?: number;
             /** Format: int64 */

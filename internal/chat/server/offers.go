@@ -30,6 +30,8 @@ type offer struct {
 	TakesChats  bool `json:",omitempty"`
 	SendsPushes bool `json:",omitempty"`
 
+	Warnings session.ServerWarnings `json:",omitzero"`
+
 	isCurrent bool // it was received in this run
 	isDue     bool // its pass has yet to be compared with the chat's relays
 }
@@ -78,14 +80,15 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	last := o.all[from]
 	isSame := last.Relay == relay && last.ServesApp == m.GetServesApp() && last.TakesChats == m.GetTakesChats()
 	sendsPushes := len(m.GetPushBox()) > 0
-	if last.isCurrent && isSame && last.SendsPushes == sendsPushes {
+	hasSameState := last.SendsPushes == sendsPushes && last.Warnings == warningsOf(m)
+	if last.isCurrent && isSame && hasSameState {
 		return nil
 	}
 	asksForMore := last.Origin != m.GetOrigin() || m.GetServesApp() && !last.ServesApp
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
 		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
-		SendsPushes: sendsPushes,
+		SendsPushes: sendsPushes, Warnings: warningsOf(m),
 	})
 	return nil
 }
@@ -150,7 +153,10 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 		return nil
 	}
 	relays, _ := o.chosenRelays()
-	return &demes.ServerView{Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats, SendsPushes: one.SendsPushes}
+	return &demes.ServerView{
+		Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats,
+		SendsPushes: one.SendsPushes, Room: one.Warnings.Room, CertificateEnds: one.certificateEnds(),
+	}
 }
 
 // Question returns the server about which the user has to decide, or nil.

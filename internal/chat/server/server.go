@@ -27,6 +27,7 @@ type Announcer struct {
 	pushes *Pushes
 
 	access   Access
+	warnings session.ServerWarnings
 	reviewed demes.Head // from which access was derived
 }
 
@@ -43,8 +44,9 @@ func (a *Announcer) Access() Access {
 	return a.access
 }
 
-// Review replaces the pass when a member is out, and sends the new one to the others.
+// Review replaces the pass when a member is out, and sends the new one to the others. It also sends new warnings.
 func (a *Announcer) Review() {
+	a.reviewWarnings()
 	state, cfg := a.facts.State(), a.facts.Config()
 	isServer := cfg.Server.Origin != "" && a.facts.IsKeeper()
 	if !isServer || a.reviewed == state.Head {
@@ -80,6 +82,7 @@ func (a *Announcer) SendOffer(to demes.DeviceID) {
 		own := a.facts.Config().Server
 		offer := &wire.ServerOffer{Origin: own.Origin, Pass: a.access.Pass, ServesApp: own.ServesApp}
 		offer.TakesChats = own.Homes != nil && own.Homes.IsHome(a.facts.ChatID())
+		offer.Room, offer.CertificateEndsMs = roomsToWire[a.warnings.Room], a.warnings.CertificateEnds
 		a.pushes.describe(to, offer)
 		a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: offer}})
 	}

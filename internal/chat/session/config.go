@@ -40,6 +40,15 @@ type Server struct {
 	Origin    string
 	ServesApp bool
 	Homes     interface{ IsHome(demes.ChatID) bool } // whose members may bring further chats; may be nil
+	Health    interface {
+		Warnings(demes.ChatID) ServerWarnings
+	} // may be nil
+}
+
+// ServerWarnings say what runs out at a server. The zero value has none.
+type ServerWarnings struct {
+	Room            demes.Room `json:",omitempty"`
+	CertificateEnds int64      `json:",omitempty"` // in ms
 }
 
 // Timing holds a chat's timeouts and intervals, in ms. A zero field selects the default (spec/wire.md#timing).

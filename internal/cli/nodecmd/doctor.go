@@ -97,7 +97,12 @@ On a server (demes serve --web), it also checks name, port and certificate.`,
 				checks = append(checks, checkBackups(cmd.Context(), node)...)
 			}
 			isStoppedKeeper := node == nil && client.IsKeeperFolder(dir)
-			if isStoppedKeeper || node != nil && task.IsKeeper(cmd.Context(), node) {
+			isRunningKeeper := node != nil && task.IsKeeper(cmd.Context(), node)
+			if isRunningKeeper {
+				_, shortages := keeperStorage(cmd.Context(), node)
+				checks = append(checks, shortages...)
+			}
+			if isStoppedKeeper || isRunningKeeper {
 				for i, c := range checks {
 					checks[i].Detail, checks[i].Advice = forKeeper.Replace(c.Detail), forKeeper.Replace(c.Advice)
 				}
@@ -190,7 +195,7 @@ func checkNAT(v demes.NetworkView) []check {
 		c.Detail = "Your router is of the easy kind: it keeps one port for all destinations, as in most homes"
 	case v.NAT != demes.NATStrict:
 		return nil
-	case len(v.Open) > 0:
+	case len(v.Open) > len(v.Unconfirmed):
 		c.Detail = strictRouter + ". That does no harm, since this node has an open port"
 	case v.IPv6:
 		c.Detail = strictRouter + ". You can connect to homes, to members that anyone can reach, and to those who have IPv6 as you do, but to no other strict router without it"
@@ -205,9 +210,13 @@ func checkNAT(v demes.NetworkView) []check {
 // checkReach says who can connect to the node.
 func checkReach(v demes.NetworkView) check {
 	advice := fmt.Sprintf("Turn on UPnP in your router, or forward port %d (UDP and TCP) to this computer and start DeMes with --public ADDRESS. %s", v.Port, mailboxOrServer)
+	confirmed := slices.DeleteFunc(slices.Clone(v.Open), func(address string) bool { return slices.Contains(v.Unconfirmed, address) })
 	switch {
-	case v.Reach == demes.ReachAll && len(v.Open) > 0:
-		return check{Name: "reach", OK: true, Detail: "Anyone can connect to this node, at " + strings.Join(v.Open, " and ")}
+	case v.Reach == demes.ReachAll && len(confirmed) > 0:
+		return check{Name: "reach", OK: true, Detail: "Anyone can connect to this node, at " + strings.Join(confirmed, " and ")}
+	case v.Reach == demes.ReachAll && v.Relays == 0:
+		return check{Name: "reach", OK: true, Detail: "Not checked: no member has confirmed that this node can be reached at " + strings.Join(v.Open, " and "),
+			Advice: fmt.Sprintf("Port %d (UDP and TCP) has to be open in every firewall on the way.", v.Port)}
 	case v.Reach == demes.ReachAll:
 		return check{Name: "reach", OK: true, Detail: fmt.Sprintf("Anyone can connect to this node, through %d other members", v.Relays)}
 	case v.Reach == demes.ReachNone:

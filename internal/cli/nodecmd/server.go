@@ -2,6 +2,7 @@ package nodecmd
 
 import (
 	"context"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
@@ -24,4 +25,32 @@ func checkServerOffer(chat demes.ChatView) []check {
 	}
 	return []check{{Name: "server", Detail: offer.Origin + " offers to be the server of " + console.InQuotes(chat.Title),
 		Advice: wording.ServerTrust(*offer) + " To agree: demes chat server on -c " + wording.Short(chat.ID)}}
+}
+
+// checkServerWarnings returns what runs out at the servers of the chats, once for each server.
+func checkServerWarnings(chats []demes.ChatView) (bad []check) {
+	for _, chat := range chats {
+		for _, m := range chat.Members {
+			if m.Server == nil || chat.Phase != demes.PhaseLive {
+				continue
+			}
+			for _, detail := range serverWarnings(*m.Server) {
+				one := check{Name: "server", Detail: detail, Advice: "Whoever runs the server finds the cause there with: demes node doctor"}
+				if !slices.Contains(bad, one) {
+					bad = append(bad, one)
+				}
+			}
+		}
+	}
+	return bad
+}
+
+func serverWarnings(s demes.ServerView) (details []string) {
+	if s.Room != "" {
+		details = append(details, s.Origin+" is "+roomSigns[s.Room])
+	}
+	if s.CertificateEnds != nil {
+		details = append(details, "The certificate of "+s.Origin+" was not renewed, and is valid only until "+s.CertificateEnds.Format("2 January 2006"))
+	}
+	return details
 }

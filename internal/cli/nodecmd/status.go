@@ -37,6 +37,13 @@ func Status(p *task.Program) *cobra.Command {
 				problems = append(problems, disk)
 			}
 		}
+		var storage *demes.StorageView
+		if node.Keeper {
+			var shortages []check
+			storage, shortages = keeperStorage(ctx, t.Node)
+			problems = append(problems, shortages...)
+		}
+		problems = append(problems, checkServerWarnings(list.Chats)...)
 		waiting, err := client.Get[task.JoinList](ctx, t.Node, "/joins")
 		problems = append(problems, unchecked("joins", err)...)
 		problems = append(problems, checkMailedJoins(waiting.Failed)...)
@@ -54,15 +61,17 @@ func Status(p *task.Program) *cobra.Command {
 			t.PrintJSON(struct {
 				Node demes.NodeView `json:"node"`
 				task.ChatList
-				Problems []check          `json:"problems,omitempty"`
-				Joins    []demes.JoinView `json:"joins,omitempty"`
-			}{node, list, problems, waiting.Joins})
+				Problems []check            `json:"problems,omitempty"`
+				Joins    []demes.JoinView   `json:"joins,omitempty"`
+				Storage  *demes.StorageView `json:"storage,omitempty"`
+			}{node, list, problems, waiting.Joins, storage})
 			return nil
 		case t.Verbose:
 			showDetails(t, node, list)
 		default:
 			showStatus(t, node, list)
 		}
+		showKeeper(t, node, storage)
 		for _, join := range waiting.Joins {
 			t.Printf("\nJoining a chat: %s (see demes chat joins)\n", console.Plain(wording.JoinSummary(join)))
 		}
@@ -208,7 +217,7 @@ func showStatus(t *task.Task, node demes.NodeView, list task.ChatList) {
 	var rows [][]string
 	for _, chat := range list.Chats {
 		unread := ""
-		if chat.Desk.Unread > 0 {
+		if chat.Desk.Unread > 0 && !node.Keeper {
 			unread = fmt.Sprintf("%d unread", chat.Desk.Unread)
 		}
 		rows = append(rows, []string{"  " + chat.Title, presentIn(chat), wording.Summary(chat), unread})

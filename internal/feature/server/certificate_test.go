@@ -79,6 +79,13 @@ func TestAFailedRenewalIsReportedWithItsReason(t *testing.T) {
 		if got := s.checkOrder(); len(got) != 1 || !strings.Contains(got[0].Detail, "CAA forbids it") {
 			t.Errorf("the doctor lacks the reason: %v", got)
 		}
+		if s.overdueCertificateEnd() != 0 {
+			t.Error("the admins are warned at the first failure")
+		}
+		time.Sleep(8 * day)
+		if s.overdueCertificateEnd() == 0 {
+			t.Error("the admins are not warned three weeks before the end")
+		}
 		a.refusal = nil
 		if got := a.run(t, day).checkOrder(); got != nil {
 			t.Errorf("after the renewal: %v", got)

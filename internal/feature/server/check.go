@@ -170,5 +170,8 @@ func (s *Server) checkSpace() demes.ServerCheck {
 	if at := slices.IndexFunc(pools, s.relay.IsOverQuota); at >= 0 {
 		return demes.ServerCheck{Name: "mailbox", Detail: "The mailbox of chat " + pools[at].Chat[:8] + " is full", Advice: "It takes messages again when its oldest are two weeks old."}
 	}
+	if at := slices.IndexFunc(pools, s.relay.IsNearQuota); at >= 0 {
+		return demes.ServerCheck{Name: "mailbox", Detail: "The mailbox of chat " + pools[at].Chat[:8] + " is nearly full", Advice: "Its messages are deleted there when they are two weeks old."}
+	}
 	return demes.ServerCheck{Name: "mailbox", OK: true, Detail: "No mailbox is full"}
 }

@@ -9,6 +9,7 @@
 //	acme.go         one order
 //	proof.go        the proof of the keeper's key
 //	site.go         the files of the browser app
+//	health.go       the warnings for admins
 //	check.go        the tests of demes node doctor
 //	relay/          the mailboxes
 package server
@@ -27,6 +28,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -73,6 +75,7 @@ type Server struct {
 	pushBoxes    pushBoxes
 	certificates *certificates // nil: plain HTTP
 	instance     string        // tells Check that it has reached this process
+	health       atomic.Pointer[health]
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -82,6 +85,7 @@ type Server struct {
 // Open opens the mailboxes in a data folder. Nothing is served before Listen or Serve.
 func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error) {
 	s := &Server{Grants: &Grants{}, opts: opts, dir: filepath.Join(dataDir, Folder), log: log, instance: rand.Text()}
+	s.health.Store(&health{})
 	s.origin, err = url.Parse(opts.Origin)
 	if err != nil {
 		return nil, err
@@ -111,7 +115,7 @@ func HasRunIn(dataDir string) bool {
 
 // Offer returns what the members are told of this server.
 func (s *Server) Offer() session.Server {
-	return session.Server{Origin: s.opts.Origin, ServesApp: s.opts.SiteDir != ""}
+	return session.Server{Origin: s.opts.Origin, ServesApp: s.opts.SiteDir != "", Health: s}
 }
 
 func (s *Server) hasRoom() bool {

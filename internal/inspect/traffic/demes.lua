@@ -1352,6 +1352,8 @@ schema = {
     [10] = { name = "push_box", form = "size", encoding = 2 },
     [11] = { name = "subscription", form = "size", encoding = 2 },
     [12] = { name = "lapsed", form = "bool", encoding = 0 },
+    [13] = { name = "room", form = "enum", encoding = 0, names = { [0] = "ENOUGH", [1] = "LOW", [2] = "FULL", } },
+    [14] = { name = "certificate_ends_ms", form = "int", encoding = 0 },
   },
   ["settings"] = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },

@@ -150,6 +150,8 @@ type Status struct {
 	Mapped bool           // the router has opened a port
 	Relays int            // number of members that relay for this node
 
+	Confirmed []ma.Multiaddr // those of Open at which a member has reached this node
+
 	Pinhole bool                // the router's firewall lets IPv6 in
 	Problem demes.RouterProblem // why the router opens no port to the internet
 }
@@ -158,6 +160,7 @@ type Status struct {
 func (r *Reach) Status() Status {
 	confirmed, _ := r.externalAddresses()
 	status := Status{Open: address.Unique(slices.Concat(r.public, confirmed, r.likelyOpen())), Mapped: len(r.mappedAddresses()) > 0, Relays: len(r.relayedAddresses())}
+	status.Confirmed = confirmed
 	if r.router.nat != nil {
 		status.Pinhole, status.Problem = len(r.pinholes()) > 0, r.router.nat.Problem()
 	}

@@ -8,11 +8,12 @@ import { Knocks } from '../lobby/Knocks'
 import { PersonCards } from '../members/PersonCards'
 import { Partner } from '../members/PersonLink'
 import { ScheduledLine } from '../scheduled/ScheduledLine'
+import { serversWithWarnings } from '../server/warnings'
 import { useNames, useStore } from '../state/context'
 import { ONE_COLUMN, PANEL_BESIDE, useMedia } from '../ui/useMedia'
 import { isGroup, partnerOf } from '../state/partner'
 import { storedPanel } from '../state/storage'
-import { canPost } from '../state/rights'
+import { canManage, canPost } from '../state/rights'
 import { ownDevice, type Room } from '../state/state'
 import { Messages } from '../threads/Messages'
 import { Boundary } from '../ui/Boundary'
@@ -37,6 +38,7 @@ const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine
 const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
 const WaitingLine = soon(async () => (await import('./WaitingLine')).WaitingLine)
 const ServerRequestLine = later(async () => (await import('../server/ServerRequestLine')).ServerRequestLine)
+const ServerWarning = later(async () => (await import('../server/ServerWarning')).ServerWarning)
 const ServerQuestion = later(async () => (await import('../server/ServerQuestion')).ServerQuestion)
 const MailboxHint = soon(async () => (await import('../mailbox/MailboxHint')).MailboxHint)
 const Panel = later(async () => (await import('../members/Panel')).Panel)
@@ -108,6 +110,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <Knocks chat={chat} />
         <ApartLine chat={chat} onInvite={() => setInviting(true)} />
         {chat.server_request !== undefined && <ServerRequestLine chat={chat} request={chat.server_request} />}
+        {canManage(chat, me) && serversWithWarnings(chat).map((server) => <ServerWarning key={server.keeper} server={server} />)}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.notes !== true && chat.server_offer === undefined && (
           <UnreachableLine chat={chat} names={names}>

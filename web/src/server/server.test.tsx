@@ -18,6 +18,7 @@ import { chat, member, node } from '../testing/samples'
 import { NameForm } from '../webapp/Entrance'
 import { ServerQuestion } from './ServerQuestion'
 import { ServerSteps } from './ServerSteps'
+import { ServerWarning } from './ServerWarning'
 
 afterEach(cleanup)
 
@@ -142,3 +143,12 @@ it.each([[['stored'], 1, /^Stored/u], [['stored', 'uploading'], 1, /^Uploading/u
     expect(container.textContent).toMatch(words)
   },
 )
+
+it('shows a closed warning again when it gets worse', async () => {
+  const drawn = await show(<ServerWarning server={{ ...SERVER, room: 'low', certificate_ends: '2030-05-05T12:00:00Z' }} />, [])
+  expect(drawn.container.textContent).toMatch(/is nearly full.*works only until.*2030/u)
+  await press('Close')
+  expect(drawn.container.textContent).toBe('')
+  await act(async () => drawn.draw(<ServerWarning server={{ ...SERVER, room: 'full' }} />))
+  expect(drawn.container.textContent).toContain('chat.example.org is full')
+})

@@ -101,6 +101,12 @@ func (r *Relay) Close() error {
 // IsOverQuota reports whether a pool refuses large notes for lack of space.
 func (r *Relay) IsOverQuota(pool Pool) bool { return r.store.isFull(pool) }
 
+// IsNearQuota reports whether a pool has less than a tenth of its space left.
+func (r *Relay) IsNearQuota(pool Pool) bool { return r.store.isNearlyFull(pool) }
+
+// Sizes returns the bytes that count against the quotas, by chat.
+func (r *Relay) Sizes() map[string]int64 { return r.store.sizes() }
+
 func (r *Relay) sweepLoop() {
 	for {
 		if err := r.store.deleteExpired(r.ctx, time.Now().Unix()); err != nil {

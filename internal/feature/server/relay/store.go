@@ -185,6 +185,22 @@ func (s *store) isFull(pool Pool) bool {
 	return s.room(pool) < maxMessage
 }
 
+func (s *store) isNearlyFull(pool Pool) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.room(pool) < s.quota/10
+}
+
+func (s *store) sizes() map[string]int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	byChat := map[string]int64{}
+	for pool, size := range s.used {
+		byChat[pool.Chat] += size
+	}
+	return byChat
+}
+
 // find returns the unexpired notes of a chat that match a filter within its limit, the newest first.
 func (s *store) find(chat string, filters []filter, now int64) (all []header, err error) {
 	for _, f := range filters {

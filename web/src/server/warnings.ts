@@ -1,0 +1,6 @@
+import type { Chat, Server } from '../api/types'
+
+/** Returns the chat's servers whose space or certificate runs out. */
+export function serversWithWarnings(chat: Chat): Server[] {
+  return chat.members.flatMap((member) => member.server ?? []).filter((server) => server.room !== undefined || server.certificate_ends !== undefined)
+}
