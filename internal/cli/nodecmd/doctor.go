@@ -213,7 +213,7 @@ func checkReach(v demes.NetworkView) check {
 	confirmed := slices.DeleteFunc(slices.Clone(v.Open), func(address string) bool { return slices.Contains(v.Unconfirmed, address) })
 	switch {
 	case v.Reach == demes.ReachAll && len(confirmed) > 0:
-		return check{Name: "reach", OK: true, Detail: "Anyone can connect to this node, at " + strings.Join(confirmed, " and ")}
+		return check{Name: "reach", OK: true, Detail: "A member has reached this node at " + strings.Join(confirmed, " and ")}
 	case v.Reach == demes.ReachAll && v.Relays == 0:
 		return check{Name: "reach", OK: true, Detail: "Not checked: no member has confirmed that this node can be reached at " + strings.Join(v.Open, " and "),
 			Advice: fmt.Sprintf("Port %d (UDP and TCP) has to be open in every firewall on the way.", v.Port)}
