@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"context"
 	"sync"
 	"sync/atomic"
 	"testing"
