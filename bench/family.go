@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/webapp"
 )
@@ -112,6 +113,7 @@ func startChats(people []browser, home string) {
 		var chat demes.ChatView
 		from.must("POST", "/chats", map[string]any{"title": "Pair", "with": []string{to.account}}, &chat)
 		from.must("POST", "/chats/"+chat.ID+"/messages", map[string]string{"text": "Hello"}, nil)
+		from.awaitLinks(chat.ID, 1)
 		guests[chat.ID] = to
 	}
 	for chat, guest := range guests {
@@ -132,7 +134,7 @@ func (one browser) awaitLinks(id string, members int) {
 			}
 		}
 		if len(missing) > 0 || len(chat.Members) <= members {
-			return errors.Join(err, fmt.Errorf("%s has %d devices, and waits for %q", chat.Title, len(chat.Members), missing))
+			return errors.Join(err, fmt.Errorf("%s has %d devices, and waits for %q %s", chat.Title, len(chat.Members), missing, wording.ServerRequest(chat)))
 		}
 		return nil
 	})

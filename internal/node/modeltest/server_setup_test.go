@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"encoding/json"
 	"errors"
 	"slices"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/servers"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // family is a world of three browsers, whose chat began with a setup link. All are online.
@@ -56,7 +58,9 @@ func (f *family) requireUse(chat demes.ChatID, people ...*resident) {
 	for _, r := range people {
 		if !f.waitUntil(3*time.Minute, func() bool { return f.uses(r, chat) }) {
 			v, _ := r.Chat(ctx, chat)
-			f.fatalf("%s does not use the server in %q (%+v): %s", r.name, v.Title, v.ServerRequest, describe(r.device))
+			there, _ := f.server.Chat(ctx, chat)
+			members, _ := json.Marshal(v.Members)
+			f.fatalf("%s does not use the server in %q (%+v), at %d against its %d: %s", r.name, v.Title, v.ServerRequest, v.Head.Index, there.Head.Index, members)
 		}
 	}
 }
@@ -167,5 +171,31 @@ func TestOnePersonBringsALimitedNumberOfChats(t *testing.T) {
 		f.pass(time.Minute)
 		f.must(f.cy.ServerRequests().Add(ctx, more, ""))
 		f.requireUse(more, f.cy)
+	})
+}
+
+// Ana is linked to the server through the home chat, so her first Have arrives before the server knows of her.
+func TestAGuestGetsTheOfferOfAServerThatLagsBehind(t *testing.T) {
+	withFamily(t, func(f *family) {
+		private := f.agreeAndMessage(f.cy, f.ana)
+		f.cy.endpoint.Load().SetFaults([]wire.Fault{{Peer: f.server.id, DelayMs: 3000}})
+		f.requireUse(private, f.ana)
+	})
+}
+
+func TestANewChatGetsAServerWhoseMailboxFailsAtFirst(t *testing.T) {
+	withFamily(t, func(f *family) {
+		down := &pipeListener{closed: make(chan struct{})}
+		f.must(down.Close())
+		swap := func() {
+			f.server.mu.Lock()
+			defer f.server.mu.Unlock()
+			f.server.listener, down = down, f.server.listener
+		}
+		swap()
+		private := f.agreeAndMessage(f.cy, f.ana)
+		f.pass(time.Minute)
+		swap()
+		f.requireUse(private, f.cy, f.ana)
 	})
 }

@@ -261,13 +261,13 @@ func (rs *Requests) isOpen(id demes.ChatID, r *request) bool {
 	return rs.all[id.String()] == r
 }
 
-// run makes one attempt at a request that is marked as running, and records the result. It returns an error only if the
-// request has failed for good.
+// run makes one attempt at a request that is marked as running, and records the result. It returns an error unless the
+// request is done, or only waits for the server or for voters.
 func (rs *Requests) run(ctx context.Context, id demes.ChatID, r *request) error {
 	isDone, err := rs.attempt(ctx, id, r)
 	failure, _ := errors.AsType[*demes.Error](err)
 	if ctx.Err() != nil || failure == errUnreachable || errors.Is(err, demes.ShuttingDown()) {
-		failure = nil
+		failure, err = nil, nil
 	}
 	if !isDone && rs.cfg.Now().Wall-r.Since > requestTTL.Milliseconds() {
 		failure = demes.Problem(demes.CodeInviteExpired, "The server was not added in time", "Try again while most members are online.")
@@ -277,7 +277,7 @@ func (rs *Requests) run(ctx context.Context, id demes.ChatID, r *request) error 
 		return nil
 	case isDone:
 		return rs.Cancel(context.WithoutCancel(ctx), id) // another member's link may have let it in
-	case failure != nil:
+	case failure != nil && failure.Code != demes.CodeUnreachable: // the test of a busy mailbox can fail
 		_ = rs.update(func() { r.isRunning, r.Problem = false, failure.View() }) // otherwise the next start tries again
 		rs.cfg.Chats.Show(ctx, id)
 		return failure
@@ -286,7 +286,7 @@ func (rs *Requests) run(ctx context.Context, id demes.ChatID, r *request) error 
 	defer rs.mu.Unlock()
 	r.delay = retryBackoff.Next(r.delay)
 	r.isRunning, r.retryAt = false, rs.cfg.Now().Mono+r.delay.Milliseconds()
-	return nil
+	return err
 }
 
 // attempt has the server join, and then moves the chat there.
