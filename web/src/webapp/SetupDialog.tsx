@@ -27,7 +27,7 @@ const close = () => openedSetup.set(null)
 type Target = { id: string } | { title: string }
 
 function Targets({ server, onChoose }: { server: Server; onChoose: (target: Target) => void }) {
-  const [title, setTitle] = useState(t('Family'))
+  const [title, setTitle] = useState('')
   const rooms = useStore((state) => state.rooms)
   const led = Object.values(rooms).map(({ chat }) => chat).filter((chat) => canManage(chat, chat.me) && chat.notes !== true && chat.untitled !== true)
   const start = (event: FormEvent) => {
