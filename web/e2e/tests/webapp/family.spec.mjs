@@ -4,7 +4,7 @@ import { chatIn, composer, inviteLink, memberIn, row, say } from '../../fixtures
 import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
 import { playAndSave, writeVideo } from '../../fixtures/webapp/video.mjs'
-import { button, chatMenu, choose, eventually, join, look, newVisitor, reach, setHidden } from '../../fixtures/webapp/visitor.mjs'
+import { button, chatMenu, choose, closeDialog, eventually, join, look, newVisitor, reach, setHidden } from '../../fixtures/webapp/visitor.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 
 const PHONE = { viewport: { width: 390, height: 780 } }
@@ -161,7 +161,18 @@ async function loseDisk(scene) {
   await row(cleo, 'While it was gone').waitFor()
   await composer(ana).waitFor()
   await look(ana, 'replaced')
-  return server
+}
+
+async function joinAtHome({ nodes, ana, step }) {
+  step('family: a laptop in the network of the server joins without a flag')
+  await chatMenu(ana, /^Invite/u)
+  await button(ana, 'Create invite link').click()
+  const laptop = await nodes.startNeighbour('Eve')
+  await laptop.call('POST', '/joins', { link: await inviteLink(ana) })
+  await closeDialog(ana)
+  await eventually('the laptop is in', async () => (await chatsOf(laptop)).length === 1)
+  await laptop.command('send', 'From the sofa')
+  await row(ana, 'From the sofa').waitFor()
 }
 
 test.use({
@@ -185,5 +196,6 @@ test('webappFamily', { tag: '@chromium' }, async ({ adoptBrowser, kind, nodes, s
   await writeInPrivate(scene)
   await sendVideo(scene)
   await remove(scene)
-  scene.server = await loseDisk(scene)
+  await loseDisk(scene)
+  await joinAtHome(scene)
 })
