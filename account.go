@@ -130,9 +130,17 @@ type StorageView struct {
 	Database int64 `json:"database,omitempty" doc:"Messages, the search index and settings."`
 	Total    int64 `json:"total,omitempty" doc:"The sum of used, imports, database and mailboxes."`
 
-	Mailboxes int64             `json:"mailboxes,omitempty" doc:"The mail that waits on a server."`
-	Chats     []ChatStorageView `json:"chats,omitempty" doc:"Only on a keeper."`
-	Room      Room              `json:"room,omitempty" enum:"low,full" doc:"Set on a keeper whose limit or disk is reached, or soon will be."`
+	Mailboxes int64              `json:"mailboxes,omitempty" doc:"The mail that waits on a server."`
+	Keeper    *KeeperStorageView `json:"keeper,omitempty" doc:"Only on a keeper."`
+	Room      Room               `json:"room,omitempty" enum:"low,full" doc:"Set on a keeper whose limit or disk is reached, or soon will be."`
+}
+
+// Chats returns what each chat takes on a keeper, or nil on another device.
+func (v StorageView) Chats() []ChatStorageView {
+	if v.Keeper == nil {
+		return nil
+	}
+	return v.Keeper.Chats
 }
 
 // NotifyView is what a notification says. It lacks what NotifySettings hide.

@@ -29,6 +29,11 @@ const (
 	RoomFull Room = "full"
 )
 
+// KeeperStorageView lists what a keeper stores. StorageView points to it, and so stays comparable.
+type KeeperStorageView struct {
+	Chats []ChatStorageView `json:"chats,omitempty"`
+}
+
 // ChatStorageView is the space that one chat takes on a keeper, in bytes.
 type ChatStorageView struct {
 	Chat      string `json:"chat"`

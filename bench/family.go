@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/webapp"
 )
@@ -134,7 +133,7 @@ func (one browser) awaitLinks(id string, members int) {
 			}
 		}
 		if len(missing) > 0 || len(chat.Members) <= members {
-			return errors.Join(err, fmt.Errorf("%s has %d devices, and waits for %q %s", chat.Title, len(chat.Members), missing, wording.ServerRequest(chat)))
+			return errors.Join(err, fmt.Errorf("%s has %d devices, and waits for %q; its request: %+v", chat.Title, len(chat.Members), missing, chat.ServerRequest))
 		}
 		return nil
 	})

@@ -49,7 +49,8 @@ func (n *Node) addChatStorage(v *demes.StorageView) (err error) {
 		ids = append(ids, r.id)
 	}
 	slices.SortFunc(ids, func(a, b demes.ChatID) int { return bytes.Compare(a[:], b[:]) })
-	v.Room, v.Chats, err = n.drive.Rooms(ids)
+	v.Keeper = &demes.KeeperStorageView{}
+	v.Room, v.Keeper.Chats, err = n.drive.Rooms(ids)
 	if err != nil || n.server == nil {
 		return err
 	}
@@ -58,8 +59,8 @@ func (n *Node) addChatStorage(v *demes.StorageView) (err error) {
 		v.Mailboxes += size
 	}
 	for i, id := range ids {
-		v.Chats[i].BroughtBy = n.admissions.BroughtBy(id)
-		v.Chats[i].Mailbox = mail[id.String()]
+		v.Keeper.Chats[i].BroughtBy = n.admissions.BroughtBy(id)
+		v.Keeper.Chats[i].Mailbox = mail[id.String()]
 	}
 	return nil
 }

@@ -3351,6 +3351,9 @@ export interface components {
             /** @description Oldest first. Chats that this device returns to are listed with the chats. */
             joins: components["schemas"]["Join"][];
         };
+        KeeperStorage: {
+            chats?: components["schemas"]["ChatStorage"][];
+        };
         Keys: {
             missing?: components["schemas"]["Progress"];
             /** @enum {string} */
@@ -4498,8 +4501,6 @@ export interface components {
             text: string;
         };
         Storage: {
-            /** @description Only on a keeper. */
-            chats?: components["schemas"]["ChatStorage"][];
             /**
              * Format: int64
              * @description Messages, the search index and settings.
@@ -4512,6 +4513,8 @@ export interface components {
              * @description The chats that were imported on this device. A shared one is also the file of a message, in used.
              */
             imports?: number;
+            /** @description Only on a keeper. */
+            keeper?: components["schemas"]["KeeperStorage"];
             /** Format: int64 */
             limit: number;
             /**

@@ -19,7 +19,7 @@ func TestTheDoctorsAdvice(t *testing.T) {
 		"open":              {checkReach(demes.NetworkView{Reach: demes.ReachAll, Open: []string{"/ip4/5.0.0.1/tcp/4001"}}), true, "at /ip4/5.0.0.1/tcp/4001", ""},
 		"only configured":   {checkReach(demes.NetworkView{Reach: demes.ReachAll, Port: 4001, Open: []string{"a"}, Unconfirmed: []string{"a"}}), true, "Not checked", "Port 4001"},
 		"little room":       {checkRoom(demes.StorageView{Room: demes.RoomLow})[0], false, "soon be refused", "--limit"},
-		"a full chat":       {checkRoom(demes.StorageView{Chats: []demes.ChatStorageView{{Room: demes.RoomFull}}})[0], false, "are refused", "--limit"},
+		"a full chat":       {checkRoom(demes.StorageView{Keeper: &demes.KeeperStorageView{Chats: []demes.ChatStorageView{{Room: demes.RoomFull}}}})[0], false, "are refused", "--limit"},
 		"through others":    {checkReach(demes.NetworkView{Reach: demes.ReachAll, Relays: 2}), true, "through 2 other members", ""},
 		"behind a router":   {checkReach(demes.NetworkView{Reach: demes.ReachNear, Port: 4001}), false, "Only people in your local network", "forward port 4001"},
 		"found by a search": {checkReach(demes.NetworkView{Reach: demes.ReachSought, Port: 4001}), true, "may take a minute", "forward port 4001"},

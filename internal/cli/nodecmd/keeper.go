@@ -24,7 +24,7 @@ func keeperStorage(ctx context.Context, node *client.Client) (*demes.StorageView
 
 func checkRoom(v demes.StorageView) []check {
 	found := map[demes.Room]bool{v.Room: true}
-	for _, one := range v.Chats {
+	for _, one := range v.Chats() {
 		found[one.Room] = true
 	}
 	verdict := "Files will soon be refused"
@@ -43,11 +43,11 @@ func storageSummary(v demes.StorageView) string {
 
 // showChatStorage lists what each chat takes on a keeper.
 func showChatStorage(t *task.Task, v demes.StorageView) {
-	if t.JSON || len(v.Chats) == 0 {
+	if t.JSON || len(v.Chats()) == 0 {
 		return
 	}
 	rows := [][]string{{"chat", "added by", "files", "limit", "mailbox"}}
-	for _, one := range v.Chats {
+	for _, one := range v.Chats() {
 		by := "you"
 		if one.BroughtBy != "" {
 			by = wording.Short(one.BroughtBy)
@@ -63,7 +63,7 @@ func showKeeper(t *task.Task, node demes.NodeView, storage *demes.StorageView) {
 	if node.Origin != "" {
 		t.Printf("\nIt is the server at %s\n", node.Origin)
 	}
-	if storage != nil && len(storage.Chats) > 0 {
+	if storage != nil && len(storage.Chats()) > 0 {
 		t.Printf("\nIt stores %s in all: %s.\n", humanparse.SizeText(storage.Total), storageSummary(*storage))
 		showChatStorage(t, *storage)
 	}

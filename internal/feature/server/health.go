@@ -59,7 +59,7 @@ func (s *Server) updateHealth(keeper Keeper) {
 func (s *Server) measureRooms(keeper Keeper) map[string]demes.Room {
 	rooms := map[string]demes.Room{}
 	storage, _ := keeper.Storage(s.ctx) // what cannot be measured causes no warning
-	for _, one := range storage.Chats {
+	for _, one := range storage.Chats() {
 		if one.Room != "" {
 			rooms[one.Chat] = one.Room
 		}
