@@ -15,7 +15,7 @@ type Server interface {
 	// SetAccess sets who may use a chat's mailbox.
 	SetAccess(demes.ChatID, server.Access)
 	// SetPushBoxes sets the secrets of a chat's push boxes, and the handler of their notes.
-	SetPushBoxes(demes.ChatID, map[demes.DeviceID]demes.Hash, func(context.Context, demes.DeviceID, []byte) error)
+	SetPushBoxes(demes.ChatID, []demes.Hash, func(context.Context, demes.Hash, []byte) error)
 	// Expect opens the mailbox of a chat that the keeper is joining.
 	Expect(chat demes.ChatID, tag string) (release func())
 	// MailBytes returns the size of the mailboxes, by chat.

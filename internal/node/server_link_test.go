@@ -27,7 +27,7 @@ func (s *fakeServer) configure(cfg *node.Config)          { cfg.Keeper, cfg.Serv
 func (s *fakeServer) Offer() session.Server               { return session.Server{Origin: s.origin} }
 func (*fakeServer) SetAccess(demes.ChatID, server.Access) {}
 
-func (*fakeServer) SetPushBoxes(demes.ChatID, map[demes.DeviceID]demes.Hash, func(context.Context, demes.DeviceID, []byte) error) {
+func (*fakeServer) SetPushBoxes(demes.ChatID, []demes.Hash, func(context.Context, demes.Hash, []byte) error) {
 }
 
 func (s *fakeServer) Expect(chat demes.ChatID, tag string) func() {

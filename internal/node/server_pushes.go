@@ -14,9 +14,9 @@ func updatePushBoxes(r *runner) {
 		return
 	}
 	r.pushBoxesAt = head
-	r.server.SetPushBoxes(r.id, r.chat.Pushes().Boxes(), func(ctx context.Context, from demes.DeviceID, note []byte) error {
+	r.server.SetPushBoxes(r.id, r.chat.Pushes().Boxes(), func(ctx context.Context, box demes.Hash, note []byte) error {
 		return r.submit(ctx, func(c *chat.Chat, now demes.Now) error {
-			c.At(now).Pushes().Step(from, note)
+			c.At(now).HandlePushBox(box, note)
 			return nil
 		}, nil)
 	})

@@ -77,10 +77,17 @@ func (p *Pushes) Step(from demes.DeviceID, raw []byte) {
 	p.subscribe(from, note)
 	p.addMessage(demes.EventID{Device: from, Seq: note.GetMessage()}, mailedAckTimeout)
 	for _, voter := range note.GetAwaited() {
-		if s := p.stored.Subscribers[wire.Device(voter)]; s != nil && wire.Device(voter) != from {
-			s.AwaitedBy[from] = true
-			p.schedule(s, ackTimeout)
+		if wire.Device(voter) != from {
+			p.Await(wire.Device(voter), from)
 		}
+	}
+}
+
+// Await schedules a push to a voter, on behalf of the member whose change waits for it.
+func (p *Pushes) Await(voter, by demes.DeviceID) {
+	if s := p.stored.Subscribers[voter]; s != nil {
+		s.AwaitedBy[by], p.isDirty = true, true
+		p.schedule(s, ackTimeout)
 	}
 }
 
@@ -246,11 +253,26 @@ func (p *Pushes) boxOf(d demes.DeviceID) demes.Hash {
 	return wire.PushBox(p.facts.Config().Key, p.facts.ChatID(), d)
 }
 
-// Boxes returns the secret of each member's push box.
-func (p *Pushes) Boxes() map[demes.DeviceID]demes.Hash {
-	all := map[demes.DeviceID]demes.Hash{}
-	for d := range p.facts.State().Members {
-		all[d] = p.boxOf(d)
+// Boxes returns the secrets of the boxes that the server reads: the members' push boxes, and those of open invites.
+func (p *Pushes) Boxes() (all []demes.Hash) {
+	state := p.facts.State()
+	for d := range state.Members {
+		all = append(all, p.boxOf(d))
+	}
+	for key, invite := range state.Invites {
+		if !invite.Keeper && invite.UsesLeft > 0 && invite.NotAfter >= state.LogMs {
+			all = append(all, wire.InviteSecret(p.facts.ChatID(), key[:]))
+		}
 	}
 	return all
+}
+
+// OwnerOf returns the member whose push box has a secret.
+func (p *Pushes) OwnerOf(box demes.Hash) (demes.DeviceID, bool) {
+	for d := range p.facts.State().Members {
+		if p.boxOf(d) == box {
+			return d, true
+		}
+	}
+	return demes.DeviceID{}, false
 }

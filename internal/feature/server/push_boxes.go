@@ -17,12 +17,12 @@ type pushBoxes struct {
 
 // chatBoxes are the push boxes of one chat. It is immutable.
 type chatBoxes struct {
-	openers map[demes.DeviceID]nostr.Opener
-	handle  func(context.Context, demes.DeviceID, []byte) error
+	openers map[demes.Hash]nostr.Opener
+	handle  func(context.Context, demes.Hash, []byte) error
 }
 
-// SetPushBoxes sets the secrets of a chat's push boxes, and the handler of their notes. A device's secret never changes.
-func (s *Server) SetPushBoxes(chat demes.ChatID, secrets map[demes.DeviceID]demes.Hash, handle func(context.Context, demes.DeviceID, []byte) error) {
+// SetPushBoxes sets the secrets of a chat's push boxes, and the handler of their notes.
+func (s *Server) SetPushBoxes(chat demes.ChatID, secrets []demes.Hash, handle func(context.Context, demes.Hash, []byte) error) {
 	p := &s.pushBoxes
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -30,13 +30,13 @@ func (s *Server) SetPushBoxes(chat demes.ChatID, secrets map[demes.DeviceID]deme
 		delete(p.chats, chat.String())
 		return
 	}
-	last, next := p.chats[chat.String()], chatBoxes{map[demes.DeviceID]nostr.Opener{}, handle}
-	for d, secret := range secrets {
-		opener, exists := last.openers[d]
+	last, next := p.chats[chat.String()], chatBoxes{map[demes.Hash]nostr.Opener{}, handle}
+	for _, secret := range secrets {
+		opener, exists := last.openers[secret]
 		if !exists {
 			opener = nostr.NewOpener(nostr.Secret(secret))
 		}
-		next.openers[d] = opener
+		next.openers[secret] = opener
 	}
 	if p.chats == nil {
 		p.chats = map[string]chatBoxes{}
@@ -49,9 +49,9 @@ func (p *pushBoxes) deliver(ctx context.Context, chat string, e *nip01.Event) er
 	p.mu.Lock()
 	boxes := p.chats[chat]
 	p.mu.Unlock()
-	for d, opener := range boxes.openers {
+	for secret, opener := range boxes.openers {
 		if note, ok := opener.Open(e); ok {
-			return boxes.handle(ctx, d, note)
+			return boxes.handle(ctx, secret, note)
 		}
 	}
 	return nil

@@ -145,6 +145,21 @@ func TestServerPushesToTheVoterOfAChange(t *testing.T) {
 	}
 }
 
+func TestServerPushesToTheVoterForAGuestWhoIsAlone(t *testing.T) {
+	withFamily(t, func(f *family) {
+		cancelled, link := f.makeLink(f.ben), f.makeLink(f.ben)
+		f.must(f.ben.CancelInvite(ctx, f.chat, f.ben.InviteID(cancelled)))
+		ana, ben := f.subscribeAndClose(f.ana), f.subscribeAndClose(f.ben)
+		f.cy.stop()
+		f.askToJoin(f.ben, cancelled, daily)
+		f.wantPushes(ben, time.Minute, 0, "a cancelled link")
+		f.askToJoin(f.ben, link, daily)
+		f.wantPushes(ben, pushAim, 1, "an open link")
+		f.wantPushes(ben, 10*time.Minute, 0, "while the guest waits")
+		f.wantPushes(ana, 0, 0, "to a member without a vote")
+	})
+}
+
 func TestServerPushesInsteadOfAnInstalledMember(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {
