@@ -103,11 +103,11 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
           <h1 className="bar-title"><bdi role="presentation" className="person-link" onClick={about}>{title}</bdi></h1>
           <Timer seconds={chat.settings.disappear_after_s} />
         </div>
-        <p className="bar-sub"><span>{chat.mail === undefined && !isWebapp() ? who : <ChatStaleness chat={chat}>{who}</ChatStaleness>}</span> <Crown chat={chat} me={me} names={names} /></p>
+        <p className="bar-sub"><span className="bar-who">{chat.mail === undefined && !isWebapp() ? who : <ChatStaleness chat={chat}>{who}</ChatStaleness>}</span> <Crown chat={chat} me={me} names={names} /></p>
       </div>
       <CallButton chat={chat} />
       <IconButton label={t('Search messages')} keys="Ctrl+F" icon="search" onClick={onSearch} />
-      {invite !== undefined && !isNarrow && <Button look="quiet" icon="link" className="bar-invite" aria-label={t('Invite')} title={`${t('Invite')} (Alt+I)`} onClick={invite}><span>{t('Invite')}</span></Button>}
+      {invite !== undefined && !isNarrow && <Button look="quiet" icon="link" className="bar-invite" aria-label={t('Invite')} title={`${t('Invite')} (Alt+I)`} onClick={invite}><span className="bar-invite-label">{t('Invite')}</span></Button>}
       <IconButton label={panelName(chat)} keys="Alt+M" icon={isGroup(chat) ? 'people' : 'info'} aria-pressed={panelOpen} onClick={onPanel} />
       <ChatMenu chat={chat} onInvite={isNarrow ? invite : undefined} onDetails={onDetails} onDate={onDate} />
     </header>

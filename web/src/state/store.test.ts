@@ -21,6 +21,20 @@ it('announces live events that arrive together once', () => {
   expect(listener).toHaveBeenCalledOnce()
 })
 
+it('announces a message after a pause without delay, and collects those that follow it', () => {
+  const { store, listener } = watched()
+  const receive = (n: number) => {
+    store.dispatch(live({ type: 'message', message: message('bob', n) }))
+    vi.advanceTimersByTime(1)
+  }
+  for (let n = 1; n <= 10; n++) receive(n)
+  expect(listener).toHaveBeenCalledOnce()
+  vi.advanceTimersByTime(1_000)
+  expect(listener).toHaveBeenCalledTimes(2)
+  receive(11)
+  expect(listener).toHaveBeenCalledTimes(3)
+})
+
 it('announces what the user does right away, with the live events before it', () => {
   const { store, listener } = watched()
   store.dispatch(live({ type: 'message', message: message('bob', 1) }))

@@ -37,7 +37,7 @@ export function Dialog({ open, onClose, title, description, shape = 'card', firs
         <Base.Popup ref={popup} className={`dialog dialog-${shape}`} initialFocus={focus} finalFocus={focusAfter}>
           <header className="dialog-head">
             <Base.Title className="dialog-title">{title}</Base.Title>
-            <Base.Close render={<IconButton label={t('Close')} icon="close" />} />
+            <Base.Close render={<IconButton label={t('Close')} icon="close" className="dialog-close" />} />
           </header>
           {description !== undefined && (
             <Base.Description className="dialog-description">{description}</Base.Description>
