@@ -47,12 +47,13 @@ function Offer({ onAnswer }: { onAnswer: () => void }) {
 /** Offers a browser's user notifications once, and then warns once of each chat in which nobody sends them. Otherwise it shows its children. */
 export function WakeHint({ children }: { children?: ReactNode }) {
   const { api } = useSession()
-  const [isOff, setOff] = useState(false)
-  useEffect(() => void api.wake().then(({ on }) => setOff(!on), () => undefined), [api]) // the settings show a failure
+  const [canTurnOn, setCanTurnOn] = useState(false)
+  // Reading the permission blocks on another process, which is too slow for every render.
+  useEffect(() => void api.wake().then(({ on }) => setCanTurnOn(!on && Notification.permission !== 'denied')).catch(() => undefined), [api]) // the settings show a failure
   const [isOffered, answerOffer] = useUnanswered('wake')
   const [isWarned, answerWarning] = useUnanswered(`unwoken ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
   const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]
-  if (isOff && isOffered && isShared && Notification.permission !== 'denied') return <Offer onAnswer={answerOffer} />
+  if (canTurnOn && isOffered && isShared) return <Offer onAnswer={answerOffer} />
   if (!isUnwoken || !isWarned) return children
   return (
     <section className="list-hint" aria-label={t('Notifications')}>

@@ -19,7 +19,8 @@ function withoutTimeout(signal: AbortSignal): AbortSignal {
 }
 
 function fetchFrom(port: NodePort, path: string, { method, headers, body, signal }: FetchOptions): Promise<Response> {
-  return port.fetch(new Request(new URL(BASE + path, location.href), { method, headers, body, signal: signal && withoutTimeout(signal) }))
+  const request = new Request(new URL(BASE + path, location.href), { method, headers, body, signal: signal && withoutTimeout(signal) })
+  return port.fetch(request, typeof body === 'string' ? body : undefined)
 }
 
 export function portTransport(port: NodePort): Transport {

@@ -6,8 +6,11 @@ export { preload } from './load'
 export { NodeError, type Site }
 
 export interface NodePort {
-  /** Answers a request for /api/v1/…, which needs no token. Like fetch, it rejects with a TypeError if no answer can come. */
-  fetch(request: Request): Promise<Response>
+  /**
+   * Answers a request for /api/v1/…, which needs no token. Like fetch, it rejects with a TypeError if no answer can come.
+   * `text` is the request's body, if the caller has it: reading it from the request would wait until the page is drawn.
+   */
+  fetch(request: Request, text?: string): Promise<Response>
   /** Subscribes to the live events, with the query of the live socket. The returned function unsubscribes, without onClose. */
   live(query: string, onEvent: (json: string) => void, onClose: () => void): () => void
   /** Makes the node check its files and its connections to relays at once. A worker that does not respond is stopped. */
@@ -61,7 +64,7 @@ export async function startNode({ site, onStop }: StartOptions): Promise<NodePor
     if (!stopping) onStop(life.signal.reason as NodeError)
   })
   return {
-    fetch: (request) => fetchFrom(send, life.signal, request),
+    fetch: (request, text) => fetchFrom(send, life.signal, request, text),
     live: (query, onEvent, onClose) => subscribe(send, life.signal, query, onEvent, onClose),
     check() {
       if (!document.hidden) send({ kind: 'visible' })
@@ -97,8 +100,9 @@ function checkWorker(send: Send, life: AbortSignal, onTimeout: () => void): void
 }
 
 /** Sends a request to the worker. The response's body is a stream, so that a large file is never held whole. */
-async function fetchFrom(send: Send, life: AbortSignal, request: Request): Promise<Response> {
-  const body = request.method === 'GET' || request.method === 'HEAD' ? null : await request.blob()
+async function fetchFrom(send: Send, life: AbortSignal, request: Request, text?: string): Promise<Response> {
+  const hasBody = request.method !== 'GET' && request.method !== 'HEAD'
+  const body = hasBody && text === undefined ? await request.blob() : new TextEncoder().encode(text)
   request.signal.throwIfAborted()
   if (life.aborted) throw new TypeError('the node has stopped')
   const { port1: port, port2 } = new MessageChannel()
