@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { axe } from '../fixtures/axe.mjs'
 import { member, until } from '../fixtures/member.mjs'
-import { chatIn, invitationText, log, openAdvanced, row, say } from '../fixtures/page.mjs'
+import { chatIn, invitationText, log, openDetails, row, say } from '../fixtures/page.mjs'
 import { photo } from '../fixtures/photo.mjs'
 import { missingRelay, startRelay } from '../fixtures/relay.mjs'
 import { test } from '../fixtures/test.ts'
@@ -93,7 +93,7 @@ test('mailbox', async ({ browser, nodes, watch, step }) => {
     await row(page, 'Look at the lake').getByRole('button', { name: 'Sent', exact: true }).click()
     await page.getByText('Has the message, files not confirmed').waitFor()
     await page.keyboard.press('Escape')
-    await openAdvanced(page)
+    await openDetails(page, 'Delivery')
     await page.getByRole('list', { name: 'Servers' }).getByText('Works').waitFor()
     await axe(page, 'the relays')
   })

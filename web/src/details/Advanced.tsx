@@ -1,6 +1,4 @@
 import type { Chat } from '../api/types'
-import { AddKeeper } from '../keeper/AddKeeper'
-import { MailboxPart } from '../mailbox/MailboxPart'
 import { Connection } from '../members/Connection'
 import { useKnowsPresence } from '../state/presence'
 import { Fold } from '../ui/Fold'
@@ -9,7 +7,7 @@ import { Encryption } from './Encryption'
 import { MissingDevices } from './MissingDevices'
 import { OpenLinks } from './OpenLinks'
 
-/** The mailbox, invite links, encryption and connections of a live chat, folded away. */
+/** The invite links, encryption and connections of a live chat, folded away. */
 export function Advanced(props: { chat: Chat; names: Map<string, string>; me: string }) {
   const { chat, names } = props
   const knows = useKnowsPresence(chat)
@@ -18,8 +16,6 @@ export function Advanced(props: { chat: Chat; names: Map<string, string>; me: st
       <div className="details">
         <MissingDevices {...props} />
         <OpenLinks chat={chat} names={names} />
-        <MailboxPart chat={chat} />
-        <AddKeeper {...props} />
         <Encryption chat={chat} />
         {knows && chat.notes !== true && <Connection {...props} />}
       </div>

@@ -32,7 +32,7 @@ function show(of: Chat, me = 'dev-alice') {
 describe('the details of a chat', () => {
   it('begin with the members, media and muting, and no form', () => {
     showPanel(chat())
-    expect(screen.getAllByRole('button').slice(-7).map((button) => button.textContent.trim())).toEqual(['Add people', 'Media, files and links', 'Mute this chat', 'Disappearing messages Off', 'Chat settings', 'Browser app', 'Advanced'])
+    expect(screen.getAllByRole('button').slice(-7).map((button) => button.textContent.trim())).toEqual(['Add people', 'Media, files and links', 'Mute this chat', 'Disappearing messages Off', 'Chat settings', 'Delivery When online together', 'Advanced'])
     expect(document.querySelector('input, select, textarea')).toBeNull()
     expect(document.body.textContent).not.toMatch(/keeper|always-on|founder/i)
     press('Mute this chat')

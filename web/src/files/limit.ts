@@ -37,5 +37,6 @@ export function forwardedSizeByMail({ type, size }: Pick<File, 'type' | 'size'>)
 }
 
 export function tooLargeText(limit: number): string {
-  return limit === LARGEST ? t('Too large: a file can have up to 2 GB.') : t('Too large: in a browser, a file can have up to {size}.', { size: sizeText(limit) })
+  if (limit === LARGEST) return t('Too large: a file can have up to 2 GB.')
+  return `${t('Too large: in a browser, a file can have up to {size}.', { size: sizeText(limit) })} ${t('A chat with its own server takes larger ones.')}`
 }

@@ -1,9 +1,9 @@
 import { useState } from 'react'
 import type { Chat } from '../api/types'
 import { Advanced } from '../details/Advanced'
-import { BrowserApp } from '../details/BrowserApp'
 import { ChatHead } from '../details/ChatHead'
 import { ChatSettings } from '../details/ChatSettings'
+import { Delivery } from '../details/Delivery'
 import { Mute } from '../details/Mute'
 import { isGroup } from '../state/partner'
 import { canManage } from '../state/rights'
@@ -46,7 +46,7 @@ export function Panel(props: PanelProps) {
         </div>
         {live && chat.notes !== true && <Mute chat={chat} />}
         {live && <ChatSettings chat={chat} canEdit={canManage(chat, me)} />}
-        {live && chat.notes !== true && <BrowserApp chat={chat} me={me} />}
+        {live && <Delivery {...props} />}
         {live && <Advanced {...props} />}
       </div>
       <GalleryDialog chat={chat.id} open={dialog === 'gallery'} onClose={close} />

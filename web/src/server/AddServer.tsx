@@ -9,9 +9,11 @@ import { t, tRich } from '../words/words'
 import { useHomeServer } from './HomeServer'
 import { hostOf, serverTrust } from './trust'
 
-function Confirmation({ server, busy, onAgree }: { server: Server; busy: boolean; onAgree: () => void }) {
+const focus = (element: HTMLElement | null) => element?.focus()
+
+function Confirmation({ server, takesFocus, busy, onAgree }: { server: Server; takesFocus: boolean; busy: boolean; onAgree: () => void }) {
   return (
-    <div className="server-choice server-words">
+    <div className="server-choice server-words" tabIndex={-1} ref={takesFocus ? focus : undefined}>
       <strong>{tRich('Use {host} as this chat’s server?', { host: <bdi>{hostOf(server)}</bdi> })}</strong>
       <p className="hint">{serverTrust(server)}</p>
       <Button look="primary" aria-disabled={busy} onClick={onAgree}>{t('Use this server')}</Button>
@@ -48,7 +50,7 @@ export function AddServer({ chat }: { chat: Chat }) {
         <p className="hint">{tRich('A new server prints one. Otherwise run {command} there. A lost server of the same name is replaced.', { command: <code dir="ltr">demes node setup-link</code> })}</p>
         <Button type="submit" disabled={!hasLink} aria-disabled={busy}>{t('Continue')}</Button>
       </form>
-      {server !== null && <Confirmation server={server} busy={busy} onAgree={() => void (busy || run(add))} />}
+      {server !== null && <Confirmation server={server} takesFocus={hasLink} busy={busy} onAgree={() => void (busy || run(add))} />}
       {busy && <p role="status" className="hint">{t('Checking the server…')}</p>}
       <ProblemText problem={problem} />
     </div>

@@ -89,6 +89,7 @@ export function NameForm({ starts, byServer = false, onSubmit }: { starts: boole
               ? t('Messages travel, encrypted, through this chat’s own server, which sees your IP address, and when and how much is sent.')
               : t('Messages travel, encrypted, through public servers run by others, which see your IP address, and when and how much is sent.')}
           </p>
+          {starts && !byServer && <p className="hint">{t('If you have a server of your own, open its setup link instead.')}</p>}
           <p className="hint">{t('In a browser, DeMes comes from a website. Whoever controls that site could read this chat.')}</p>
           {mayBeEvicted.useValue() && <p className="hint"><strong>{t('This browser may delete your chats. A private window always does.')}</strong></p>}
         </div>

@@ -1,4 +1,4 @@
-import { useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { useAccount } from '../account/useAccount'
 import { WordsPart } from '../account/WordsPart'
 import { useStore } from '../state/context'
@@ -18,13 +18,13 @@ function answer(): void {
   isAnswered.set(true)
 }
 
-/** Leads a browser's user to save the 24 words, from their first conversation on. */
-export function SaveWords() {
+/** Leads a browser's user to save the 24 words, once a conversation has enough messages. Otherwise it shows its children. */
+export function SaveWords({ minMessages = 1, children }: { minMessages?: number; children?: ReactNode }) {
   const state = useAccount()
   const [open, setOpen] = useState(false)
-  const hasTalked = useStore(({ rooms }) => Object.values(rooms).some(({ chat }) => chat.position > 0 && chat.members.length > 1))
+  const hasTalked = useStore(({ rooms }) => Object.values(rooms).some(({ chat }) => chat.position >= minMessages && chat.members.length > 1))
   const isDue = !isAnswered.useValue() && hasTalked
-  if (!isDue || state?.account.has_words !== true || state.account.words_saved) return null
+  if (!isDue || state?.account.has_words !== true || state.account.words_saved) return children
   return (
     <aside className="list-hint" aria-label={t('Your 24 words')}>
       <p><strong>{t('Write down your 24 words.')}</strong> {t('If this browser deletes its data, they bring you back as the same person.')}</p>

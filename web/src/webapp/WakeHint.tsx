@@ -7,7 +7,11 @@ import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { NobodyWakes, unwokenChats } from './NobodyWakes'
+import { SaveWords } from './SaveWords'
 import { turnWakeOn } from './wake'
+
+/** After so many messages, an offer that the user ignores gives way to the 24 words. */
+const IGNORED_AFTER = 10
 
 const hasCompany = ({ rooms }: State) => Object.values(rooms).some(({ chat }) => chat.members.length > 1)
 
@@ -53,7 +57,7 @@ export function WakeHint({ children }: { children?: ReactNode }) {
   const [isOffered, answerOffer] = useUnanswered('wake')
   const [isWarned, answerWarning] = useUnanswered(`unwoken ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
   const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]
-  if (canTurnOn && isOffered && isShared) return <Offer onAnswer={answerOffer} />
+  if (canTurnOn && isOffered && isShared) return <SaveWords minMessages={IGNORED_AFTER}><Offer onAnswer={answerOffer} /></SaveWords>
   if (!isUnwoken || !isWarned) return children
   return (
     <section className="list-hint" aria-label={t('Notifications')}>

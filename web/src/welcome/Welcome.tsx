@@ -100,7 +100,8 @@ export function Welcome() {
   useScannedDeviceLink(setRestoring)
   const join = useStore((state) => state.join)
   const canConnect = useCan('connections')
-  const isGuestInBrowser = !canConnect && join !== null // they have chosen at the entrance
+  const hasNewInvite = useStore((state) => state.invitedBy !== null)
+  const isGuestInBrowser = !canConnect && join !== null && !hasNewInvite // they have chosen at the entrance
   if (node === null) return null
   const choosing = !renaming && node.name !== '' && node.name_guessed !== true
   return (

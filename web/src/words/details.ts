@@ -118,4 +118,8 @@ export const details = {
   'Chat settings': ['Chat-Einstellungen', 'تنظیمات گفتگو'],
   'Only admins can change this.': ['Nur Admins können das ändern.', 'فقط مدیران می‌توانند این را تغییر دهند.'],
   'Only the other person can change this.': ['Nur die andere Person kann das ändern.', 'فقط طرف مقابل می‌تواند این را تغییر دهد.'],
+  'Delivery': ['Zustellung', 'تحویل'],
+  'By public mailbox': ['Per öffentlichem Briefkasten', 'با صندوق پستی عمومی'],
+  'By your own server': ['Über euren eigenen Server', 'با سرور خودتان'],
+  'When online together': ['Wenn ihr gleichzeitig online seid', 'وقتی هم‌زمان آنلاین هستید'],
 } satisfies Record<string, Translations>

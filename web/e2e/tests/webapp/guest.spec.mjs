@@ -99,7 +99,7 @@ async function getsFiles({ alice, ben, fileOf, step }) {
   await button(ben, /1 imported message/u).waitFor()
   await look(ben, 'import')
 
-  await openDetails(alice, 'Advanced')
+  await openDetails(alice, 'Delivery')
   await button(alice, 'Turn off for everyone').click()
   await alice.getByText(/This cuts off .?Ben/u).waitFor()
   await look(alice, 'mailbox off')
