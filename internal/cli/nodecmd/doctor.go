@@ -61,6 +61,17 @@ type check struct {
 	Advice string `json:"advice"` // empty when there is nothing to improve
 }
 
+// mark returns the first column of a result. What was not measured is neither ok nor bad.
+func (c check) mark() string {
+	switch {
+	case !c.OK:
+		return "bad"
+	case strings.HasPrefix(c.Detail, "Not checked"):
+		return "-"
+	}
+	return "ok"
+}
+
 // systemChecks name the permissions of a system that keep members apart, and that no program can ask about.
 var systemChecks = map[string][]check{
 	"darwin": {{Name: "system", OK: true, Detail: "Not checked: whether macOS lets DeMes use the local network, and run in the background",
@@ -121,11 +132,7 @@ func printChecks(p *task.Program, checks []check) error {
 		if p.JSON {
 			continue
 		}
-		mark := "ok"
-		if !c.OK {
-			mark = "bad"
-		}
-		p.Printf("%-4s  %-8s %s\n", mark, c.Name, console.Plain(c.Detail))
+		p.Printf("%-4s  %-8s %s\n", c.mark(), c.Name, console.Plain(c.Detail))
 		if c.Advice != "" {
 			p.Printf("               %s\n", console.Plain(c.Advice))
 		}

@@ -56,3 +56,11 @@ func TestTheDoctorsAdvice(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatWasNotCheckedIsNotMarkedOK(t *testing.T) {
+	for want, c := range map[string]check{"-": checkRouter(demes.NetworkView{Router: demes.RouterIdle}), "ok": {OK: true}, "bad": {}} {
+		if got := c.mark(); got != want {
+			t.Errorf("%+v is marked %q, want %q", c, got, want)
+		}
+	}
+}

@@ -6,10 +6,18 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/text/humanparse"
 )
+
+const (
+	aboutShares = "The chats that you have added get equal shares of the limit, even while they are empty. Every chat may use a quarter."
+	raiseLimit  = "demes node storage shows each chat's share, and --limit raises it. Files also leave 1.1 GB of the disk free."
+)
+
+var roomVerdicts = map[demes.Room]string{demes.RoomLow: "Files will soon be refused", demes.RoomFull: "Files are refused"}
 
 var roomSigns = map[demes.Room]string{demes.RoomLow: "nearly full", demes.RoomFull: "full"}
 
@@ -22,19 +30,21 @@ func keeperStorage(ctx context.Context, node *client.Client) (*demes.StorageView
 	return &v, checkRoom(v)
 }
 
+// checkRoom returns a problem if the whole space runs out, or else the share of a chat.
 func checkRoom(v demes.StorageView) []check {
-	found := map[demes.Room]bool{v.Room: true}
-	for _, one := range v.Chats() {
-		found[one.Room] = true
+	for _, room := range []demes.Room{demes.RoomFull, demes.RoomLow} {
+		if v.Room == room {
+			return []check{{Name: "files", Detail: roomVerdicts[room] + ": " + storageSummary(v), Advice: raiseLimit}}
+		}
+		for _, one := range v.Chats() {
+			if one.Room == room {
+				detail := fmt.Sprintf("%s in chat %s, which has %s left of its share of %s. In all, %s", roomVerdicts[room], wording.Short(one.Chat),
+					humanparse.SizeText(max(one.Limit-one.Files, 0)), humanparse.SizeText(one.Limit), storageSummary(v))
+				return []check{{Name: "files", Detail: detail, Advice: aboutShares + " " + raiseLimit}}
+			}
+		}
 	}
-	verdict := "Files will soon be refused"
-	if found[demes.RoomFull] {
-		verdict = "Files are refused"
-	} else if !found[demes.RoomLow] {
-		return nil
-	}
-	return []check{{Name: "files", Detail: verdict + ": " + storageSummary(v),
-		Advice: "demes node storage shows each chat's share, and --limit raises it. Files also leave 1.1 GB of the disk free."}}
+	return nil
 }
 
 func storageSummary(v demes.StorageView) string {
@@ -42,29 +52,42 @@ func storageSummary(v demes.StorageView) string {
 }
 
 // showChatStorage lists what each chat takes on a keeper.
-func showChatStorage(t *task.Task, v demes.StorageView) {
+func showChatStorage(ctx context.Context, t *task.Task, v demes.StorageView) {
 	if t.JSON || len(v.Chats()) == 0 {
 		return
 	}
+	list, _ := client.Get[task.ChatList](ctx, t.Node, "/chats") // without it, ids stand for the names
 	rows := [][]string{{"chat", "added by", "files", "limit", "mailbox"}}
 	for _, one := range v.Chats() {
-		by := "you"
-		if one.BroughtBy != "" {
-			by = wording.Short(one.BroughtBy)
-		}
+		by := addedBy(one, list.Chats)
 		rows = append(rows, []string{wording.Short(one.Chat), by, humanparse.SizeText(one.Files), humanparse.SizeText(one.Limit), humanparse.SizeText(one.Mailbox), roomSigns[one.Room]})
 	}
 	t.Printf("\n")
 	t.Table(rows)
 }
 
+// addedBy names who has added the keeper to a chat. A person who is in none of the chats has only an id.
+func addedBy(one demes.ChatStorageView, chats []demes.ChatView) string {
+	if one.BroughtBy == "" {
+		return "you"
+	}
+	for _, chat := range chats {
+		for _, m := range chat.Members {
+			if m.Account == one.BroughtBy {
+				return console.Plain(m.Name)
+			}
+		}
+	}
+	return wording.Short(one.BroughtBy)
+}
+
 // showKeeper prints a server's name, and what a keeper stores. storage may be nil.
-func showKeeper(t *task.Task, node demes.NodeView, storage *demes.StorageView) {
+func showKeeper(ctx context.Context, t *task.Task, node demes.NodeView, storage *demes.StorageView) {
 	if node.Origin != "" {
 		t.Printf("\nIt is the server at %s\n", node.Origin)
 	}
 	if storage != nil && len(storage.Chats()) > 0 {
 		t.Printf("\nIt stores %s in all: %s.\n", humanparse.SizeText(storage.Total), storageSummary(*storage))
-		showChatStorage(t, *storage)
+		showChatStorage(ctx, t, *storage)
 	}
 }

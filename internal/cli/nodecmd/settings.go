@@ -126,7 +126,7 @@ only files that you open. Files that are here stay.`,
 			{"total", humanparse.SizeText(max(view.Total, view.Used))}, // an older node reports no total
 			{"free on the disk", humanparse.SizeText(view.Free)},
 		})
-		showChatStorage(t, view)
+		showChatStorage(ctx, t, view)
 		return nil
 	})
 }

@@ -71,7 +71,7 @@ func Status(p *task.Program) *cobra.Command {
 		default:
 			showStatus(t, node, list)
 		}
-		showKeeper(t, node, storage)
+		showKeeper(ctx, t, node, storage)
 		for _, join := range waiting.Joins {
 			t.Printf("\nJoining a chat: %s (see demes chat joins)\n", console.Plain(wording.JoinSummary(join)))
 		}

@@ -62,3 +62,11 @@ func TestOnlyANearProxyNamesTheClient(t *testing.T) {
 		}
 	}
 }
+
+func TestALinkWithAnEscapedFragmentIsExplained(t *testing.T) {
+	response := httptest.NewRecorder()
+	site{fstest.MapFS{}}.ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/%23join=abc", nil))
+	if response.Code != http.StatusNotFound || response.Body.String() != escapedFragment+"\n" {
+		t.Errorf("the site answers %d, %q", response.Code, response.Body)
+	}
+}

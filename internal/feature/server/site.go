@@ -20,6 +20,12 @@ import (
 // sumsFile lists the files of a site, as sha256sum does. Nothing else in its folder is served.
 const sumsFile = "SHA256SUMS"
 
+// escapedFragment answers a link whose fragment has become part of its path. A redirect would hide that its secret has
+// left the browser.
+const escapedFragment = `This link was changed on its way to you: an app has replaced its # with %23.
+Its secret part has therefore been sent to this server, and may be in a log.
+Ask for a new link or its QR code. Or put # in place of %23 in the address, and open it again.`
+
 // mediaTypes overrides the machine's own table, which may lack these or have them wrong.
 var mediaTypes = map[string]string{
 	".js": "text/javascript; charset=utf-8", ".wasm": "application/wasm", ".webmanifest": "application/manifest+json", ".woff2": "font/woff2",
@@ -81,6 +87,10 @@ func (s site) missingFile() string {
 }
 
 func (s site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if strings.Contains(r.URL.Path, "#") {
+		http.Error(w, escapedFragment, http.StatusNotFound)
+		return
+	}
 	name, hashes := cmp.Or(strings.TrimPrefix(r.URL.Path, "/"), "index.html"), s.hashes()
 	if hashes[name] == "" {
 		http.NotFound(w, r)
