@@ -179,7 +179,7 @@ func (sq *Sequencer) ProposeFork(e *demes.Event, from demes.DeviceID) {
 	}
 	// Once this entry is committed, the events that the conflict has blocked can proceed.
 	entry := wire.Marshal(&wire.Entry{
-		Line: sq.facts.State().Head.Line, Term: sq.hosting.term, LogMs: sq.Stamp(), What: &wire.Entry_Event{Event: wire.PutEvent(e)},
+		Line: sq.facts.State().Head.Line, Term: sq.hosting.term, LogMs: sq.clockStamp(), What: &wire.Entry_Event{Event: wire.PutEvent(e)},
 	})
 	if sq.hosts.Raft().Group().Propose(entry) == nil {
 		sq.proposed[e.ID.Device] = e.ID.Seq

@@ -23,6 +23,11 @@ func (sq *Sequencer) Stamp() int64 {
 	if sq.clockWaitLeft() > 0 {
 		return sq.facts.State().LogMs
 	}
+	return sq.clockStamp()
+}
+
+// clockStamp returns a timestamp from the clocks that are known now, without waiting for a report.
+func (sq *Sequencer) clockStamp() int64 {
 	clocks := []int64{sq.facts.Now().Wall}
 	for _, d := range sq.peers.ConnectedMembers() {
 		if at := sq.links.Get(d).clock; at != 0 {
@@ -46,7 +51,7 @@ func (sq *Sequencer) holdForGuests(stamp int64) int64 {
 	shortest := session.Earlier(2*wire.InviteBoxMs, state.Settings.DisappearAfter)
 	for _, log := range sq.facts.Pending().Logs {
 		for _, e := range log {
-			if after, _ := wire.TimerIn(e.Plain); after > 0 && e.Kind == demes.KindMessage {
+			if after := timerOf(e); after > 0 {
 				shortest = min(shortest, after)
 			}
 		}
@@ -55,6 +60,18 @@ func (sq *Sequencer) holdForGuests(stamp int64) int64 {
 		return stamp
 	}
 	return hold
+}
+
+// timerOf returns the timer that a message names or that a change of settings sets, in ms, or 0.
+func timerOf(e *demes.Event) (after int64) {
+	settings := &wire.Settings{}
+	switch {
+	case e.Kind == demes.KindMessage:
+		after, _ = wire.TimerIn(e.Plain)
+	case e.Kind == demes.KindSettings && wire.Unmarshal(e.Payload, settings) == nil:
+		after = settings.GetDisappearAfterMs()
+	}
+	return after
 }
 
 // AwaitClock returns for how many more ms events must be held back, because Stamp would give them a stale

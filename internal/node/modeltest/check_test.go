@@ -33,6 +33,7 @@ func (w *world) sync() {
 	var err error
 	for i, wait := range syncWaits {
 		w.pass(wait)
+		w.must(w.checkLifetimes())
 		w.adoptUncertainMemberships(i == len(syncWaits)-3)
 		err = w.check()
 		if err == nil {

@@ -58,8 +58,9 @@ type message struct {
 	deleted *decision   // the first deletion that holds, or any
 	expires bool        // a timer may apply to it
 
-	schedule *schedule // nil: it was sent at once
-	isImport bool
+	writtenAt time.Time
+	schedule  *schedule // nil: it was sent at once
+	isImport  bool
 }
 
 // schedule is the plan to send a message later.
@@ -132,7 +133,7 @@ func (w *world) deliveredToBen() map[*decision]bool {
 
 // addMessage records a message with its first word, unless the node has refused it.
 func (w *world) addMessage(word string, sent *decision) *message {
-	m := &message{words: []string{word}, sent: sent, ordered: true, expires: w.timerMayRun}
+	m := &message{words: []string{word}, sent: sent, ordered: true, expires: w.timerMayRun, writtenAt: time.Now()}
 	if sent == nil {
 		w.refusedWords = append(w.refusedWords, word)
 		return m

@@ -70,6 +70,7 @@ func runSeed(t *testing.T, seed uint64) {
 		default:
 			w.sync()
 		}
+		w.must(w.checkLifetimes())
 		if len(theme.alone) > 0 {
 			w.must(w.checkReceiptsNow())
 		}
