@@ -119,6 +119,8 @@ func (co *Courier) answerJoin(c *chat.Chat, d demes.DeviceID, one *guest) (answe
 	}
 	isBelieved := slices.Contains(believes, self) || len(believes) == 0 && join.OwnInvite
 	switch {
+	case !isBelieved && isFinal(ask, reply) && isOrphaned(c, ask, believes):
+		return co.adviseNewLink(c, one, believes)
 	case !isBelieved:
 		return nil, isFinal(ask, reply)
 	case reply.GetState() == wire.JoinAnswer_WELCOME:
@@ -136,6 +138,26 @@ func (co *Courier) answerJoin(c *chat.Chat, d demes.DeviceID, one *guest) (answe
 	return encloseAsMember(c, one.letter, &wire.JoinAnswer{
 		State: wire.JoinAnswer_WAITING, Contacts: voters(c), OwnVoters: reply.GetOwnVoters(), NeedsOwn: reply.GetNeedsOwn(),
 	})
+}
+
+// isOrphaned reports whether a guest believes only devices that are offline. They may be lost: a chat that has
+// continued without a device retains it as a member.
+func isOrphaned(c *chat.Chat, ask *wire.JoinAsk, believes []demes.DeviceID) bool {
+	return !ask.GetReturns() && len(believes) > 0 && !slices.ContainsFunc(believes, c.Peers().IsConnected)
+}
+
+// orphanedHint returns the response that advises a guest to ask for a new link.
+func orphanedHint() *wire.JoinAnswer {
+	return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Code: string(demes.CodeUnknownMember)}
+}
+
+// adviseNewLink returns the letter with orphanedHint, unless a member has posted it already.
+func (co *Courier) adviseNewLink(c *chat.Chat, one *guest, believes []demes.DeviceID) (answer *wire.LetterBody, isDone bool) {
+	unnamed := slices.DeleteFunc(demes.SortedDevices(c.Facts().State().Members), func(d demes.DeviceID) bool { return slices.Contains(believes, d) })
+	if co.guests.ownPosts >= maxGuests || co.guests.isAnswered(one, append(unnamed, co.ms.self()), false) {
+		return nil, true
+	}
+	return encloseResponse(one.letter, orphanedHint())
 }
 
 // welcome returns the letter with the welcome of the device d, and schedules the history that follows it. It returns

@@ -2,6 +2,7 @@ package mailbox
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/hpke"
 	"sync"
@@ -66,6 +67,7 @@ type joining struct {
 	onProgress func(bool, *wire.JoinAnswer)
 
 	waiting *wire.JoinAnswer // the newest response that says to wait
+	hint    *wire.JoinAnswer // orphanedHint, once somebody has posted it
 	answer  *wire.JoinAnswer
 	from    demes.DeviceID
 	isOver  bool // the answer counts
@@ -94,7 +96,7 @@ func (j *joining) awaitResponse(ctx context.Context) {
 			}
 		}
 		if isThere || batch.CaughtUp {
-			j.onProgress(isThere, j.waiting)
+			j.onProgress(isThere, cmp.Or(j.hint, j.waiting))
 		}
 		select {
 		case <-ctx.Done():
@@ -130,7 +132,13 @@ func (j *joining) handleLetter(raw []byte) (isRequest bool) {
 		answer := &wire.JoinAnswer{}
 		decrypted := one.IsFor(key) && one.Open(j.key, answer) == nil
 		switch {
-		case !decrypted || !j.route.Accepts(from, answer.GetCert()):
+		case !decrypted:
+		case !j.route.Accepts(from, answer.GetCert()):
+			// Any holder of the link can post this, so none of its fields is passed on.
+			byLink := j.request.GetRequest() != nil && !j.request.GetReturns()
+			if hint := orphanedHint(); byLink && answer.GetCode() == hint.GetCode() {
+				j.hint = hint
+			}
 		case answer.GetState() == wire.JoinAnswer_WAITING:
 			j.waiting = answer
 		case j.answer.GetState() != wire.JoinAnswer_WELCOME: // an acceptance is never overwritten by a later response

@@ -61,6 +61,7 @@ func (j *join) requestByMail(ctx context.Context) {
 	request := j.datedRequest()
 	j.withRevocations(ctx, request, func(ctx context.Context) {
 		route.Believes = slices.DeleteFunc(route.Believes, j.joins.isRevoked)
+		j.orphaned.Store(len(route.Believes) == 0)
 		if refusal := j.exchangeByMail(ctx, route, request); refusal != nil {
 			j.refuse(parseAnswer(refusal))
 			j.retryNow()
@@ -102,6 +103,9 @@ func (j *join) refuse(said answer) {
 // handleMailProgress shows whether a relay stores the request, and whom the join waits for. waiting is nil unless a
 // member has answered.
 func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
+	if demes.Code(waiting.GetCode()) == demes.CodeUnknownMember {
+		j.orphaned.Store(true)
+	}
 	j.setVoters(waiting.GetContacts())
 	if waiting != nil && j.recordOwnVoters(waiting) {
 		j.retryNow() // the join's goroutine persists them
@@ -141,6 +145,8 @@ func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 	case j.offered: // the user has never seen a link
 	case j.joins.cfg.Now().Wall > j.until+wire.InviteBoxMs: // no member reads the box any more
 		return &demes.ProblemView{Code: demes.CodeInviteExpired, Title: expiredTitle, Detail: expiredDetail}
+	case j.orphaned.Load():
+		detail = "This link waits for the device that made it. If that is lost or stays offline, ask a member for a new link."
 	case j.own.Load().GetNeedsOwn(): // a member has seen the request in time
 	case j.joins.cfg.Now().Wall > j.until:
 		detail = "The link has expired. If a member has seen your request before that, you will join when a member next opens DeMes."
