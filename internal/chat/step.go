@@ -150,8 +150,8 @@ func (c *Chat) onAccepted(e *demes.Event, from demes.DeviceID) {
 	if e.Kind == demes.KindMessage {
 		c.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: e.ID})
 	}
-	if e.Kind == demes.KindCommit && c.facts.Mode() == demes.ModeProvisional {
-		c.out.Notify(session.Notice{Kind: session.NoticeMembers}) // the UI names who is joining or being removed
+	if e.Kind.Decides() {
+		c.out.Notify(session.Notice{Kind: session.NoticeMembers}) // the UI shows pending changes
 	}
 	c.replication.Accepted(e, from)
 }

@@ -20,8 +20,8 @@ func (c *Chat) View() demes.ChatView {
 		Head:    demes.HeadView{Generation: f.Head.Line, Index: f.Head.Index, Hash: f.Head.Hash.String()},
 		Problem: c.facts.FatalError(), Members: memberViews(c), Latency: c.hosting.LatencyView(), Succession: []demes.RankView{},
 		Suite: f.Suite.String(), PostQuantum: f.Suite == mls.XWing, Keys: keysView(c),
-		Settings: demes.SettingsView{AdminsInvite: f.Settings.AdminsInvite, DisappearAfterS: f.Settings.DisappearAfter / 1000, Copies: f.Settings.FileCopies()},
 	}
+	showSettings(&v.Settings, f)
 	v.Untitled = v.Title == ""
 	if v.Untitled {
 		v.Title = titleFromMembers(c)
@@ -54,6 +54,7 @@ func (c *Chat) View() demes.ChatView {
 	v.Behind = c.mailbox.Behind()
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
 	c.metadata.ShowRights(&v)
+	showPending(c, &v, shown)
 	v.NextSeesAll = f.GivesEverything()
 	v.History, v.Cleared = c.history.Progress(), c.contents.ClearedPosition()
 	host, known := c.hosts.CurrentHost()

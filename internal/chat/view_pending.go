@@ -4,8 +4,63 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
+	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
+
+// showSettings copies the settings of a state into their view.
+func showSettings(v *demes.SettingsView, s *ledger.State) {
+	v.AdminsInvite, v.DisappearAfterS, v.Copies = s.Settings.AdminsInvite, s.Settings.DisappearAfter/1000, s.Settings.FileCopies()
+}
+
+// showPending adds to a view what the unsettled events will change (spec/members.md#pending-changes).
+func showPending(c *Chat, v *demes.ChatView, shown contents.Provisional) {
+	if c.facts.Gone() || c.facts.IsKeeper() {
+		return
+	}
+	next, changes := c.changes.Preview(unsettledChanges(c, shown))
+	v.PendingChanges = changes
+	settings := v.Settings
+	showSettings(&settings, next)
+	settings.AdminsPost = shown.AdminsPost(settings.AdminsPost)
+	if settings != v.Settings {
+		v.PendingSettings = new(settings)
+	}
+	for d, m := range next.Members {
+		if m.Role != c.facts.State().Members[d].Role {
+			at := slices.IndexFunc(v.Members, func(shown demes.MemberView) bool { return shown.Device == d.String() })
+			v.Members[at].PendingRole = m.Role
+		}
+	}
+}
+
+// unsettledChanges returns the pending and queued events that may change the chat, in their provisional order.
+func unsettledChanges(c *Chat, shown contents.Provisional) (events []*demes.Event) {
+	amends := map[demes.EventID]*demes.Event{}
+	for _, change := range shown.Unsettled {
+		if wire.ChangesChat(change.Says) {
+			amends[change.Event.ID] = change.Event
+		}
+	}
+	for _, log := range c.facts.Pending().Logs {
+		for _, e := range log {
+			if e.Kind.Decides() || amends[e.ID] != nil {
+				events = append(events, e)
+			}
+		}
+	}
+	ledger.SortEvents(events)
+	for _, item := range c.outbox.Unsigned() {
+		id := demes.EventID{Device: c.facts.Self(), Seq: item.Seq}
+		if amends[id] != nil {
+			events = append(events, amends[id])
+		} else if item.Kind.Decides() && !c.outbox.IsClosed() {
+			events = append(events, &demes.Event{ID: id, Kind: item.Kind, Payload: item.Payload, SentAt: item.SentAt})
+		}
+	}
+	return events
+}
 
 // joiningPeople returns the people whom a pending MLS commit adds to the chat, and the members who wait with a further
 // device.

@@ -19,6 +19,16 @@ func (s *State) Clone() *State {
 	return &clone
 }
 
+// Preview applies the payload of an unsettled event to a clone, for display, and reports whether it has an effect. It
+// skips commits, which depend on their place in the log.
+func (s *State) Preview(e *demes.Event) bool {
+	author := s.Members[e.ID.Device]
+	if author == nil || author.Leaving || e.Kind == demes.KindCommit {
+		return false
+	}
+	return s.applyPayload(author, e) == ""
+}
+
 func cloneValues[K comparable, V any](m map[K]*V) map[K]*V {
 	out := make(map[K]*V, len(m))
 	for key, value := range m {

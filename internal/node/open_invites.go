@@ -30,11 +30,12 @@ func (cs *chats) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvi
 		if c.Facts().Gone() {
 			return nil, nil // this device no longer receives their updates
 		}
-		for _, i := range c.Membership().Invites() {
+		revocable := c.Membership().Invites()
+		for at, i := range slices.Concat(revocable, c.Membership().OthersPendingInvites()) {
 			out = append(out, demes.OpenInviteView{
 				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Roster().Name(i.Author)}, UsesLeft: int(i.UsesLeft),
 				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: i.History, Past: i.History || c.Contents().Prologue().IsGrantedBy(i.Key[:]), Keeper: i.Keeper,
-				For: named[i.Key], CanCancel: c.Membership().MayRevoke(c.Facts().Self(), i.Author),
+				For: named[i.Key], CanCancel: at < len(revocable) && c.Membership().MayRevoke(c.Facts().Self(), i.Author),
 			})
 		}
 		return out, nil

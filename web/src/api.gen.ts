@@ -2424,8 +2424,9 @@ export interface components {
             former_name?: string;
             id: string;
             /** @enum {string} */
-            kind: "joined" | "left" | "removed" | "device_added" | "device_removed" | "role" | "name" | "title" | "timer" | "keeper_added" | "keeper_removed" | "started";
+            kind: "joined" | "left" | "removed" | "device_added" | "device_removed" | "role" | "name" | "title" | "timer" | "keeper_added" | "keeper_removed" | "started" | "history" | "admins_post";
             member?: components["schemas"]["ChangePerson"];
+            on?: boolean;
             /** @enum {string} */
             role?: "founder" | "admin" | "member";
             title?: string;
@@ -2544,6 +2545,10 @@ export interface components {
             offers_continue?: boolean;
             /** @description The mailbox is at the chat's own server. This device uses it without consent to public relays. */
             own_mailbox?: boolean;
+            /** @description The last 32 changes that have not settled, oldest first. They get another id and time when they do. See also joining and removing. */
+            pending_changes?: components["schemas"]["Change"][];
+            /** @description The settings once the pending changes settle, if they differ from those in force. */
+            pending_settings?: components["schemas"]["Settings"];
             /** @enum {string} */
             phase: "lobby" | "live" | "left" | "removed";
             /** @description The chat's picture: see GET /pictures/{picture}. */
@@ -3523,6 +3528,11 @@ export interface components {
             online: boolean;
             /** @enum {string|null} */
             path: "direct" | "relayed" | null;
+            /**
+             * @description The member's role once the pending changes settle, if that is another.
+             * @enum {string}
+             */
+            pending_role?: "admin" | "member";
             /** @description The person's picture: see GET /pictures/{picture}. */
             picture?: string;
             /** Format: int64 */

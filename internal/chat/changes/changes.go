@@ -210,10 +210,10 @@ func (c *Changes) Settled(before *memberlog.Snapshot, entry *journal.Entry) {
 	}
 }
 
-// Opened handles a committed entry that has just been opened (decrypted). If the entry is an authorized title
-// change, it records a "title changed" notice.
+// Opened handles a committed entry that has just been opened (decrypted). If the entry is an authorized change
+// of the title or a setting, it records a notice.
 func (c *Changes) Opened(entry *journal.Entry) {
-	if _, is := memberlog.TitleIn(entry); is && entry.Index >= c.facts.Log().First() {
+	if memberlog.ChangeIn(entry).Kind != "" && entry.Index >= c.facts.Log().First() {
 		// The author's rights are checked as of the entry's log index.
 		c.recordEntry(c.membersAt(entry.Index), entry, c.PositionAt(entry.Index))
 	}

@@ -29,6 +29,24 @@ func (m *Membership) Invites() []Invite {
 	return slices.DeleteFunc(m.knownInvites(), func(i Invite) bool { return closed[i.Key] || i.NotAfter < now })
 }
 
+// OthersPendingInvites returns the usable invites of other devices that are not committed yet, sorted by expiry. This
+// device cannot revoke them before they are.
+func (m *Membership) OthersPendingInvites() (out []Invite) {
+	closed := m.closedInvites()
+	for key, invite := range m.PendingInvites() {
+		isKnown := invite.Author == m.facts.Self() || m.facts.State().Invites[key] != nil
+		if !isKnown && !closed[key] && invite.NotAfter >= m.facts.Now().Wall {
+			out = append(out, Invite{key, *invite})
+		}
+	}
+	slices.SortFunc(out, byExpiry)
+	return out
+}
+
+func byExpiry(a, b Invite) int {
+	return cmp.Or(cmp.Compare(a.NotAfter, b.NotAfter), slices.Compare(a.Key[:], b.Key[:]))
+}
+
 // CancelInvite cancels an open invite. Only its author, the founder and admins may do so.
 func (m *Membership) CancelInvite(invite Invite) error {
 	if err := m.outbox.CheckWritable(); err != nil {
@@ -72,9 +90,7 @@ func (m *Membership) knownInvites() (out []Invite) {
 			out = append(out, Invite{key, ledger.Invite{Author: m.facts.Self(), UsesLeft: i.GetUses(), NotAfter: i.GetNotAfterMs(), History: i.GetHistory(), Keeper: i.GetKeeper()}})
 		}
 	}
-	slices.SortFunc(out, func(a, b Invite) int {
-		return cmp.Or(cmp.Compare(a.NotAfter, b.NotAfter), slices.Compare(a.Key[:], b.Key[:]))
-	})
+	slices.SortFunc(out, byExpiry)
 	return out
 }
 

@@ -175,10 +175,10 @@ func (md *Metadata) settledBelow(id demes.EventID, index uint64) bool {
 	return known && entry.Index != 0 && entry.Index < index
 }
 
-// erasePosting deletes the plaintext of a superseded metadata change. Changes of who may post are retained,
+// erasePosting deletes the plaintext of a superseded metadata change. Changes of settings are retained,
 // because displaying the history needs them.
 func (md *Metadata) erasePosting(p posting) {
-	if p.part != partAdminsPost {
+	if p.part != partAdminsPost && p.part != partHistory {
 		md.eraseContent(p.event)
 	}
 }

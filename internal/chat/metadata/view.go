@@ -56,3 +56,11 @@ func (mv View) Picture(id string) []byte {
 	}
 	return nil
 }
+
+// AdminsPost reports whether only admins may post once the unsettled changes settle. inForce is the settled value.
+func (mv View) AdminsPost(inForce bool) bool {
+	if posted, is := mv.board[partAdminsPost]; is && posted.proof.GetIndex() == 0 {
+		return posted.change.GetAdminsPost()
+	}
+	return inForce
+}

@@ -74,7 +74,6 @@ func (o *Outbox) SetRole(account demes.AccountID, role demes.Role) error {
 		return demes.Problem(demes.CodeUnknownMember, "There is no such member", "See who is a member with: demes member list.")
 	}
 	_, err := o.Submit(demes.KindRole, wire.Marshal(&wire.Role{Account: account[:], Role: ledger.RoleNumber(role)}), "")
-	o.out.Notify(session.Notice{Kind: session.NoticeMembers}) // it may have to wait
 	return err
 }
 

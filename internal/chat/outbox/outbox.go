@@ -97,6 +97,9 @@ func (o *Outbox) Submit(kind demes.Kind, payload []byte, key string) (demes.Even
 	if kind == demes.KindMessage {
 		o.out.Notify(session.Notice{Kind: session.NoticeMessage, Event: id})
 	}
+	if kind.Decides() {
+		o.out.Notify(session.Notice{Kind: session.NoticeMembers}) // the UI shows pending changes
+	}
 	return id, nil
 }
 

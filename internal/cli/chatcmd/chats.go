@@ -270,6 +270,9 @@ same between the messages.`,
 		for _, c := range all.Changes {
 			rows = append(rows, []string{wording.Minute(c.At), fmt.Sprint(c.AfterPosition), c.Sentence()})
 		}
+		for _, c := range t.Chat.PendingChanges {
+			rows = append(rows, []string{"-", "-", c.Sentence() + " (" + wording.Waiting(t.Chat) + ")"})
+		}
 		t.PrintResultTable(all, rows)
 		return nil
 	})

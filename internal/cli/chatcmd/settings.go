@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/text/humanparse"
 )
@@ -150,23 +151,42 @@ func historyText(chat demes.ChatView) string {
 	return text
 }
 
+// settingText words a setting, followed by the value that waits, if that is another.
+func settingText(chat demes.ChatView, text func(demes.SettingsView) string) string {
+	if next := chat.PendingSettings; next != nil && text(*next) != text(chat.Settings) {
+		return text(chat.Settings) + "; " + wording.Waiting(chat) + ": " + text(*next)
+	}
+	return text(chat.Settings)
+}
+
+func byWhom(adminsOnly bool) string {
+	if adminsOnly {
+		return "by the founder and admins"
+	}
+	return "by everyone"
+}
+
+func timerText(s demes.SettingsView) string {
+	if s.DisappearAfterS == 0 {
+		return "kept"
+	}
+	return "disappear after " + cmdline.SpanText(time.Duration(s.DisappearAfterS)*time.Second)
+}
+
 func showSettings(t *task.Task) {
-	invites, messages, encryption, keys := "by everyone", "kept", "end-to-end, "+t.Chat.Suite, "ok"
-	if t.Chat.Settings.AdminsInvite {
-		invites = "by the founder and admins"
-	}
-	if s := t.Chat.Settings.DisappearAfterS; s > 0 {
-		messages = "disappear after " + cmdline.SpanText(time.Duration(s)*time.Second)
-	}
+	invites := settingText(t.Chat, func(s demes.SettingsView) string { return byWhom(s.AdminsInvite) })
+	posts := settingText(t.Chat, func(s demes.SettingsView) string { return byWhom(s.AdminsPost) })
+	copies := settingText(t.Chat, func(s demes.SettingsView) string { return fmt.Sprintf("large files on %d devices", s.Copies) })
+	messages, encryption, keys := settingText(t.Chat, timerText), "end-to-end, "+t.Chat.Suite, "ok"
 	if t.Chat.PostQuantum {
 		encryption += " (post-quantum hybrid)"
 	}
 	if t.Chat.Keys.State == demes.KeysLost {
 		keys = "lost; this device gets new ones when a member is online"
 	}
-	rows := [][]string{{"title", t.Chat.Title}, {"invites", invites}, {"history", historyText(t.Chat)}, {"messages", messages}, {"copies", fmt.Sprintf("large files on %d devices", t.Chat.Settings.Copies)}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.Chat.Epoch)}}
-	if t.Chat.Settings.AdminsPost {
-		rows = append(rows, []string{"posts", "by the founder and admins"})
+	rows := [][]string{{"title", t.Chat.Title}, {"invites", invites}, {"history", historyText(t.Chat)}, {"messages", messages}, {"copies", copies}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.Chat.Epoch)}}
+	if posts != byWhom(false) {
+		rows = append(rows, []string{"posts", posts})
 	}
 	if t.Chat.WebApp != "" {
 		rows = append(rows, []string{"web app", t.Chat.WebApp + " (guests who join there trust whoever controls it)"})

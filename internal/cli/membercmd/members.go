@@ -44,7 +44,7 @@ a server is named, with what it can learn.`,
 				rows = append(rows, []string{wording.Short(m.Device), name, "keeper", presence(m), pathTo(m), "-", "-", "-", "-"})
 				continue
 			}
-			rows = append(rows, []string{wording.Short(m.Device), name, string(m.Role), presence(m), pathTo(m),
+			rows = append(rows, []string{wording.Short(m.Device), name, wording.Role(m), presence(m), pathTo(m),
 				wording.Milliseconds(m.RTTms), fmt.Sprint(m.Held), fmt.Sprint(m.Read), hostOrder(t.Chat, m.Device)})
 		}
 		t.PrintResultTable(t.Chat, rows)

@@ -15,6 +15,7 @@ func (t *tail) followHost(event client.Event) {
 	hasChat := event.Type == "mode" || event.Type == "members" || event.Type == "host"
 	if hasChat && json.Unmarshal(event.Detail, &chat) == nil {
 		t.printNoHost(chat)
+		t.printPendingChanges(chat)
 		t.printDissent(chat)
 	}
 }

@@ -55,6 +55,19 @@ func (t *tail) printChanges(before *uint64) {
 	}
 }
 
+// printPendingChanges prints each change that waits for a host, once.
+func (t *tail) printPendingChanges(chat demes.ChatView) {
+	if t.JSON || chat.Mode != demes.ModeProvisional {
+		return
+	}
+	for _, c := range chat.PendingChanges {
+		if text := c.Sentence(); t.shown[c.ID] != text {
+			t.shown[c.ID] = text
+			t.Printf("%6s  %s\n", "*", console.Plain(text+" ("+wording.Waiting(chat)+")"))
+		}
+	}
+}
+
 // printGapBefore prints a line if a change is the first after messages that were not shared with the user.
 func (t *tail) printGapBefore(c demes.ChangeView) {
 	if at := slices.Index(t.Chat.Gaps, c.AfterPosition); at >= 0 {

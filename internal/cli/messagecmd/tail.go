@@ -110,6 +110,7 @@ func (t *tail) begin(ctx context.Context) error {
 	}
 	if err == nil {
 		t.printChanges(nil)
+		t.printPendingChanges(t.Chat)
 		t.printDissent(t.Chat)
 		t.WarnOfMissingMessages()
 	}

@@ -41,3 +41,19 @@ func IsMember(chat demes.ChatView, p demes.PersonView) bool {
 func isUser(chat demes.ChatView, account string) bool {
 	return slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Device == chat.Me && m.Account == account })
 }
+
+// Waiting marks a change that has not settled, and says for whom it waits if that is known.
+func Waiting(chat demes.ChatView) string {
+	if chat.WaitingText == "" {
+		return "waiting"
+	}
+	return "waiting for " + chat.WaitingText
+}
+
+// Role names a member's role, and the one that waits.
+func Role(m demes.MemberView) string {
+	if m.PendingRole == "" {
+		return string(m.Role)
+	}
+	return string(m.Role) + " (waiting: " + string(m.PendingRole) + ")"
+}

@@ -181,7 +181,7 @@ func (ex *Exports) hasSameChanges(id demes.ChatID, part *wire.ConfirmAsk) bool {
 	defer cancel()
 	own, err := view.Query(ctx, ex.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) (all []demes.ChangeView, _ error) {
 		for _, changes := range c.Changes().Between(part.GetAfter().GetIndex(), part.GetLast().GetIndex()) {
-			all = append(all, changes...)
+			all = append(all, transcript.Exported(changes)...)
 		}
 		return all, nil
 	})

@@ -191,6 +191,7 @@ func (ex *Exports) proofs(ctx context.Context, id demes.ChatID, after, last uint
 // entry caused. It also attaches the payload or plaintext needed to verify them. A change of the chat's title is
 // omitted if this device cannot decrypt the title.
 func withChanges(p transcript.Proof, entry journal.Entry, changes []demes.ChangeView) transcript.Proof {
+	changes = transcript.Exported(changes)
 	p.Changes = changes
 	if len(changes) == 0 || entry.Event == nil {
 		return p

@@ -15,7 +15,7 @@ import (
 // snapshot back, which is nil if the snapshot is unchanged. position is that of the last message so far.
 func (l *Snapshot) Apply(entry *journal.Entry, position uint64) ([]demes.ChangeView, *Undo) {
 	if !Concerns(entry) {
-		return placed(l.title(entry), entry.Index, entry.LogMs, position), nil
+		return placed(l.amend(entry), entry.Index, entry.LogMs, position), nil
 	}
 	before := l.Clone()
 	l.follow(entry)
@@ -38,22 +38,56 @@ func placed(changes []demes.ChangeView, index uint64, logMs int64, position uint
 
 // TitleIn returns the title that an entry gives the chat, if its author may do that.
 func TitleIn(entry *journal.Entry) (title string, is bool) {
+	change := ChangeIn(entry)
+	return change.Title, change.Kind == demes.ChangeTitle
+}
+
+// ChangeIn returns the change that the content of an entry makes, if its author may do that. Without one, its kind is
+// empty.
+func ChangeIn(entry *journal.Entry) demes.ChangeView {
 	e := entry.Event
 	isReadableAmend := e != nil && e.Kind == demes.KindAmend && len(e.Plain) > 0
 	if !isReadableAmend || entry.Void != "" {
-		return "", false
+		return demes.ChangeView{}
 	}
 	said, err := wire.OpenContent(e, e.Plain)
-	_, is = said.GetAmend().GetKind().(*wire.Amend_Title)
-	return said.GetAmend().GetTitle(), is && wire.IsStorable(err)
+	if !wire.IsStorable(err) {
+		return demes.ChangeView{}
+	}
+	if title, is := said.GetAmend().GetKind().(*wire.Amend_Title); is {
+		return demes.ChangeView{Kind: demes.ChangeTitle, Title: title.Title}
+	}
+	switch kind := said.GetAmend().GetBoard().GetKind().(type) {
+	case *wire.BoardChange_History:
+		return demes.ChangeView{Kind: demes.ChangeHistory, On: kind.History}
+	case *wire.BoardChange_AdminsPost:
+		return demes.ChangeView{Kind: demes.ChangeAdminsPost, On: kind.AdminsPost}
+	}
+	return demes.ChangeView{}
 }
 
-func (l *Snapshot) title(entry *journal.Entry) []demes.ChangeView {
-	title, is := TitleIn(entry)
-	if !is || ledger.RoleNumber(l.Devices[entry.Event.ID.Device].Role) == 0 {
+// amend returns the change that an admin's amend makes. Choosing the history setting alone is part of founding a chat,
+// and yields none.
+func (l *Snapshot) amend(entry *journal.Entry) []demes.ChangeView {
+	change := ChangeIn(entry)
+	if change.Kind == "" || ledger.RoleNumber(l.Devices[entry.Event.ID.Device].Role) == 0 {
 		return nil
 	}
-	return []demes.ChangeView{{Kind: demes.ChangeTitle, By: l.person(entry.Event.ID.Device), Title: title}}
+	change.By = l.person(entry.Event.ID.Device)
+	if change.Kind == demes.ChangeHistory && l.isAlone(change.By.Account) {
+		return nil
+	}
+	return []demes.ChangeView{change}
+}
+
+// isAlone reports whether no other person is a member.
+func (l *Snapshot) isAlone(account string) bool {
+	for _, m := range l.Devices {
+		if m.Role != "" && m.Account != account {
+			return false
+		}
+	}
+	return true
 }
 
 // step is an event with the snapshots around it. What it has changed is the difference between them.

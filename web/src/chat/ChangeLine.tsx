@@ -12,7 +12,7 @@ import { Mentioned } from './MessageText'
 
 const ICONS: Record<Change['kind'], IconName> = {
   joined: 'people', left: 'leave', removed: 'leave', device_added: 'system', device_removed: 'system', role: 'crown', name: 'pen', title: 'pen',
-  timer: 'hourglass', keeper_added: 'archive', keeper_removed: 'archive', started: 'people',
+  timer: 'hourglass', keeper_added: 'archive', keeper_removed: 'archive', started: 'people', history: 'settings', admins_post: 'settings',
 }
 
 /** The name that somebody had then. If it is still theirs, it keeps what tells it from a lookalike. */
@@ -49,20 +49,24 @@ function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
       return tRich('The always-on computer {who} was added. It stores encrypted messages', { who })
     case 'keeper_removed':
       return tRich('{by} removed the always-on computer {who}', { by, who })
+    case 'history':
+      return change.on === true ? tRich('{by} let new members see earlier messages', { by }) : tRich('{by} hid earlier messages from new members', { by })
+    case 'admins_post':
+      return change.on === true ? tRich('{by} let only admins post', { by }) : tRich('{by} let everyone post', { by })
     case 'started':
       return t('The chat has started')
   }
 }
 
 /** A line between messages: who came or went, or what was changed. */
-export const ChangeLine = memo(function ChangeLine({ change, names }: { change: Change; names: ReadonlyMap<string, string> }) {
+export const ChangeLine = memo(function ChangeLine({ change, names, pending = false }: { change: Change; names: ReadonlyMap<string, string>; pending?: boolean }) {
   useToday()
   const two = [useContext(Partner), useContext(Mentioned)]
   if (change.kind === 'joined' && two[0] !== undefined && two.includes(change.member?.account)) return null // that is how a chat of two begins
   return (
     <p className="notice change">
       <Icon name={ICONS[change.kind]} />
-      <span>{words(change, nameOf(change.by, names), nameOf(change.member, names))} <time dateTime={change.at}>{clockTime(change.at)}</time></span>
+      <span>{words(change, nameOf(change.by, names), nameOf(change.member, names))} {pending ? t('(waiting)') : <time dateTime={change.at}>{clockTime(change.at)}</time>}</span>
     </p>
   )
 })

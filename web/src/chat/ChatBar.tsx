@@ -1,5 +1,6 @@
 import { useContext } from 'react'
 import type { Chat } from '../api/types'
+import { markWaiting, nextSettings, useSettingWaits } from '../details/pending'
 import { CallButton } from '../calls/CallButton'
 import { Crown } from '../host/Crown'
 import { panelName } from '../members/panelName'
@@ -69,9 +70,12 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
 }
 
 /** Shows that messages disappear, and after what time. */
-function Timer({ seconds }: { seconds: number }) {
+function Timer({ chat }: { chat: Chat }) {
+  const waits = useSettingWaits(chat, 'disappear_after_s')
+  const next = nextSettings(chat).disappear_after_s
+  const seconds = next > 0 ? next : chat.settings.disappear_after_s // a timer runs until its end has settled
   if (seconds === 0) return null
-  const words = t('Messages disappear after {time}', { time: formatDuration(seconds) })
+  const words = markWaiting(t('Messages disappear after {time}', { time: formatDuration(seconds) }), waits && next > 0)
   return (
     <span className="bar-timer" title={words}>
       <Icon name="hourglass" />
@@ -101,7 +105,7 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
       <div className="bar-words">
         <div className="bar-head">
           <h1 className="bar-title"><bdi role="presentation" className="person-link" onClick={about}>{title}</bdi></h1>
-          <Timer seconds={chat.settings.disappear_after_s} />
+          <Timer chat={chat} />
         </div>
         <p className="bar-sub"><span className="bar-who">{chat.mail === undefined && !isWebapp() ? who : <ChatStaleness chat={chat}>{who}</ChatStaleness>}</span> <Crown chat={chat} me={me} names={names} /></p>
       </div>

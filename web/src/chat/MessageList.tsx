@@ -12,6 +12,7 @@ import { t } from '../words/words'
 import { DateDialog } from './DateDialog'
 import { FloatingDay } from './FloatingDay'
 import { MessageRows } from './MessageRows'
+import { PendingChanges } from './PendingChanges'
 import { Mentioned } from './MessageText'
 import { messageTouch } from './messageTouch'
 import { NoMessages } from './NoMessages'
@@ -90,6 +91,7 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
             chat={id} rows={span.rows} messages={messages} members={members} names={names} me={me} deliveryOf={deliveryOf}
             focused={focused} selected={actions.selected} onAction={actions.act} onJump={toMessage} onChooseDate={onChooseDate}
           />
+          {thread === undefined && isEndShown && <PendingChanges chat={room.chat} names={names} />}
           {alone && hasPast && isEndShown && <FirstInvite chat={room.chat} />}
           {isEmpty && !alone && <NoMessages chat={room.chat} />}
         </div>

@@ -3,11 +3,13 @@ import type { Chat, Settings } from '../api/types'
 import { HistoryChoice } from '../members/HistoryChoice'
 import { useCarriesLargeFiles } from '../state/presence'
 import { isGroup } from '../state/partner'
-import { harmlessName } from '../text/harmless'
+import { harmlessLine, harmlessName } from '../text/harmless'
 import { formatNumber, formatDuration } from '../text/time'
 import { Fold } from '../ui/Fold'
+import { namesFromNode } from '../words/fromNode'
 import { inSentence, t } from '../words/words'
 import { CustomTimer } from './CustomTimer'
+import { markWaiting, useSettingWaits } from './pending'
 import { useSettings } from './useSettings'
 
 /** The choices in seconds. */
@@ -106,22 +108,32 @@ function ReadOnlyRules({ chat, settings }: Omit<RulesProps, 'onChange'>) {
   )
 }
 
+/** Says for whom a change of a setting waits. */
+function Awaited({ chat }: { chat: Chat }) {
+  if (chat.waiting_for === undefined || chat.waiting_text === undefined) return null
+  return <p className="hint">{t('This change waits for {who}.', { who: namesFromNode(harmlessLine(chat.waiting_text)) })}</p>
+}
+
 /** Two rows of a chat's panel: disappearing messages, and its other settings. */
 export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }) {
   const { settings, change } = useSettings(chat)
   const hasLargeFiles = useCarriesLargeFiles(chat)
   const seconds = settings.disappear_after_s
+  const timerWaits = useSettingWaits(chat, 'disappear_after_s')
+  const rulesWait = useSettingWaits(chat, 'admins_invite', 'admins_post', 'copies')
   return (
     <>
-      <Fold icon="hourglass" title={t('Disappearing messages')} hint={timerName(seconds)}>
+      <Fold icon="hourglass" title={t('Disappearing messages')} hint={markWaiting(timerName(seconds), timerWaits)}>
         {canEdit
           ? <Timer seconds={seconds} onChange={(next) => void change({ disappear_after_s: next })} />
           : <p className="hint">{isGroup(chat) ? t('Only admins can change this.') : t('Only the other person can change this.')}</p>}
+        {timerWaits && <Awaited chat={chat} />}
       </Fold>
       {(hasPostingRule(chat) || hasLargeFiles) && (
-        <Fold icon="settings" title={t('Chat settings')}>
+        <Fold icon="settings" title={t('Chat settings')} hint={rulesWait ? t('(waiting)') : undefined}>
           {isGroup(chat) && <HistoryChoice chat={chat} isOn={settings.history === true} canChange={canEdit} explains onChange={(history) => void change({ history })} />}
           {canEdit ? <EditableRules chat={chat} settings={settings} onChange={(part) => void change(part)} /> : <ReadOnlyRules chat={chat} settings={settings} />}
+          {rulesWait && <Awaited chat={chat} />}
         </Fold>
       )}
     </>

@@ -11,7 +11,8 @@ import { Name } from '../ui/Name'
 import { t } from '../words/words'
 import { PersonCards } from './PersonCards'
 import { OpenCard } from './PersonLink'
-import { presence, roleName, usesBrowser } from './presence'
+import { presence, usesBrowser } from './presence'
+import { RoleTag } from './RoleTag'
 import { versionNote } from './versions'
 
 interface MembersProps {
@@ -58,7 +59,7 @@ function OnePerson({ chat, person, name, group, hosts }: { chat: Chat; person: P
         )}
       </span>
       {hosts && <span className="tag tag-host"><Icon name="crown" className="host-sign" />{t('host')}</span>}
-      {group && primary.role !== 'member' && <span className="tag">{roleName(primary.role)}</span>}
+      {group && <RoleTag chat={chat} member={primary} />}
     </Row>
   )
 }

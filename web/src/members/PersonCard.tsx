@@ -14,7 +14,8 @@ import { Icon, type IconName } from '../ui/Icon'
 import { t } from '../words/words'
 import { BlockDialog } from './BlockDialog'
 import { OwnPictureButtons } from './OwnPicture'
-import { devicePresence, presence, roleName, usesBrowser } from './presence'
+import { devicePresence, presence, usesBrowser } from './presence'
+import { RoleTag } from './RoleTag'
 import { Safety } from './Safety'
 import { versionNote } from './versions'
 
@@ -27,7 +28,7 @@ function Action({ icon, danger = false, onClick, children }: { icon: IconName; d
 
 function RoleAction({ chat, member, name }: { chat: Chat; member: Member; name: string }) {
   const session = useSession()
-  const promotes = member.role === 'member'
+  const promotes = (member.pending_role ?? member.role) === 'member'
   const change = async () => {
     if (!(await session.attempt(session.api.setRole(chat.id, member.account, promotes ? 'admin' : 'member')))) return
     session.toast(promotes ? t('{name} will be an admin', { name }) : t('{name} will no longer be an admin', { name }))
@@ -72,7 +73,7 @@ function Standing({ chat, account, person }: { chat: Chat; account: string; pers
     <>
       <p className="hint">{[knows && presence(person), !isConnected && t('Not connected'), version].filter(Boolean).join(' · ')}</p>
       <p className="tags">
-        {group && primary.role !== 'member' && <span className="tag">{roleName(primary.role)}</span>}
+        {group && <RoleTag chat={chat} member={primary} />}
         {primary.verified && <span className="tag tag-good">{t('verified')}</span>}
         {primary.blocked === true && <span className="tag">{t('blocked')}</span>}
         {group && devices.some((device) => device.history === true) && <span className="tag">{t('Can read earlier messages')}</span>}

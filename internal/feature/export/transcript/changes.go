@@ -29,6 +29,17 @@ var madeBy = map[demes.Kind][]demes.ChangeKind{
 	demes.KindAmend:    {demes.ChangeTitle},
 }
 
+// Exported returns the changes that a transcript can carry. Members of all releases sign their hash, so it omits the
+// kinds that earlier ones do not derive.
+func Exported(changes []demes.ChangeView) (out []demes.ChangeView) {
+	for _, c := range changes {
+		if isKnown(c.Kind) {
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
 // ShowsPayload reports whether the payload of an event belongs beside its changes.
 func ShowsPayload(kind demes.Kind) bool { return kind == demes.KindRole || kind == demes.KindSettings }
 
