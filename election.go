@@ -37,6 +37,8 @@ type HostChangeView struct {
 	Cause         HostCause `json:"cause" doc:"Why there was an election. Later releases may add causes."`
 	Merit         HostMerit `json:"merit,omitempty" doc:"best: the best connected of those who could host. close: nobody is clearly better. interim: somebody seems to be, and may take over soon."`
 	ScoreMs       *float64  `json:"score_ms,omitempty" doc:"The sum of the host's one-way delays to all members at that time."`
+
+	TimeHidden bool `json:"time_hidden,omitempty" doc:"One of the two hides when they were last seen, so show no time. After a minute, at and after_position are zero."`
 }
 
 // Election returns the election that the present host has won. ok is false if this device knows of none.

@@ -27,6 +27,9 @@ func (n *Node) ChangeNetworkSettings(_ context.Context, change demes.NetworkChan
 	if err == nil && connections != (demes.NetworkChange{}) {
 		err = n.mail.ApplySettings(connections, n.transport.ChangeSettings)
 	}
+	if change.Mailboxes != nil {
+		n.publishAllLater()
+	}
 	if err == nil && change.WebApp != nil {
 		err = n.storeWebApp(webApp)
 	}

@@ -43,8 +43,11 @@ func (r *runner) signal(device demes.DeviceID, received *wire.Ways) {
 }
 
 // Unreachable updates the member lists of the chats, which show whether a connection to a device has failed.
-func (h handler) Unreachable(demes.DeviceID) {
-	for _, r := range h.chats.runners() {
+func (h handler) Unreachable(demes.DeviceID) { h.chats.publishAllLater() }
+
+// publishAllLater refreshes all chats in the UI, and does not wait for that.
+func (cs *chats) publishAllLater() {
+	for _, r := range cs.runners() {
 		r.inbox.putOperation(&operation{done: make(chan struct{}), do: func(c *chat.Chat, _ demes.Now) error {
 			r.feed.ShowMembers(c)
 			return nil

@@ -204,7 +204,8 @@ func (n *Node) openComponents() (err error) {
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
 		Invited: n.offers.Of, InvitedByMail: n.offers.AreMailed, ServerRequest: n.serverRequests.View,
 		IsKnown: n.sharesAcceptedChat, IsUp: n.links.IsUp, Path: n.relayOf, IsUnreachable: n.isUnreachable,
-		StayAwake: n.cfg.StayAwake, Now: n.now, Log: n.log,
+		MailSettings: func() demes.NetworkSettings { return n.mail.FillSettings(demes.NetworkSettings{}) },
+		StayAwake:    n.cfg.StayAwake, Now: n.now, Log: n.log,
 	})
 	return err
 }

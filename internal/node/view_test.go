@@ -42,6 +42,7 @@ func newFeedReader(t *testing.T, title string) *feedReader {
 		Store: r.store, Me: me, Verified: orPanic(profile.OpenVerified(r.store)), Consent: orPanic(profile.OpenConsent(r.store, me.Account, nil)),
 		ServerRequest: func(demes.ChatID) *demes.ServerRequestView { return nil },
 		Hub:           live.NewHub(), Invited: func(demes.ChatID) []demes.PersonView { return r.invited },
+		MailSettings:  func() demes.NetworkSettings { return demes.NetworkSettings{} },
 		InvitedByMail: func(demes.ChatID) bool { return false },
 		Now:           func() demes.Now { return r.now }, Log: slog.New(slog.DiscardHandler),
 	}

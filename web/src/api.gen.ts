@@ -2569,6 +2569,8 @@ export interface components {
             /** @description This device has asked a server to join. It goes on asking until the chat uses it, or until cancel-server-request. */
             server_request?: components["schemas"]["ServerRequest"];
             settings: components["schemas"]["Settings"];
+            /** @description The one thing to tell the user about delivery. Missing while nothing waits. */
+            status?: components["schemas"]["Status"];
             succession: components["schemas"]["Rank"][];
             /** @description The user is the only admin of this group. Ask them to name a second, until they do or set admin_asked in the desk. */
             suggests_admin?: boolean;
@@ -3079,6 +3081,8 @@ export interface components {
              * @description The sum of the host's one-way delays to all members at that time.
              */
             score_ms?: number;
+            /** @description One of the two hides when they were last seen, so show no time. After a minute, at and after_position are zero. */
+            time_hidden?: boolean;
         };
         Import: {
             /** @description More about the same people. */
@@ -4509,6 +4513,20 @@ export interface components {
         SnippetPart: {
             found?: boolean;
             text: string;
+        };
+        Status: {
+            /**
+             * @description What helps: choosing a mailbox or server, or continuing without the missing devices.
+             * @enum {string}
+             */
+            action?: "delivery" | "continue";
+            /**
+             * @description Later releases may add causes.
+             * @enum {string}
+             */
+            cause: "removed" | "stalled" | "no_keys" | "invited" | "awaits_member" | "posting" | "partly_posted" | "overdue" | "incompatible" | "unreachable" | "unsent" | "consent" | "files_later" | "files_tomorrow" | "behind" | "mailed" | "stored" | "change" | "knocks" | "invite";
+            /** @description Messages do not get through, and waiting does not help. */
+            warning?: boolean;
         };
         Storage: {
             /**

@@ -161,11 +161,8 @@ func showMailbox(ctx context.Context, t *task.Task) error {
 		return nil
 	}
 	page, err := client.Get[demes.PageView](ctx, t.Node, t.InChat("messages"))
-	sign := wording.MailSign(t.Chat, page.Messages...)
-	if t.Chat.Unposted && !slices.ContainsFunc(page.Messages, wording.AwaitsPosting) {
-		sign = wording.UnpostedSign
-	}
-	if sign != "" {
+	hasOwnWarning := slices.Contains([]demes.StatusCause{demes.StatusBehind, demes.StatusChange}, t.Chat.StatusCause())
+	if sign := wording.Status(t.Chat, page.Messages...); sign != "" && !hasOwnWarning {
 		t.Printf("\n%s.\n", console.Plain(sign))
 	}
 	t.WarnOfMissingMessages()

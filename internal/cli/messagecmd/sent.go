@@ -38,9 +38,6 @@ func printSent(ctx context.Context, t *task.Task, sent demes.MessageView) {
 			return
 		}
 		reportMailStatus(ctx, t, sent)
-		if !sent.Mailed || wording.HasFileWaiting(sent, demes.WaitsForConnection) {
-			t.WarnOfUnreachable(ctx)
-		}
 	}
 }
 
@@ -78,31 +75,29 @@ func isUnposted(m demes.MessageView) bool {
 	return wording.IsUnsent(m) || wording.HasFileWaiting(m, demes.WaitsForPosting)
 }
 
-// hasUnpostedBacklog reports whether the mailbox still lacks earlier messages after a timeout.
-func hasUnpostedBacklog(ctx context.Context, t *task.Task) bool {
-	chat, _ := task.AwaitMailbox(ctx, t, t.InChat(), func(v demes.ChatView) bool { return !v.Unposted }) // the message is sent in any case
-	return chat.Unposted
-}
-
-// hasUnpostedFile reports whether a file of the chat's newest messages is about to be posted.
-func hasUnpostedFile(ctx context.Context, t *task.Task) bool {
-	page, err := client.Get[demes.PageView](ctx, t.Node, t.InChat("messages"))
-	return err == nil && slices.ContainsFunc(page.Messages, func(m demes.MessageView) bool { return wording.HasFileWaiting(m, demes.WaitsForPosting) })
-}
-
-// reportMailStatus prints whether a waiting message has reached the chat's mailbox.
+// reportMailStatus prints the chat's status, once the mailbox has what came before a mailed message.
 func reportMailStatus(ctx context.Context, t *task.Task, m demes.MessageView) {
-	switch sign := wording.MailSign(t.Chat, m); {
+	chat, _ := task.AwaitMailbox(ctx, t, t.InChat(), func(v demes.ChatView) bool { return isUnposted(m) || !v.Unposted }) // the message is sent in any case
+	sign, cause := wording.Status(chat, m), chat.StatusCause()
+	switch {
 	case sign == "":
-	case wording.AwaitsInvited(t.Chat):
+	case cause == demes.StatusInvited:
 		t.Warn(sign, "They have to open DeMes first. After that, your messages follow when you open DeMes again.")
-	case !m.Mailed || isUnposted(m):
+	case isUnposted(m):
 		t.Warn(sign, "The message is saved. To see whether the mailbox has it: demes chat mailbox")
-	case hasUnpostedBacklog(ctx, t):
-		t.Warn(wording.UnpostedSign, "The mailbox has this message, but not all before it. To see when it has: demes chat mailbox")
-	case hasUnpostedFile(ctx, t):
+	case cause == demes.StatusPartlyPosted:
+		t.Warn(sign, "The mailbox has this message, but not all before it. To see when it has: demes chat mailbox")
+	case cause == demes.StatusPosting:
 		t.Warn("An earlier file is not sent yet. Keep DeMes open", "The mailbox has this message. To see when it has all: demes chat mailbox")
+	case cause == demes.StatusBehind: // the others may have deleted the keys that it is written with
+		t.Warn("Sent. The others may be able to read it only after your next visit", wording.LargeFiles(m.Files))
+	case cause == demes.StatusUnreachable:
+		t.WarnOfUnreachable(ctx)
+		return
 	default:
 		t.Warn(sign, wording.LargeFiles(m.Files))
+	}
+	if !m.Mailed || wording.HasFileWaiting(m, demes.WaitsForConnection) {
+		t.WarnOfUnreachable(ctx)
 	}
 }

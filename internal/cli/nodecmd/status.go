@@ -125,26 +125,17 @@ func checkBehind(chat demes.ChatView) []check {
 	return []check{{Name: "behind", Detail: console.InQuotes(chat.Title) + ": " + sign, Advice: advice}}
 }
 
-// checkUnsent returns a problem if one of the user's newest messages in a chat with a mailbox, or one of their files,
-// has not left this device, or the mailbox lacks something for an offline member.
+// checkUnsent returns a problem if something has yet to leave this device, in a chat with a mailbox.
 func checkUnsent(ctx context.Context, node *client.Client, chat demes.ChatView, settings demes.NetworkSettings) []check {
-	isShared := len(chat.Members)+len(chat.Invited) > 1
-	if !chat.Mailbox || !isShared || chat.Phase != demes.PhaseLive {
+	if !chat.Mailbox || !wording.HasUnsent(chat) {
 		return nil
 	}
-	page, err := client.Get[demes.PageView](ctx, node, client.Path("chats", chat.ID, "messages"))
-	unsent := slices.DeleteFunc(page.Messages, func(m demes.MessageView) bool { return !m.Mine || !wording.AwaitsPosting(m) })
-	if len(unsent) == 0 && !chat.Unposted {
-		return unchecked("unsent messages", err)
-	}
-	sign, advice := wording.MailSign(chat, unsent...), "To see whether the mailbox works: demes chat mailbox -c "+wording.Short(chat.ID)
-	if len(unsent) == 0 {
-		sign = wording.UnpostedSign
-	}
+	page, _ := client.Get[demes.PageView](ctx, node, client.Path("chats", chat.ID, "messages")) // only for the progress of files
+	advice := "To see whether the mailbox works: demes chat mailbox -c " + wording.Short(chat.ID)
 	if !task.MayUseMailbox(settings, chat) {
-		sign, advice = "Not sent yet. It goes out when another member is online", "This chat has a mailbox, which this device does not use. To agree: demes node network --mailboxes on"
+		advice = "This chat has a mailbox, which this device does not use. To agree: demes node network --mailboxes on"
 	}
-	return []check{{Name: "unsent", Detail: console.InQuotes(chat.Title) + ": " + sign, Advice: advice}}
+	return []check{{Name: "unsent", Detail: console.InQuotes(chat.Title) + ": " + wording.Status(chat, page.Messages...), Advice: advice}}
 }
 
 // checkUnmailedRevocations returns a problem if a mailbox still lacks the news of a revoked device.
@@ -259,6 +250,9 @@ func showDetails(t *task.Task, node demes.NodeView, list task.ChatList) {
 			{"  members", presentIn(chat)},
 			{"  messages", fmt.Sprint(chat.Position)},
 		})
+		if sign := wording.Status(chat); sign != "" {
+			t.Printf("  %s.\n", console.Plain(sign))
+		}
 		if problem := wording.ProblemOf(chat); problem != nil {
 			t.Printf("  ! %s\n    %s\n", console.Plain(problem.Title), console.Plain(problem.Detail))
 		}

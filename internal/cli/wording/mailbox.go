@@ -44,45 +44,11 @@ func IsUnsent(m demes.MessageView) bool {
 	return !m.Mailed && (m.State == demes.StatePending || m.OnlyHere)
 }
 
-// AwaitsPosting reports whether a message is unsent, or one of its files has yet to be posted to the mailbox.
-func AwaitsPosting(m demes.MessageView) bool {
-	return IsUnsent(m) || slices.ContainsFunc(m.Files, func(f demes.FileView) bool { return f.Waits.IsUnposted() })
-}
-
 // AwaitsInvited reports whether this device is alone in a chat, and a relay has the invitations of the others.
 func AwaitsInvited(chat demes.ChatView) bool { return chat.InvitedByMail && len(chat.Members) == 1 }
 
-// MailSign says whether the user may go offline, in a chat that uses its mailbox. It is empty if
-// none of the messages waits.
-func MailSign(chat demes.ChatView, messages ...demes.MessageView) string {
-	switch {
-	case len(chat.Members)+len(chat.Invited) < 2:
-		return ""
-	case IsBeingRemoved(chat):
-		return RemovalSign
-	case AwaitsInvited(chat) && slices.ContainsFunc(messages, IsUnsent):
-		return "Waiting for " + demes.NamesTitle(chat.Invited) + " to join. You can close DeMes"
-	case chat.AwaitsMember && slices.ContainsFunc(messages, IsUnsent):
-		return "Not sent yet. It goes out when another member has opened DeMes, and you open it again"
-	case anyFileWaits(messages, demes.WaitsForPosting):
-		return "Not sent yet. Keep DeMes open: " + postingProgress(messages)
-	case slices.ContainsFunc(messages, IsUnsent):
-		return "Not sent yet. Keep DeMes open"
-	case anyFileWaits(messages, demes.WaitsForLater):
-		return "Files go out over the next days, when DeMes is open: the mailbox has a daily limit"
-	case anyFileWaits(messages, demes.WaitsForTomorrow):
-		return "A file goes out tomorrow, when DeMes is open: today's limit for the mailbox is reached"
-	case slices.ContainsFunc(messages, func(m demes.MessageView) bool { return m.Mailed }):
-		return mailedSign(chat)
-	}
-	return ""
-}
-
 // mailedSign says who gets a message that a relay has. It promises nothing for people who may never read the mailbox.
 func mailedSign(chat demes.ChatView) string {
-	if chat.Behind == demes.BehindKnown { // the others may have deleted the keys that it is written with
-		return "Sent. The others may be able to read it only after your next visit"
-	}
 	var sentences []string
 	readers, rest := otherPeople(chat)
 	if len(readers)+len(rest) == 0 && len(chat.Removing) > 0 {

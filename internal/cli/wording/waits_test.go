@@ -8,14 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/console"
 )
 
-func TestAFileThatIsNotPostedKeepsDeMesOpen(t *testing.T) {
-	chat := demes.ChatView{Members: make([]demes.MemberView, 2)}
-	for wait, mayClose := range map[demes.FileWait]bool{"": true, demes.WaitsForConnection: true, demes.WaitsForPosting: false, demes.WaitsForTomorrow: false} {
-		sign := MailSign(chat, demes.MessageView{Mailed: true, Files: []demes.FileView{{Here: true, Waits: wait}}})
-		if strings.Contains(sign, "You can close DeMes") != mayClose {
-			t.Errorf("with a file that waits for %q, the sign is %q", wait, sign)
-		}
-	}
+func TestAMissingFileNamesItsHolder(t *testing.T) {
 	missing := demes.FileView{Waits: demes.WaitsForConnection, WaitsFor: &demes.Peer{Name: "Ana"}}
 	if got := FileWait(missing); got != "Arrives when you and Ana can connect" {
 		t.Errorf("a missing file says %q", got)
@@ -38,14 +31,6 @@ func TestTheHintNamesTheCopyThatHasArrived(t *testing.T) {
 	photo := demes.FileView{Preview: []byte{1}, Reduced: &demes.ReducedFile{Here: true}}
 	if got := PreviewHint(photo); !strings.Contains(got, "2 megapixels has arrived") {
 		t.Errorf("the hint is %q", got)
-	}
-}
-
-func TestNothingIsPromisedToWhoIsBeingRemoved(t *testing.T) {
-	members := []demes.MemberView{{Device: "c", Account: "cy"}, {Device: "a", Account: "ann", Name: "Ann"}}
-	chat := demes.ChatView{Me: "c", Members: members, Removing: []demes.PersonView{{Account: "cy"}}}
-	if got := MailSign(chat, demes.MessageView{Mailed: true}); got != RemovalSign {
-		t.Errorf("the sign is %q", got)
 	}
 }
 

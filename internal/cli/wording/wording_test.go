@@ -40,13 +40,14 @@ func TestOnlyARelaysWordLetsTheUserCloseDeMes(t *testing.T) {
 	for i, name := range []string{"Ann", "Bo", "Bo"} {
 		chat.Members[i].Device, chat.Members[i].Account, chat.Members[i].Name = "abc"[i:i+1], name, name
 	}
-	mailed, here := demes.MessageView{State: demes.StateSent, Mailed: true}, demes.MessageView{State: demes.StateSettled, OnlyHere: true}
-	for want, messages := range map[string][]demes.MessageView{
-		"Waiting for Bo. You can close DeMes": {mailed},
-		"Not sent yet. Keep DeMes open":       {mailed, here},
-		"":                                    {{State: demes.StateSent}},
+	for cause, want := range map[demes.StatusCause]string{
+		demes.StatusMailed:  "Waiting for Bo. You can close DeMes",
+		demes.StatusPosting: "Not sent yet. Keep DeMes open",
+		demes.StatusRemoved: RemovalSign,
+		"":                  "",
 	} {
-		if got := MailSign(chat, messages...); got != want {
+		chat.Status = &demes.StatusView{Cause: cause}
+		if got := Status(chat); got != want {
 			t.Errorf("the sign is %q, want %q", got, want)
 		}
 	}

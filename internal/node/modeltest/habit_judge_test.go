@@ -173,21 +173,11 @@ func (w *habitWorld) judgeBehindSign(r *resident) {
 	}
 }
 
-// sendingSign returns what a device says about the newest page of the group.
-func (r *resident) sendingSign() string {
-	v := r.view()
-	if v.Unposted {
-		return wording.UnpostedSign
-	}
-	page, _, _ := r.Messages(ctx, r.world.chat, 0, 0, 20) // none before it has joined
-	return wording.MailSign(v, slices.DeleteFunc(page, func(m demes.MessageView) bool { return !m.Mine })...)
-}
-
 // judgeSendingSign has a user stay as long as the device asks for it, and checks that it posts meanwhile.
 func (w *habitWorld) judgeSendingSign(r *resident) {
 	var sign string
 	mayLeave := func() bool {
-		sign = r.sendingSign()
+		sign = wording.Status(r.view())
 		return !strings.Contains(sign, "Keep DeMes open")
 	}
 	began := time.Now()

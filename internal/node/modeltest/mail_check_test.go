@@ -49,8 +49,7 @@ func (d *device) finds(word string) bool {
 // sign returns what a device tells its user about the last message of a chat.
 func (d *device) sign(chat demes.ChatID) string {
 	v, _ := d.Chat(ctx, chat)
-	all, _ := d.messages(chat)
-	return wording.MailSign(v, all[max(0, len(all)-1):]...)
+	return wording.Status(v)
 }
 
 // checkOtherChats checks that the guest of each further chat is in it, and reads what Ben wrote there.

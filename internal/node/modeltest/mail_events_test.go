@@ -82,7 +82,8 @@ func (w *mailWorld) checkClosing(d *device, pause time.Duration) (broken error) 
 func (w *mailWorld) mayClose(d *device) bool {
 	sign := d.sign(w.chat)
 	isAtKeeper := w.hasServer && sign == "" && !d.view().Unposted
-	return isAtKeeper || strings.Contains(sign, "You can close DeMes")
+	isOutranked := d.view().StatusCause() == demes.StatusOverdue // that follows all signs that ask to stay
+	return isAtKeeper || isOutranked || strings.Contains(sign, "You can close DeMes")
 }
 
 // writeBulk has somebody write several long texts.

@@ -48,6 +48,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 		f.send(c, demes.LiveEvent{Type: eventPrefs, Detail: v.Desk})
 	}
 	v.SuggestsAdmin = v.Problem == nil && f.suggestsAdmin(c)
+	f.addStatus(c, &v)
 	f.shown.stale = true
 	f.SetLast(v)
 	f.built(c)

@@ -39,6 +39,7 @@ type Feed struct {
 	problem  *demes.ProblemView // the current storage error, or nil
 	code     epochCode
 	pending  pendingUpdates
+	outgoing outgoing
 	held     held
 	shown    shown
 	hidden   atomic.Bool // the user has deleted the chat, so no events are published
@@ -132,9 +133,14 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 
 // send publishes update e to the UI, unless the chat has had a store read error, which may have left e incomplete.
 func (f *Feed) send(c *chat.Chat, e demes.LiveEvent) {
-	if c.Facts().Err() == nil {
-		f.publish(e)
+	if c.Facts().Err() != nil {
+		return
 	}
+	f.publish(e)
+	if e.Message != nil {
+		f.reviewStatus(*e.Message)
+	}
+	f.reviewStatus(e.Messages...)
 }
 
 // ShowTyping tells the UI that device d is typing. It does nothing if d may not alert the user, for example
@@ -307,7 +313,8 @@ func (f *Feed) Update(c *chat.Chat) {
 	if before.reset && !f.Hidden() {
 		f.cfg.Hub.Publish(demes.LiveEvent{Type: eventReset})
 	}
-	if before.members {
+	if before.members || f.pending.members { // Build sets it for a new status
+		f.pending.members = false
 		f.publishCompleted(c)
 		f.send(c, demes.LiveEvent{Type: string(session.NoticeMembers), Detail: view})
 	}

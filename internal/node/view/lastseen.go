@@ -53,6 +53,7 @@ func (s *lastSeen) observe(now demes.Now, c *chat.Chat, v *demes.ChatView) {
 		}
 		if s.hidesLastSeen(c, m) {
 			s.forget(m.Device)
+			hideElectionTimes(now, v.HostChanges, m.Device)
 			continue
 		}
 		if m.Online || s.online[m.Device] { // online, or just disconnected
@@ -68,6 +69,24 @@ func (s *lastSeen) observe(now demes.Now, c *chat.Chat, v *demes.ChatView) {
 	if now.Mono-s.savedAt >= seenSaveInterval {
 		s.savedAt = now.Mono
 		s.save()
+	}
+}
+
+// electionNewsAge is how long an election keeps its time in any case, so that a UI can announce it.
+const electionNewsAge = time.Minute
+
+// hideElectionTimes removes the times at which a device took or lost the host's role, except at the chat's start.
+func hideElectionTimes(now demes.Now, changes []demes.HostChangeView, device string) {
+	for i := range changes {
+		change := &changes[i]
+		isInvolved := change.Host.Device == device || change.Previous != nil && change.Previous.Device == device
+		if !isInvolved || change.Cause == demes.CauseStarted {
+			continue
+		}
+		change.TimeHidden = true
+		if time.UnixMilli(now.Wall).Sub(change.At) > electionNewsAge {
+			change.At, change.AfterPosition = time.Time{}, 0
+		}
 	}
 }
 

@@ -45,6 +45,8 @@ type Config struct {
 	ServerRequest func(demes.ChatID) *demes.ServerRequestView
 	// InvitedByMail reports whether a relay has the invitation of each of those people.
 	InvitedByMail func(demes.ChatID) bool
+	// MailSettings returns the network settings about mailboxes.
+	MailSettings func() demes.NetworkSettings
 	// IsKnown reports whether the user shares an accepted chat with an account.
 	IsKnown func(account string) bool
 	// IsUp reports whether a device is connected, and Path which device relays that connection.
@@ -87,6 +89,7 @@ func (all *Feeds) New(id demes.ChatID, onRebuild func(*chat.Chat)) *Feed {
 	cfg := &all.cfg
 	f := &Feed{cfg: cfg, all: all, id: id, built: onRebuild, prefs: openPrefs(cfg, id)}
 	f.messages = Messages{cfg.Store, cfg.Drive, id, newCounts(), &f.prefs, map[demes.EventID]bool{}, map[demes.EventID]completeness{}}
+	f.outgoing.withFiles = map[uint64]bool{}
 	return f
 }
 

@@ -113,7 +113,7 @@ async function inChat({ page, finger, title, check, open, backTo }) {
   await open([/^bob/], '.person-head')
   await open(['Verify safety number'], '.digits')
   await backTo(2)
-  await visit(['Add an always-on computer'], '.keeper-guide')
+  await visit(['Add your own server'], '.keeper-guide')
   await open(['Add a file or poll'], '[role=menu]')
   await visit(['New poll or list'])
   await visit(['Emoji'])

@@ -134,7 +134,7 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
     const told = await Promise.all(Object.entries(survivors).map(async ([name, page]) => {
       const words = name === next ? 'You host' : `${next} hosts`
       const line = new RegExp(`${name === next ? 'You' : next} (took over as|became the) host`)
-      return (await page.locator('.bar-host', { hasText: words }).count()) === 1 && (await log(page).locator('.notice', { hasText: line }).count()) > 0
+      return (await page.locator('.bar-host', { hasText: words }).count()) === 1 && (await page.locator('.host-news', { hasText: line }).count()) > 0
     }))
     return told.every(Boolean)
   })
@@ -144,10 +144,10 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
 
   step('the reason survives a reload, and the crown opens the ranking')
   await living[0].reload()
-  await log(living[0]).getByText(`${host} stopped answering`).last().waitFor()
   await living[0].bringToFront() // in Firefox, Enter presses a button only in the front window
   await living[0].locator('.bar-host').press('Enter')
   const ranking = living[0].getByRole('dialog', { name: 'Who hosts this chat' })
+  await ranking.getByText(`${host} stopped answering`).first().waitFor()
   await ranking.getByRole('table').waitFor()
   assert.deepEqual(await axe(living[0], 'ranking'), [])
   await ranking.getByRole('button', { name: 'Close' }).press('Enter')

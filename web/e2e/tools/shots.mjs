@@ -121,7 +121,7 @@ const SHOTS = {
       nodes.say('say Esra The train is late, 20 minutes')
       await page.getByLabel('Message', { exact: true }).fill('No hurry. I hold a seat for everybody.')
       await page.keyboard.press('Control+Enter')
-      await page.locator('.waiting-line').waitFor()
+      await page.locator('.status-line p').waitFor()
       await pause(700)
     },
   },

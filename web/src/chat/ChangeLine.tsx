@@ -46,9 +46,9 @@ function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
       return seconds === 0 ? tRich('{by} turned off disappearing messages', { by }) : tRich('{by} set messages to disappear after {time}', { by, time: formatDuration(seconds) })
     }
     case 'keeper_added':
-      return tRich('The always-on computer {who} was added. It stores encrypted messages', { who })
+      return tRich('The server {who} was added. It stores encrypted messages', { who })
     case 'keeper_removed':
-      return tRich('{by} removed the always-on computer {who}', { by, who })
+      return tRich('{by} removed the server {who}', { by, who })
     case 'history':
       return change.on === true ? tRich('{by} let new members see earlier messages', { by }) : tRich('{by} hid earlier messages from new members', { by })
     case 'admins_post':

@@ -3,6 +3,7 @@ import type { Chat } from '../api/types'
 import { AdminsPostBar } from '../board/AdminsPostBar'
 import { PinnedBar } from '../board/PinnedBar'
 import { ChatCall } from '../calls/ChatCall'
+import { HostNews } from '../host/HostNews'
 import { RankingProvider } from '../host/RankingProvider'
 import { Knocks } from '../lobby/Knocks'
 import { PersonCards } from '../members/PersonCards'
@@ -30,17 +31,13 @@ import { Typing } from './Typing'
 import { whyOver } from './over'
 import { useComposerTarget } from './useComposerTarget'
 
-const KeeperHint = soon(async () => (await import('../keeper/KeeperHint')).KeeperHint)
 const AdminHint = later(async () => (await import('../members/AdminHint')).AdminHint)
 const SaveWords = later(async () => (await import('../webapp/SaveWords')).SaveWords)
 const WakingHint = soon(async () => (await import('../notifications/NotifyHint')).WakingHint)
-const MailLine = soon(async () => (await import('../mailbox/MailLine')).MailLine)
-const UnreachableLine = soon(async () => (await import('./UnreachableLine')).UnreachableLine)
-const WaitingLine = soon(async () => (await import('./WaitingLine')).WaitingLine)
+const StatusLine = soon(async () => (await import('../status/StatusLine')).StatusLine)
 const ServerRequestLine = later(async () => (await import('../server/ServerRequestLine')).ServerRequestLine)
 const ServerWarning = later(async () => (await import('../server/ServerWarning')).ServerWarning)
 const ServerQuestion = later(async () => (await import('../server/ServerQuestion')).ServerQuestion)
-const MailboxHint = soon(async () => (await import('../mailbox/MailboxHint')).MailboxHint)
 const Panel = later(async () => (await import('../members/Panel')).Panel)
 const InviteDialog = laterDialog(async () => (await import('../members/InviteDialog')).InviteDialog)
 
@@ -112,20 +109,14 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         {chat.server_request !== undefined && <ServerRequestLine chat={chat} request={chat.server_request} />}
         {canManage(chat, me) && serversWithWarnings(chat).map((server) => <ServerWarning key={server.keeper} server={server} />)}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
-        {chat.notes !== true && chat.server_offer === undefined && (
-          <UnreachableLine chat={chat} names={names}>
-            <MailboxHint room={room}>
-              {chat.suggests_admin === true ? <AdminHint chat={chat} names={names} /> : <KeeperHint room={room} names={names} me={me} />}
-            </MailboxHint>
-          </UnreachableLine>
-        )}
+        {chat.suggests_admin === true && chat.server_offer === undefined && <AdminHint chat={chat} names={names} />}
         {hidesList && <WakingHint>{isWebapp() && <SaveWords />}</WakingHint>}
         <Boundary><PinnedBar room={room} /></Boundary>
+        <HostNews chat={chat} names={names} />
         <Boundary>
           <Messages room={room} names={names} me={me} onReply={target.reply} onEdit={target.edit} choosingDate={choosingDate} onChooseDate={setChoosingDate} />
         </Boundary>
-        {chat.notes !== true && <WaitingLine room={room} names={names} me={me} />}
-        <MailLine room={room} names={names} />
+        <StatusLine room={room} names={names} />
         <Boundary><ScheduledLine chat={chat} /></Boundary>
         <Typing typing={room.typing} names={names} />
         {chat.blocked === true ? <BlockedBar chat={chat} /> : live && !canPost(chat, me) && target.editing === null ? <AdminsPostBar /> : live ? (

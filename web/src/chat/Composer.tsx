@@ -7,11 +7,7 @@ import { attach, takeAttached, useUploads } from '../files/uploads'
 import { DraftPreview } from '../previews/DraftPreview'
 import { useLinkPreview } from '../previews/useLinkPreview'
 import { useCan, useSession, useStore } from '../state/context'
-import { useKnowsPresence } from '../state/presence'
 import { storedDraft, storedUnfinished } from '../state/storage'
-import { usesMailbox } from '../state/mailbox'
-import { people } from '../state/people'
-import { unreachableDevices } from '../state/unreachable'
 import { directionOfField } from '../text/direction'
 import { IconButton } from '../ui/Button'
 import { isComposing } from '../ui/composing'
@@ -39,14 +35,6 @@ interface ComposerProps {
   onEditEnd: () => void
   /** Called for Arrow-Up in an empty field. */
   onEditLast: () => void
-}
-
-/** Mentions it if the message has to wait because nobody else is online. */
-function placeholder(chat: Chat, needsPresence: boolean): string {
-  const others = people(chat, chat.me).filter((person) => !person.you)
-  const alone = needsPresence && others.length > 0 && !others.some((person) => person.online) && !chat.members.some((member) => member.keeper && member.online)
-  if (!alone) return t('Message')
-  return unreachableDevices(chat).length > 0 ? t('Message (sent when you can connect)') : t('Message (sent when someone is online)')
 }
 
 /** Leaves the focus in the field, so that the on-screen keyboard stays open. */
@@ -109,8 +97,6 @@ function Suggestions({ id, suggestions, selected, onAccept }: { id: string; sugg
 export function Composer(props: ComposerProps) {
   const { chat, names, thread, replyTo, onReplyEnd, editing, onEditEnd, onEditLast } = props
   const session = useSession()
-  const knowsPresence = useKnowsPresence(chat)
-  const byMail = useStore((state) => usesMailbox(state, chat))
   const { text, change } = useText(chat, editing)
   const field = useAutoGrow(text)
   const uploads = useUploads(chat.id)
@@ -197,7 +183,7 @@ export function Composer(props: ComposerProps) {
           aria-autocomplete="list"
           aria-controls={id}
           aria-activedescendant={suggestions.length === 0 ? undefined : `${id}-${selected}`}
-          placeholder={editing !== null ? t('Edit message') : attached ? t('Add a caption') : thread === undefined ? placeholder(chat, knowsPresence && !byMail) : t('Reply in thread')}
+          placeholder={editing !== null ? t('Edit message') : attached ? t('Add a caption') : thread === undefined ? t('Message') : t('Reply in thread')}
           value={text}
           onChange={(event) => changed(event.target.value)}
           onKeyDown={pressed}

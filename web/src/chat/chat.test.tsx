@@ -61,9 +61,9 @@ describe('the composer', () => {
     expect(sent).toEqual([])
   })
 
-  it('sends without a host, and says what will happen', () => {
+  it('sends without a host', () => {
     const { sent } = show({ host: null, members: [member('alice'), member('bob', { online: false })] })
-    expect(field().placeholder).toBe('Message (sent when someone is online)')
+    expect(field().placeholder).toBe('Message')
     type('anyway')
     fireEvent.keyDown(field(), { key: 'Enter' })
     expect(sent).toHaveLength(1)

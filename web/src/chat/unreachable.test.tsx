@@ -12,13 +12,14 @@ import { chat, member } from '../testing/samples'
 import { withApi } from '../testing/withApi'
 import { JoinProgress } from '../welcome/JoinProgress'
 import { preloadParts } from '../ui/later'
-import { UnreachableLine } from './UnreachableLine'
+import { MailboxOffer } from '../mailbox/MailboxOffer'
+import { sentenceOf } from '../status/sentence'
 
 beforeAll(preloadParts)
 afterEach(cleanup)
 
 const withBob = (bob: Partial<Member> = {}, more: Partial<Chat> = {}) => chat({ members: [member('alice'), member('bob', { online: false, unreachable: true, ...bob })], ...more })
-const line = (shown: Chat) => <UnreachableLine chat={shown} names={new Map()}>other hints</UnreachableLine>
+const offer = (shown: Chat) => <MailboxOffer chat={shown} />
 const press = async (name: string) => fireEvent.click(await screen.findByRole('button', { name }))
 
 /** Shows a part in front of a node to which a guest could not connect. Returns the chat's mailbox. */
@@ -50,22 +51,14 @@ describe('a member whose network cannot connect', () => {
   it.each<[string, Chat, RegExp]>([
     ['no mailbox', withBob(), /Connect once in another network/u],
     ['a mailbox that he has not heard of', withBob({}, { mailbox: true }), /only once both sides/u],
-    ['a mailbox that he uses', withBob({ by_mail: true }, { mailbox: true }), /Texts and small files arrive/u],
-  ])('gets true advice with %s', async (_, shown, advice) => {
-    await show(line, shown)
-    expect(screen.getByRole('status').textContent).toMatch(/^Your network and bob’s can’t connect\./u)
-    expect(screen.getByRole('status').textContent).toMatch(advice)
-    await press('Dismiss')
-    screen.getByText('other hints')
-  })
-
-  it('has no banner while another device of his is online', async () => {
-    await show(line, chat({ members: [...withBob().members, member('laptop', { account: 'acc-bob' })] }))
-    screen.getByText('other hints')
+  ])('gets true advice with %s', (_, shown, advice) => {
+    const sentence = sentenceOf('unreachable', shown, new Map())
+    expect(sentence).toMatch(/^Your network and bob’s can’t connect\./u)
+    expect(sentence).toMatch(advice)
   })
 
   it('gets a mailbox only after the user has agreed', async () => {
-    const mailbox = await show(line, withBob(), { agreed: false })
+    const mailbox = await show(offer, withBob(), { agreed: false })
     await press('Turn on the mailbox')
     expect(mailbox.relays).toEqual([])
     await press('Yes')
@@ -74,7 +67,7 @@ describe('a member whose network cannot connect', () => {
   })
 
   it('makes the page say who can turn on the mailbox', async () => {
-    await show(line, withBob(), { mayChange: false })
+    await show(offer, withBob(), { mayChange: false })
     await screen.findByText('Mailboxes need an admin.')
     expect(screen.queryByRole('button', { name: 'Turn on the mailbox' })).toBeNull()
   })

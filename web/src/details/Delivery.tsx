@@ -1,6 +1,7 @@
 import type { Chat } from '../api/types'
 import { AddKeeper } from '../keeper/AddKeeper'
 import { MailboxPart } from '../mailbox/MailboxPart'
+import { Dialog } from '../ui/Dialog'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { BrowserApp } from './BrowserApp'
@@ -27,5 +28,17 @@ export function Delivery(props: DeliveryProps) {
         {chat.notes !== true && <BrowserApp chat={chat} me={me} />}
       </div>
     </Fold>
+  )
+}
+
+/** The same choices, opened from the status line. */
+export function DeliveryDialog({ open, onClose, ...props }: DeliveryProps & { open: boolean; onClose: () => void }) {
+  return (
+    <Dialog open={open} onClose={onClose} title={t('Delivery')} description={deliveryName(props.chat)} last=".composer-field">
+      <div className="details">
+        <MailboxPart chat={props.chat} />
+        <AddKeeper {...props} />
+      </div>
+    </Dialog>
   )
 }

@@ -12,7 +12,7 @@ import { t, tRich } from '../words/words'
 
 function invitees(link: OpenInvite) {
   if (link.for !== undefined) return tRich('For {name}', { name: <Name>{link.for}</Name> })
-  return link.keeper ? t('For one always-on computer') : t('For {n} people', { n: link.uses_left })
+  return link.keeper ? t('For one server') : t('For {n} people', { n: link.uses_left })
 }
 
 function sharing({ history, past }: OpenInvite): string {

@@ -11,7 +11,7 @@ const FETCHING_MS = 30_000
 export function CopiesFact({ message: { files, members } }: { message: Message }) {
   if (files === undefined) return null
   const n = Math.min(...files.map(({ copies }) => copies))
-  const kept = files.every(({ keepers = 0 }) => keepers > 0) ? t('Kept by {n} of {members}, and by an always-on computer', { n, members }) : t('Kept by {n} of {members}', { n, members })
+  const kept = files.every(({ keepers = 0 }) => keepers > 0) ? t('Kept by {n} of {members}, and by a server', { n, members }) : t('Kept by {n} of {members}', { n, members })
   return <div><dt>{t('Copies')}</dt><dd>{kept}</dd></div>
 }
 

@@ -34,7 +34,7 @@ export function LeftOut({ chat, size, among, lacksCopy = false }: LeftOutProps) 
   if (left.length === 0) return null
   const hasKeeper = members.some(({ keeper, online, server }) => keeper && (online || server !== undefined))
   const who = someNames(others)
-  const way = hasKeeper ? t('It reaches {who} through the keeper, once that has it.', { who }) : t('It reaches {who} only when you can connect.', { who })
+  const way = hasKeeper ? t('It reaches {who} through the server, once that has it.', { who }) : t('It reaches {who} only when you can connect.', { who })
   return (
     <p className={among === undefined ? 'left-out' : 'file-original'} role={among === undefined ? 'status' : undefined} dir="auto">
       {lacksCopy ? t('This photo is too large for the mailbox, and has no smaller copy.') : t('Too large for the mailbox.')}

@@ -70,5 +70,5 @@ function Wait({ chat: id, file }: { chat: string; file: ChatFile }) {
   const isForBrowsers = useStore(({ rooms }) => concernsOnlyBrowsers(rooms[id]?.chat, file))
   const promise = file.here ? sentWait(file) : arrival(file, file.waits_for && nameOf(file.waits_for))
   const words = (canConnect && !isForBrowsers ? null : withoutConnections(file)) ?? promise
-  return <p className="file-original" dir="auto">{isCutOff ? `${words}. ${t('That needs another network, or an always-on computer.')}` : words}</p>
+  return <p className="file-original" dir="auto">{isCutOff ? `${words}. ${t('That needs another network, or a server.')}` : words}</p>
 }

@@ -7,7 +7,6 @@ import { displayName } from '../text/namesakes'
 import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { t, tRich } from '../words/words'
-import { noHostText } from './noHost'
 import { OpenRanking } from './RankingProvider'
 
 interface CrownProps {
@@ -18,12 +17,12 @@ interface CrownProps {
 
 function Label({ chat, me, names }: CrownProps) {
   const { host } = chat
-  if (host === null) return <span className={chat.decides_by_mail === true ? undefined : 'bar-no-host'}>{noHostText(chat)}</span>
+  if (host === null) return <span className="visually-hidden">{t('Who hosts this chat')}</span>
   if (isSamePerson(chat, me, host.device)) return <span>{t('You host')}</span>
   return <span className="bar-host-other">{tRich('{name} hosts', { name: <Name>{displayName(names, host)}</Name> })}</span>
 }
 
-/** Names a group's host in its bar, or whom the group waits for, and opens the ranking. */
+/** Names a group's host in its bar, and opens the ranking. */
 export function Crown(props: CrownProps) {
   const { chat } = props
   const knows = useKnowsPresence(chat)

@@ -17,7 +17,7 @@ function causeText({ cause, previous }: HostChange) {
   if (previous === undefined) return undefined
   switch (cause) {
     case 'lost': return '{name} stopped answering.'
-    case 'departed': return '{name} closed DeMes or left the chat.'
+    case 'departed': return '{name} went offline.'
     case 'outranked': return '{name} handed over.'
     case 'requested': return '{name} handed over at a member’s request.'
     case 'resting': return '{name} handed over to save power.'

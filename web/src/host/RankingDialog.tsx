@@ -23,7 +23,7 @@ export function RankingDialog({ chat, me, open, onClose }: { chat: Chat; me: str
           <ul>
             {changes.toReversed().map((change) => (
               <li key={change.id}>
-                <time className="hint" dateTime={change.at} title={fullTime(change.at)}>{listTime(change.at, Date.now())}</time>
+                {change.time_hidden !== true && <time className="hint" dateTime={change.at} title={fullTime(change.at)}>{listTime(change.at, Date.now())}</time>}
                 <span><HostChangeText chat={chat.id} change={change} names={names} /></span>
               </li>
             ))}

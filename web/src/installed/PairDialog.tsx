@@ -120,7 +120,7 @@ function Pairs() {
 export function PairDialog({ open, onClose }: { open: boolean; onClose: () => void }) {
   const isKeeper = useStore((state) => state.node?.keeper === true)
   const description = isKeeper
-    ? t('A keeper holds only encrypted messages, so it has none to show on a phone. Use a computer that is a member of your chats.')
+    ? t('A server holds only encrypted messages, so it has none to show on a phone. Use a computer that is a member of your chats.')
     : t('The computer that runs DeMes has your keys and messages. Your phone is a window to it, and works only while that computer is on.')
   return (
     <Dialog open={open} onClose={onClose} title={t('Open on a phone')} description={description}>

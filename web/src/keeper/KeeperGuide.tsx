@@ -3,9 +3,10 @@ import { NetworkNotice } from '../account/NetworkPart'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Member } from '../api/types'
 import { LocalOnlyHint } from '../members/LocalOnlyHint'
-import { useSession, useStore } from '../state/context'
+import { AddServer } from '../server/AddServer'
+import { useCan, useSession, useStore } from '../state/context'
 import { people } from '../state/people'
-import { canInvite } from '../state/rights'
+import { canInvite, canManage } from '../state/rights'
 import type { KeeperLink } from '../state/state'
 import { absences, missingIn } from '../state/waiting'
 import { displayName } from '../text/namesakes'
@@ -17,8 +18,9 @@ import { ManualLink } from '../ui/ProjectLink'
 import { ProblemText } from '../ui/ProblemText'
 import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'
+import { START_SERVER } from './commands'
 import { OpenLinks } from './OpenLinks'
-import { Steps } from './Steps'
+import { Command, Steps } from './Steps'
 import { createKeeperLink, useOpenLinks } from './useOpenLinks'
 
 interface About {
@@ -34,7 +36,7 @@ const newKeeper = (chat: Chat, made: KeeperLink) => keepersOf(chat).find((keeper
 function Delay({ chat, names, me }: About) {
   const missing = missingIn(chat, names, me)
   if (chat.mode !== 'provisional' || missing.away.length === 0) return null
-  return <p className="keeper-delay">{absences(missing)} {t('You can set up the keeper now, and it joins {when}.', { when: missing.when })}</p>
+  return <p className="keeper-delay">{absences(missing)} {t('You can set up the server now, and it joins {when}.', { when: missing.when })}</p>
 }
 
 function WhomToAsk({ chat, names, me }: About) {
@@ -47,27 +49,49 @@ function WhomToAsk({ chat, names, me }: About) {
   )
 }
 
-function Start(about: About) {
-  const { chat, me } = about
+/** The steps to a server that also serves browsers. */
+function WithName({ chat, onClose }: { chat: Chat; onClose: () => void }) {
+  return (
+    <>
+      <p className="hint">{t('Install DeMes on a computer that is always on. It needs a name on the internet, and open ports: 443 for TCP, and 4001 for UDP and TCP.')}</p>
+      <Command label={t('Run this there, with its name in place of chat.example.org:')} text={START_SERVER} />
+      <AddServer chat={chat} onAdded={onClose} />
+    </>
+  )
+}
+
+/** The first step to a server that only installed members reach. */
+function WithoutName(about: About) {
   const session = useSession()
   const { problem, busy, run } = useRequest()
   const notice = useId()
-  const create = () => createKeeperLink(session, chat)
+  const create = () => createKeeperLink(session, about.chat)
+  return (
+    <>
+      <p>{t('If all members have installed DeMes, the server needs no name on the internet.')}</p>
+      <Delay {...about} />
+      <Button icon="link" aria-describedby={notice} disabled={busy} onClick={() => void run(create)}>
+        {busy ? t('Creating link…') : t('Create a link for the server')}
+      </Button>
+      <ProblemText problem={problem} />
+      <NetworkNotice id={notice} />
+    </>
+  )
+}
+
+function Start({ onClose, ...about }: About & { onClose: () => void }) {
+  const { chat, me } = about
+  const mayChoose = canManage(chat, me) || people(chat, me).length <= 2
+  const mayLink = useCan('connections')
+  const mayAdd = canInvite(chat, me) && (mayChoose || mayLink)
   return (
     <>
       <p>{t('You need a Linux computer that stays on, such as a small rented server or a 64-bit Raspberry Pi, and a terminal on it.')}</p>
-      <p className="hint">{t('It sees who is in the chat and when they write. It keeps a message until everyone has it, for up to 30 days, or longer while too few of you are online together. All members see that it is there.')}</p>
+      <p className="hint">{t('It sees who is in the chat and when they write. It keeps a message until everyone has it, for up to half a year, or longer while too few of you are online together. All members see that it is there.')}</p>
       <p className="hint">{t('It gets no key to the messages. But whoever provides the browser app could read the chat.')}</p>
-      {canInvite(chat, me) ? (
-        <>
-          <Delay {...about} />
-          <Button look="primary" icon="link" className="keeper-first" aria-describedby={notice} disabled={busy} onClick={() => void run(create)}>
-            {busy ? t('Creating link…') : t('Create a link for the keeper')}
-          </Button>
-          <ProblemText problem={problem} />
-          <NetworkNotice id={notice} />
-        </>
-      ) : <WhomToAsk {...about} />}
+      {!mayAdd && <WhomToAsk {...about} />}
+      {mayAdd && mayChoose && <WithName chat={chat} onClose={onClose} />}
+      {mayAdd && mayLink && <WithoutName {...about} />}
     </>
   )
 }
@@ -80,7 +104,7 @@ function Checks() {
         <li>{t('On a rented server, allow port 4001 for UDP and TCP in the firewall.')}</li>
         <li>{t('Both computers have to be online.')}</li>
       </ul>
-      <p><ManualLink page="docs/server.md">{t('More about keepers')}</ManualLink></p>
+      <p><ManualLink page="docs/server.md">{t('More about servers')}</ManualLink></p>
     </>
   )
 }
@@ -89,7 +113,7 @@ function Waiting({ made, onCancel, ...about }: About & { made: KeeperLink; onCan
   return (
     <>
       <Steps link={made.invite.link} />
-      <p className="keeper-state"><span className="ripple" /> <span><strong>{t('Waiting for the keeper…')}</strong> {t('Stay online until it has joined.')}</span></p>
+      <p className="keeper-state"><span className="ripple" /> <span><strong>{t('Waiting for the server…')}</strong> {t('Stay online until it has joined.')}</span></p>
       <Delay {...about} />
       <details>
         <summary>{t('It doesn’t join?')}</summary>
@@ -97,7 +121,7 @@ function Waiting({ made, onCancel, ...about }: About & { made: KeeperLink; onCan
         <Checks />
       </details>
       <div className="keeper-open">
-        <p>{t('The link works for one keeper, until {date}. Nobody can read the chat with it.', { date: formatDate(made.invite.expires_at) })}</p>
+        <p>{t('The link works for one server, until {date}. Nobody can read the chat with it.', { date: formatDate(made.invite.expires_at) })}</p>
         <Button onClick={onCancel}>{t('Cancel link')}</Button>
       </div>
     </>
@@ -107,10 +131,10 @@ function Waiting({ made, onCancel, ...about }: About & { made: KeeperLink; onCan
 function Joined({ chat, me, keeper, onClose }: About & { keeper: Member; onClose: () => void }) {
   return (
     <>
-      <p className="keeper-state" role="alert"><Icon name="check" /> <strong>{t('The keeper has joined.')}</strong></p>
+      <p className="keeper-state" role="alert"><Icon name="check" /> <strong>{t('The server has joined.')}</strong></p>
       <p>{keeper.online ? t('Messages wait there for people who are offline, also when your computer is off.') : t('It isn’t connected yet. If that stays so, check this:')}</p>
       {!keeper.online && <Checks />}
-      {people(chat, me).some((person) => !person.online && !person.you) && <p>{t('Anyone who is offline now has to be online with another member once, to learn about the keeper.')}</p>}
+      {people(chat, me).some((person) => !person.online && !person.you) && <p>{t('Anyone who is offline now has to be online with another member once, to learn about the server.')}</p>}
       <Button look="primary" className="keeper-first" autoFocus onClick={onClose}>{t('Done')}</Button>
     </>
   )
@@ -124,7 +148,7 @@ function Guide({ made, onClose, ...about }: About & { made: KeeperLink | undefin
   return (
     <>
       {closed && keeper === undefined && <p role="alert"><strong>{t('The link has expired or was cancelled. Create a new one.')}</strong></p>}
-      {keeper === undefined ? <Start {...about} /> : <Joined {...about} keeper={keeper} onClose={onClose} />}
+      {keeper === undefined ? <Start {...about} onClose={onClose} /> : <Joined {...about} keeper={keeper} onClose={onClose} />}
       <OpenLinks links={links} cancel={cancel} />
     </>
   )
@@ -138,7 +162,7 @@ export function KeeperGuide({ open, onClose, ...about }: About & { open: boolean
   const last = useLastValue(open ? (made ?? false) : null) // the same while the dialog fades out
   const remind = async ({ invite }: KeeperLink) => {
     if (!(await session.api.invites(chat.id)).invites.some((link) => link.id === invite.id)) return
-    session.toast(t('A link for a keeper is open until {date}.', { date: formatDate(invite.expires_at) }), t('You can cancel it under “Members”.'))
+    session.toast(t('A link for a server is open until {date}.', { date: formatDate(invite.expires_at) }), t('You can cancel it under “Delivery”.'))
   }
   const close = () => {
     onClose()
@@ -150,8 +174,8 @@ export function KeeperGuide({ open, onClose, ...about }: About & { open: boolean
     <Dialog
       open={open}
       onClose={close}
-      title={t('Add an always-on computer')}
-      description={t('A keeper is a computer that is always on. It holds encrypted messages for people who are offline.')}
+      title={t('Add your own server')}
+      description={t('A server is a computer that is always on. It holds encrypted messages for people who are offline.')}
       first=".keeper-first, input:checked"
     >
       <div className="keeper-guide"><Guide {...about} made={last || undefined} onClose={close} /></div>

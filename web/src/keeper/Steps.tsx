@@ -46,12 +46,12 @@ export function Steps({ link }: { link: string }) {
         ))}
       </fieldset>
       <Install computer={computer} />
-      <Command key={computer} label={t('Start the keeper there, in a terminal:')} text={startKeeper(computer, link)} />
+      <Command key={computer} label={t('Start the server there, in a terminal:')} text={startKeeper(computer, link)} />
       {computer === 'container' && (
         <details>
-          <summary>{t('Podman, or a keeper that runs already')}</summary>
+          <summary>{t('Podman, or a server that runs already')}</summary>
           <p className="hint">{tRich('With Podman, write {podman} in the place of {docker}.', { podman: <code>podman</code>, docker: <code>docker</code> })}</p>
-          <Command label={t('If a keeper runs there already:')} text={joinInContainer(link)} />
+          <Command label={t('If a server runs there already:')} text={joinInContainer(link)} />
         </details>
       )}
     </>

@@ -25,5 +25,5 @@ export function startKeeper(computer: Computer, link: string): string {
 /** Has a container that runs already join one more chat. */
 export const joinInContainer = (link: string) => `docker exec demes demes join ${quoted(link)}`
 
-/** Starts a keeper that is also a server, with the browser app. */
-export const startServer = (link: string) => `demes serve --web chat.example.org --site ${quoted(link)}`
+/** Starts a server with the browser app, which prints a setup link. */
+export const START_SERVER = 'demes serve --web chat.example.org --site'

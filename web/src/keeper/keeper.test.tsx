@@ -1,15 +1,13 @@
 import { execFileSync } from 'node:child_process'
 import { act, cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import type { Chat, Message, OpenInvite } from '../api/types'
-import { lacksKeeper } from '../state/waiting'
+import type { Chat, OpenInvite } from '../api/types'
 import { draw } from '../testing/draw'
 import { publish } from '../testing/published'
-import { after, chat, loaded, member, message, node, roomOf, settled, who } from '../testing/samples'
+import { chat, member, node, who } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
 import { installDeb, joinInContainer, startKeeper } from './commands'
 import { AddKeeper } from './AddKeeper'
-import { KeeperHint, PATIENCE_MS } from './KeeperHint'
 
 afterEach(() => {
   cleanup()
@@ -20,37 +18,6 @@ afterEach(() => {
 const alice = member('alice', { role: 'founder' })
 const bob = member('bob', { online: false })
 const box = member('box', { keeper: true, council: false })
-const waits = { ...settled('alice', 1, 1), held_by: 1, members: 2 }
-const room = (more: Partial<Chat>, last: Message = waits) => roomOf(after(chat({ members: [alice, bob], ...more }), loaded(last)))
-
-describe('the hint about keepers', () => {
-  it.each<[string, boolean, Partial<Chat>, Message?]>([
-    ['nobody else is online', true, {}],
-    ['the order waits for a majority', true, { mode: 'provisional', members: [alice, bob, member('carol')] }, message('alice', 1)],
-    ['the keeper is offline', true, { members: [alice, bob, { ...box, online: false }] }],
-    ['a keeper is online', false, { members: [alice, bob, box] }],
-    ['who is offline has the message', false, { members: [alice, { ...bob, held: 1 }] }],
-    ['another member passes it on', false, { members: [alice, bob, member('carol')] }],
-    ['the user has written nothing', false, {}, settled('bob', 1, 1)],
-    ['the user is alone', false, { members: [alice] }],
-    ['only an update helps', false, { members: [alice, { ...bob, incompatible: true }] }],
-    ['the user has left', false, { phase: 'left' }],
-  ])('when %s: %s', (_, shown, more, last) => expect(lacksKeeper(room(more, last), 'dev-alice')).toBe(shown))
-
-  it('comes after a moment, and stays away once it is dismissed', () => {
-    vi.useFakeTimers()
-    const show = () => {
-      draw(<KeeperHint room={room({})} names={displayNames([alice, bob])} me="dev-alice" />)
-      expect(screen.queryByRole('region')).toBeNull()
-      act(() => void vi.advanceTimersByTime(PATIENCE_MS))
-    }
-    show()
-    fireEvent.click(screen.getByRole('button', { name: 'Don’t show again' }))
-    cleanup()
-    show()
-    expect(screen.queryByRole('region')).toBeNull()
-  })
-})
 
 describe('the guide to a keeper', () => {
   const expires_at = '2126-01-01T00:00:00Z'
@@ -70,12 +37,12 @@ describe('the guide to a keeper', () => {
     Object.defineProperty(drawn.session, 'api', { get: () => api })
     const redraw = (next: Chat) => drawn.draw(<AddKeeper chat={next} names={displayNames(next.members)} me={me} />)
     redraw(here)
-    fireEvent.click(screen.getByRole('button', { name: 'Add an always-on computer' }))
+    fireEvent.click(screen.getByRole('button', { name: 'Add your own server' }))
     return { open, redraw, session: drawn.session }
   }
   const create = async () => {
-    fireEvent.click(await screen.findByRole('button', { name: 'Create a link for the keeper', description: /reachable.*Strangers may then see its internet address/ }))
-    await screen.findByText('Waiting for the keeper…')
+    fireEvent.click(await screen.findByRole('button', { name: 'Create a link for the server', description: /reachable.*Strangers may then see its internet address/ }))
+    await screen.findByText('Waiting for the server…')
   }
 
   it('says that the link stays open when it is closed early, and lets the user cancel it', async () => {
@@ -83,8 +50,8 @@ describe('the guide to a keeper', () => {
     expect(open).toEqual([])
     await create()
     fireEvent.click(screen.getByRole('button', { name: 'Close' }))
-    const cancel = await screen.findByRole('button', { name: 'Cancel link', description: /^A link for a keeper is open until/ })
-    expect(session.store.get().toasts[0]?.title).toMatch(/^A link for a keeper is open until/)
+    const cancel = await screen.findByRole('button', { name: 'Cancel link', description: /^A link for a server is open until/ })
+    expect(session.store.get().toasts[0]?.title).toMatch(/^A link for a server is open until/)
     await act(async () => void fireEvent.click(cancel))
     expect([open, screen.queryByText(/is open until/)]).toEqual([[], null])
   })
@@ -95,7 +62,7 @@ describe('the guide to a keeper', () => {
     await create()
     open.pop()
     redraw(chat({ members: [alice, bob, old, { ...box, online: false }] }))
-    expect((await screen.findByRole('alert')).textContent).toContain('The keeper has joined.')
+    expect((await screen.findByRole('alert')).textContent).toContain('The server has joined.')
     screen.getByText(/port 4001/)
     screen.getByText(/^Anyone who is offline now/)
   })
@@ -111,7 +78,7 @@ describe('the guide to a keeper', () => {
 
   it('says that a keeper cannot join while the majority is away', async () => {
     show(chat({ mode: 'provisional', host: null, members: [{ ...alice, council: false }, bob] }))
-    await screen.findByText('bob is offline. You can set up the keeper now, and it joins when they’re back.')
+    await screen.findByText('bob is offline. You can set up the server now, and it joins when they’re back.')
   })
 
   it('tells who may not invite whom to ask', async () => {

@@ -2,10 +2,10 @@
 import { type FormEvent, useId, useState } from 'react'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Mailbox, Relay } from '../api/types'
-import { AddServer } from '../server/AddServer'
 import { ServerChoice } from '../server/ServerChoice'
 import { isServerRelay, relayName } from '../server/relays'
 import { useCan, useSession, useStore } from '../state/context'
+import { turnOn } from '../state/mailbox'
 import { harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
@@ -79,7 +79,6 @@ function Choices({ chat, relays, onChange }: { chat: Chat; relays: readonly Rela
       {servers.map((server) => <ServerChoice key={server.keeper} chat={chat} server={server} onChange={onChange} />)}
       {on && canConnect && !isOnlyServer && <TurnOff chat={chat} onDone={() => onChange({ relays: [], may_change: true })} />}
       {!on && agreed && <Button aria-disabled={busy} onClick={() => save()}>{t('Turn on the mailbox')}</Button>}
-      <Fold title={t('Add your own server')}><AddServer chat={chat} /></Fold>
       {agreed && <Fold title={t('Choose your own servers')}><OwnRelays relays={relays} busy={busy} onSave={save} /></Fold>}
       {busy && <p role="status" className="hint">{t('Checking servers…')}</p>}
       <ProblemText problem={problem} />
@@ -89,6 +88,7 @@ function Choices({ chat, relays, onChange }: { chat: Chat; relays: readonly Rela
 
 export function MailboxPart({ chat }: { chat: Chat }) {
   const id = useId()
+  const session = useSession()
   const settings = useStore((state) => state.network)
   const [mailbox, setMailbox] = useMailbox(chat)
   if (mailbox === null || settings === null) return null
@@ -100,12 +100,12 @@ export function MailboxPart({ chat }: { chat: Chat }) {
     <section className="details-part" aria-labelledby={id}>
       <h3 id={id}>{t('Mailbox')}</h3>
       <p className="hint">
-        {on ? t('Messages wait on these servers, encrypted, for members who are offline.') : t('Off: members must be online together, unless a computer stays on for them.')}
+        {on ? t('Messages wait on these servers, encrypted, for members who are offline.') : t('Off: members must be online together, unless the chat has a server.')}
       </p>
       {on && <Relays relays={relays} label={t('Servers')} />}
       {spares.length > 0 && <p className="hint">{t('If none of them works, members use these:')}</p>}
       {spares.length > 0 && <Relays relays={spares} label={t('Spare servers')} />}
-      {settings.mailboxes !== true && !fixed && (on ? relays.some(({ url, state }) => state === 'off' || !isServerRelay(url)) : mayChange) && <Question />}
+      {settings.mailboxes !== true && !fixed && (on ? relays.some(({ url, state }) => state === 'off' || !isServerRelay(url)) : mayChange) && <Question onAnswer={(yes) => void (yes && !on && turnOn(session, chat.id))} />}
       {mayChange ? <Choices chat={chat} relays={relays} onChange={setMailbox} /> : <p className="hint">{t('Only admins can change that.')}</p>}
     </section>
   )

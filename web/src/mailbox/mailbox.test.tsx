@@ -7,8 +7,7 @@ import { MessageState } from '../chat/MessageState'
 import { InviteCard } from '../members/InviteCard'
 import { draw } from '../testing/draw'
 import { chat, loaded, member, message, node, roomOf, settled } from '../testing/samples'
-import { MailboxHint, OFFER_AFTER_MS } from './MailboxHint'
-import { MailLine } from './MailLine'
+import { StatusLine } from '../status/StatusLine'
 import { mailedSign } from './signs'
 
 afterEach(() => {
@@ -85,21 +84,23 @@ describe('an invite', () => {
 describe('the signs', () => {
   const here = { ...settled('alice', 1, 1), held_by: 1, members: 2, only_here: true }
   const [CLOSE, KEEP] = ['Waiting for bob. You can close DeMes.', 'Not sent yet. Keep DeMes open.']
+  const MAILED = `Sent to the mailbox. ${CLOSE}`
+  const status = { cause: 'mailed' } as const // the messages may be ahead of it
 
   it.each<[string, Message[], number, string, string]>([
     ['no relay has it', [here], 0, KEEP, KEEP],
-    ['a relay has it', [{ ...here, mailed: true }], 0, CLOSE, CLOSE],
-    ['a relay has it before it is settled', [message('alice', 1, { mailed: true, held_by: 1 })], 0, CLOSE, CLOSE],
+    ['a relay has it', [{ ...here, mailed: true }], 0, CLOSE, MAILED],
+    ['a relay has it before it is settled', [message('alice', 1, { mailed: true, held_by: 1 })], 0, CLOSE, MAILED],
     ['a later one has reached no relay', [{ ...here, mailed: true }, message('alice', 2, { state: 'pending' })], 0, CLOSE, KEEP],
     ['a member has said that it is there', [{ ...here, mailed: true }], 1, 'Delivered', ''],
   ])('are true when %s', async (_, messages, held, tick, line) => {
     const signs = (room: ReturnType<typeof roomOf>) => (
       <>
         <MessageState message={messages[0] ?? here} delivery={{ delivered: held, others: 1, read: false }} onOpen={() => undefined} />
-        <MailLine room={room} names={new Map()} />
+        <StatusLine room={room} names={new Map()} />
       </>
     )
-    await show(signs, { mailbox: true, members: [alice, { ...bob, held }] }, AGREED, messages)
+    await show(signs, { mailbox: true, status: held === 0 ? status : undefined, members: [alice, { ...bob, held }] }, AGREED, messages)
     expect([screen.getByRole('button').title, screen.getByRole('status').textContent]).toEqual([tick, line])
   })
 
@@ -112,11 +113,10 @@ describe('the signs', () => {
 
   it.each([
     ['posting', 'Not sent yet. Keep DeMes open.'],
-    ['tomorrow', 'A file goes out tomorrow, when DeMes is open.'],
-    [undefined, 'Waiting for bob. You can close DeMes.'],
+    [undefined, MAILED],
   ] as const)('wait until a file is in the mailbox (%s)', async (waits, line) => {
     const files = [{ id: 'f1', name: 'map.pdf', type: 'application/pdf', size: 69, here: true, copies: 1, waits }]
-    await show((room) => <MailLine room={room} names={new Map()} />, { mailbox: true }, AGREED, [{ ...here, mailed: true, files }])
+    await show((room) => <StatusLine room={room} names={new Map()} />, { mailbox: true, status }, AGREED, [{ ...here, mailed: true, files }])
     expect(screen.getByRole('status').textContent).toBe(line)
   })
 
@@ -128,29 +128,15 @@ describe('the signs', () => {
   })
 
   it('do not let the user go while the browser persists a message', async () => {
-    const { store, redraw } = await show((room) => <MailLine room={room} names={new Map()} />, { mailbox: true }, AGREED, [{ ...here, mailed: true }])
+    const { store, redraw } = await show((room) => <StatusLine room={room} names={new Map()} />, { mailbox: true, status }, AGREED, [{ ...here, mailed: true }])
     act(() => store.dispatch({ type: 'persisting', chat: 'c1', change: 1 }))
     redraw()
     expect(screen.getByRole('status').textContent).toBe(KEEP)
   })
 
-  it('say that a message waits for a member, not for the network', async () => {
-    await show((room) => <MailLine room={room} names={new Map()} />, { mailbox: true, awaits_member: true }, AGREED, [here])
-    expect(screen.getByRole('status').textContent).toBe('Not sent yet. It goes out when another member has opened DeMes, and you open it again.')
-  })
-
-  it.each([
-    [false, 'Not sent yet. Keep DeMes open.'],
-    [true, 'Waiting for bob to join. You can close DeMes. Your messages follow when you open it again after that.'],
-  ])('follow the invitation while nobody has joined (mailed: %s)', async (mailed, line) => {
-    const invited = [{ account: bob.account, name: 'bob' }]
-    await show((room) => <MailLine room={room} names={new Map()} />, { mailbox: true, members: [alice], invited, invited_by_mail: mailed }, AGREED, [here])
-    expect(screen.getByRole('status').textContent).toBe(line)
-  })
-
   it('do not offer to close DeMes during a call', async () => {
-    const { calls, redraw } = await show((room) => <MailLine room={room} names={new Map()} />, { mailbox: true }, AGREED, [{ ...here, mailed: true }])
-    expect(screen.getByRole('status').textContent).toBe(CLOSE)
+    const { calls, redraw } = await show((room) => <StatusLine room={room} names={new Map()} />, { mailbox: true, status }, AGREED, [{ ...here, mailed: true }])
+    expect(screen.getByRole('status').textContent).toBe(MAILED)
     calls.isBusy = () => true
     redraw()
     expect(screen.getByRole('status').textContent).toBe('')
@@ -158,18 +144,19 @@ describe('the signs', () => {
 })
 
 describe('an open chat', () => {
-  const hint = (room: ReturnType<typeof roomOf>) => <MailboxHint room={room} />
-  const waited = (ms: number) => [message('alice', 1, { state: 'pending', sent_at: new Date(Date.now() - ms).toISOString() })]
+  const hint = (room: ReturnType<typeof roomOf>) => <StatusLine room={room} names={new Map()} />
 
   it('asks a member once if it has a mailbox', async () => {
-    await show(hint, { mailbox: true }, {})
+    const { settings } = await show(hint, { mailbox: true, status: { cause: 'consent', action: 'delivery' } }, {})
+    await press('Change delivery…')
+    await screen.findByRole('group', QUESTION)
     await press('No')
-    await act(async () => undefined)
-    expect(screen.queryByRole('group', QUESTION)).toBeNull()
+    await expect.poll(() => settings.mailboxes_asked).toBe(true)
   })
 
-  it.each([['Yes', {}], ['Turn on the mailbox', AGREED]])('offers a mailbox after an hour, with "%s"', async (button, network) => {
-    const { mailbox } = await show(hint, {}, network, waited(OFFER_AFTER_MS))
+  it.each([['Yes', {}], ['Turn on the mailbox', AGREED]])('offers a mailbox as soon as a message waits, with "%s"', async (button, network) => {
+    const { mailbox } = await show(hint, { status: { cause: 'unsent', action: 'delivery' } }, network)
+    await press('Change delivery…')
     await press(button)
     await expect.poll(() => mailbox.relays.length).toBe(1)
   })

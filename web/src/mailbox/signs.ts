@@ -47,11 +47,6 @@ function doubtAbout(chat: Chat, names: string[]): string {
   return t('It may reach {who} only when you are online together.', { who: formatList(names) })
 }
 
-/** The sign of a message that no relay has yet. */
-export function unsentSign(chat: Chat): string {
-  return chat.awaits_member === true ? t('Not sent yet. It goes out when another member has opened DeMes, and you open it again.') : t('Not sent yet. Keep DeMes open.')
-}
-
 function waitingFor(readers: string[]): string {
   if (readers.length === 0) return t('Waiting for your other devices. You can close DeMes.')
   if (readers.length > MOST_NAMES) return t('Waiting for the others. You can close DeMes.')

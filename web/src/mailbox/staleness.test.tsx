@@ -5,7 +5,7 @@ import type { Chat, Join, Node } from '../api/types'
 import { draw } from '../testing/draw'
 import { chat, member, node, roomOf } from '../testing/samples'
 import { JoinProgress } from '../welcome/JoinProgress'
-import { MailLine, POSTING_MS } from './MailLine'
+import { BEHIND_MS, POSTING_MS, StatusLine } from '../status/StatusLine'
 import { mailedSign } from './signs'
 import { ChatStaleness, ListStaleness, STALE_AFTER_MS } from './Staleness'
 import { ANSWER_MS } from './useJoinSign'
@@ -42,17 +42,17 @@ it('does not call the whole list disconnected for one chat’s dead servers', ()
 })
 
 it('asks to stay while the mailbox lacks a message that only some have', () => {
-  const { session, draw: redraw } = show(null, node, apart({ unposted: true }, true))
-  redraw(<MailLine room={roomOf(session.store.get())} names={new Map()} />)
+  const { session, draw: redraw } = show(null, node, apart({ status: { cause: 'partly_posted' } }, true))
+  redraw(<StatusLine room={roomOf(session.store.get())} names={new Map()} />)
   expect(screen.getByRole('status').textContent).toBe('')
   pass(POSTING_MS)
   expect(screen.getByRole('status').textContent).toBe('Not sent to everybody yet. Keep DeMes open.')
 })
 
 it.each([['known', 'Some messages are missing.'], ['possible', 'messages may be missing']] as const)('says that a chat is behind: %s', (behind, words) => {
-  const { session, draw: redraw } = show(null, node, apart({ behind }))
-  redraw(<MailLine room={roomOf(session.store.get())} names={new Map()} />)
-  pass(STALE_AFTER_MS)
+  const { session, draw: redraw } = show(null, node, apart({ behind, status: { cause: 'behind' } }))
+  redraw(<StatusLine room={roomOf(session.store.get())} names={new Map()} />)
+  pass(BEHIND_MS)
   expect(screen.getByRole('status').textContent).toContain(words)
 })
 

@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { Chat, Member } from '../api/types'
-import { focusField } from '../mailbox/MailboxHint'
+import { focusField } from '../chat/focusField'
 import { useSession } from '../state/context'
 import { people } from '../state/people'
 import { displayName } from '../text/namesakes'

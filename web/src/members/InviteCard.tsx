@@ -135,7 +135,6 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
           {webApp === '' && chat.phase === 'live' && canConnect && <Fold title={t('A friend has an iPhone?')}><ServerSteps chat={chat} /></Fold>}
           {link !== undefined && <div className={linkClass}><Invitation text={text} link={link} /></div>}
           {details.map((detail) => <p key={detail} className="hint">{detail}</p>)}
-          {webApp === '' && chat.phase === 'live' && <p className="hint">{t('Guests can join without installing DeMes, also on an iPhone, once an admin enters an address under “Browser app” in the chat’s details.')}</p>}
           {canConnect && <NetworkDetails />}
         </Fold>
       </div>

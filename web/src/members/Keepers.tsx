@@ -27,7 +27,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
   const isReplaced = (keeper: Member) => keepers.some((other) => other.device !== keeper.device && other.online && other.server?.origin === keeper.server?.origin)
   return (
     <section className="panel-part" aria-labelledby="keepers">
-      <h2 id="keepers">{t('Always-on computers')}</h2>
+      <h2 id="keepers">{t('Servers')}</h2>
       <ul className="members">
         {keepers.map((keeper) => (
           <li key={keeper.device} className={keeper.online || !canConnect ? 'member' : 'member member-away'}>

@@ -20,7 +20,7 @@ interface SuccessionProps {
 /** Says who is the host and why. */
 function Why({ chat, names, me }: SuccessionProps) {
   const { host } = chat
-  if (host === null) return <p>{chat.decides_by_mail === true ? t('There is no host while too many members are offline.') : noHostText(chat)}</p>
+  if (host === null) return <><p>{noHostText(chat)}</p>{chat.mode === 'provisional' && <p className="hint">{t('Messages get through without a host too.')}</p>}</>
   const score = chat.succession.find((ranked) => ranked.device === host.device)?.score_ms ?? null
   const best = chat.succession[0]?.device === host.device
   const name = <bdi><strong>{displayName(names, host)}</strong></bdi>

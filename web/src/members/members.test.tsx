@@ -61,7 +61,7 @@ describe('a keeper', () => {
     draw(<Panel chat={room} names={displayNames(room.members)} me="dev-alice" />)
     expect(screen.getByRole('region', { name: /^Members/ }).textContent).toMatch(/2 of 2 online.*alice.*bob/)
     expect(screen.getByRole('region', { name: /^Members/ }).textContent).not.toContain('box')
-    expect(screen.getByRole('region', { name: 'Always-on computers' }).textContent).toContain('box')
+    expect(screen.getByRole('region', { name: 'Servers' }).textContent).toContain('box')
   })
 })
 

@@ -22,7 +22,7 @@ function Confirmation({ server, takesFocus, busy, onAgree }: { server: Server; t
 }
 
 /** Adds a server to a chat: that of a pasted setup link, or else the one of the user's other chats. */
-export function AddServer({ chat }: { chat: Chat }) {
+export function AddServer({ chat, onAdded }: { chat: Chat; onAdded?: () => void }) {
   const session = useSession()
   const [home] = useHomeServer()
   const [link, setLink] = useState('')
@@ -42,6 +42,7 @@ export function AddServer({ chat }: { chat: Chat }) {
   const add = async () => {
     await session.api.addServer(chat.id, link.trim())
     changeLink('')
+    onAdded?.()
   }
   return (
     <div className="stack">

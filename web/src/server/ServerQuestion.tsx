@@ -1,6 +1,6 @@
 import { useId } from 'react'
 import type { Chat, Server } from '../api/types'
-import { focusField } from '../mailbox/MailboxHint'
+import { focusField } from '../chat/focusField'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { ProblemText } from '../ui/ProblemText'

@@ -100,13 +100,12 @@ it.each([
   expect(container.textContent.includes('public servers')).toBe(speaks)
 })
 
-it('puts a new keeper link into the command, quoted, and focuses its button', async () => {
-  const invite = { id: 'i', link: 'demes://join#a$b', qr_svg: '', keeper: true, expires_at: '2030-01-01T00:00:00Z' }
-  const invites = vi.fn().mockResolvedValueOnce({ invites: [] }).mockResolvedValue({ invites: [invite] })
-  await show(<ServerSteps chat={chat()} />, [chat()], { invites, inviteKeeper: async () => invite, networkSettings: async () => UNASKED })
-  await press('Create a link for the server')
-  expect(screen.getByRole<HTMLTextAreaElement>('textbox').value).toBe('demes serve --web chat.example.org --site "demes://join#a%24b"')
-  expect(document.activeElement?.textContent).toContain('Copy command')
+it('leads from the question about an iPhone to the guide with the setup link', async () => {
+  const shown = chat({ members: [alice] })
+  await show(<ServerSteps chat={shown} />, [shown], { invites: async () => ({ invites: [] }), networkSettings: async () => UNASKED })
+  await press('Add your own server')
+  expect(await screen.findByDisplayValue('demes serve --web chat.example.org --site')).toBeTruthy()
+  expect(screen.getByLabelText('Setup link')).toBeTruthy()
 })
 
 it.each([true, false])('gives a browser presence and large files if it is linked: %s', async (linked) => {
@@ -122,7 +121,7 @@ it.each([[true, 'only when you can connect'], [false, 'won’t reach']])('says w
   expect(container.textContent).toContain(words)
 })
 
-it.each([[true, 'through the keeper'], [false, 'only when you can connect']])('names the way of a large file if the keeper is online: %s', async (online, words) => {
+it.each([[true, 'through the server'], [false, 'only when you can connect']])('names the way of a large file if the keeper is online: %s', async (online, words) => {
   const shown = chat({ members: [alice, member('bob', { mail_limit: 1 }), member('box', { keeper: true, online })] })
   const { container } = await show(<LeftOut chat={shown.id} size={2} />, [shown])
   expect(container.textContent).toContain(words)

@@ -4,9 +4,6 @@ import { isSamePerson, people } from './people'
 
 export type HostChange = NonNullable<Chat['host_changes']>[number]
 
-/** In a quiet chat, more lines between two messages would push the messages off the screen. */
-const MAX_ADJACENT_LINES = 3
-
 /** Whether a chat's host is shown outside its panel: in a group that has other people. */
 export const showsHost = (chat: Chat) => chat.phase === 'live' && isGroup(chat) && people(chat, chat.me).length > 1
 
@@ -15,10 +12,18 @@ export function isHostStalled(chat: Chat): boolean {
   return chat.can_continue?.some((device) => device.device === chat.host?.device) === true
 }
 
-/** Returns the changes of host that get a line among the messages. */
+/** Returns the election at the chat's start, and the one that has replaced an interim host. Only these get a line among the messages. */
 export function listedHostChanges(chat: Chat): HostChange[] {
-  if (!showsHost(chat)) return []
-  const changesPerson = ({ host, previous }: HostChange) => previous === undefined || !isSamePerson(chat, host.device, previous.device)
-  const changes = (chat.host_changes ?? []).filter((change) => changesPerson(change) && change.after_position >= (chat.cleared ?? 0))
-  return changes.filter((change, at) => changes[at + MAX_ADJACENT_LINES]?.after_position !== change.after_position)
+  const [first, second] = chat.host_changes ?? []
+  if (!showsHost(chat) || first?.cause !== 'started' || first.after_position < (chat.cleared ?? 0)) return []
+  const endsInterim = first.merit === 'interim' && second?.cause === 'outranked'
+  return endsInterim && second.time_hidden !== true ? [first, second] : [first]
+}
+
+/** Returns the change that has made another person the present host, unless it has a line. */
+export function latestTakeover(chat: Chat): HostChange | undefined {
+  const last = chat.host_changes?.at(-1)
+  if (last === undefined || last.host.device !== chat.host?.device) return undefined
+  const keepsPerson = last.previous !== undefined && isSamePerson(chat, last.host.device, last.previous.device)
+  return !showsHost(chat) || keepsPerson || listedHostChanges(chat).includes(last) ? undefined : last
 }

@@ -209,8 +209,6 @@ function change(state: State, action: Action): State {
       return inRoom(state, action.chat, (room) => (room.unreported === action.message ? { ...room, unreported: null } : room))
     case 'returned':
       return inRoom(state, action.chat, (room) => (unreadOf(room) > 0 ? withNewLine(room) : room))
-    case 'invited':
-      return inRoom(state, action.chat, (room) => (room.chat.mode === 'provisional' ? { ...room, invited: true } : room))
     case 'order notice dismissed':
       return inRoom(state, action.chat, (room) => ({ ...room, orderNotice: undefined }))
     case 'keeper link':

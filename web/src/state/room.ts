@@ -11,7 +11,7 @@ export function newRoom(chat: Chat, asOf: number, at: number, lastActivity = at)
   return {
     chat, asOf, deskAsOf: asOf, lastAsOf: 0, messages: [], quoted: {}, earlyMessages: [], loaded: false, hasOlder: false, hasNewer: false, last: null, thread: null, outbox: [],
     changes: [], notices: [], typing: [], read: chat.desk.read_position, unseen: [], unsettled: chat.desk.unread_unsettled ?? 0, unreported: null, seenEarly: [], uncounted: 0,
-    newAfter: null, invited: false, lastHost: chat.host, hostlessSince: null, lastActivity,
+    newAfter: null, lastHost: chat.host, hostlessSince: null, lastActivity,
   }
 }
 
@@ -38,7 +38,6 @@ export function withChat(room: Room, chat: Chat, asOf: number, at: number): Room
     typing: room.typing.filter((typist) => chat.members.some((member) => member.device === typist.device && member.online)),
     chat: { ...chat, desk: known.chat.desk, position: Math.max(chat.position, chat.generation === room.chat.generation ? room.chat.position : 0) },
     asOf,
-    invited: room.invited && chat.mode === 'provisional',
     notices: noticesAfter(room, chat, at),
     lastHost: chat.host ?? room.lastHost,
     hostlessSince: hostless,

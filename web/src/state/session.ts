@@ -252,7 +252,6 @@ export class Session {
   /** Returns an invite link: a valid one from before, or a new one. */
   async invite(chat: string, reads: GuestsRead = 'past'): Promise<Invite> {
     const invite = await this.#invites.get(this.api, chat, reads)
-    this.store.dispatch({ type: 'invited', chat })
     return invite
   }
 

@@ -122,8 +122,6 @@ export interface Room {
   newAfter: number | null
   /** The "New" line also comes after these messages, which the user had seen before they were settled. */
   newSkips?: readonly string[]
-  /** Whether an invite link was created that only works once missing members are back. */
-  invited: boolean
   keeperLink?: KeeperLink
   lastHost: Device | null
   /** Since when there is no host although enough members are online. */
@@ -238,7 +236,6 @@ export type Action =
   | { type: 'seen'; chat: string; position?: number }
   | { type: 'reported'; chat: string; message: string }
   | { type: 'returned'; chat: string }
-  | { type: 'invited'; chat: string }
   | { type: 'keeper link'; chat: string; link: KeeperLink | undefined }
   | { type: 'clock'; at: number }
   | { type: 'persisting'; chat: string; change: 1 | -1 }

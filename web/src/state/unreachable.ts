@@ -29,17 +29,11 @@ export function unreachableTitle(chat: Chat, names: ReadonlyMap<string, string> 
   return who.length > MAX_NAMES ? t('Your network can’t connect to those of {n} members.', { n: who.length }) : t('Your network can’t connect to those of {who}.', { who: formatList(who) })
 }
 
-/** Whether all of them are known to use the chat's mailbox. A chat also counts as having one while that choice has reached nobody. */
-export function allUseMailbox(chat: Chat): boolean {
-  return unreachableDevices(chat).every((device) => device.by_mail === true && device.no_mailbox !== true)
-}
-
-/** Says what still arrives, and what helps. Members learn of a new mailbox or keeper only over a connection. */
-export function unreachableAdvice(chat: Chat, usesMailbox: boolean): string {
-  if (usesMailbox && allUseMailbox(chat)) return `${t('Texts and small files arrive by mailbox.')} ${connectionAdvice()}`
+/** Says what helps. Members learn of a new mailbox or keeper only over a connection. */
+export function unreachableAdvice(chat: Chat): string {
   return chat.mailbox === true
     ? t('Try another network, such as a home Wi-Fi: the mailbox helps only once both sides have heard of it and agreed to it.')
-    : t('Connect once in another network, such as a home Wi-Fi: from then on, a mailbox or an always-on computer keeps you in touch.')
+    : t('Connect once in another network, such as a home Wi-Fi: from then on, a mailbox or a server keeps you in touch.')
 }
 
-export const connectionAdvice = () => t('Calls and large files need another network, such as a home Wi-Fi, or an always-on computer.')
+export const connectionAdvice = () => t('Calls and large files need another network, such as a home Wi-Fi, or a server.')

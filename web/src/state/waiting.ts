@@ -4,10 +4,7 @@ import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
 import { currentLanguage, t } from '../words/words'
 import { isHostStalled } from './host'
-import { awaitsPosition } from './messages'
-import { accountOf, isBeingRemoved, isOwn, isSamePerson, people } from './people'
-import type { Room } from './state'
-import { unreachableDevices } from './unreachable'
+import { accountOf, isSamePerson } from './people'
 
 /** A device is offline, is offline but uses the mailbox, or cannot connect because of its network, or because its DeMes is older or newer than this one. */
 export type Absence = 'offline' | 'mail' | 'unreachable' | 'older' | 'newer'
@@ -25,13 +22,6 @@ export interface Missing {
   when: string
   /** The devices that the chat can continue without; empty until it is worth asking. */
   without: Device[]
-}
-
-export interface Waiting extends Missing {
-  /** What waits for them: "3 messages wait here and go out when they’re back." */
-  words: string
-  /** Nothing can be sent, whoever else is online, or a change is overdue. The line then offers to continue; the details always do. */
-  stuck: boolean
 }
 
 /** Names a missing device: by its owner, unless the owner is here with another one. */
@@ -95,30 +85,16 @@ function majorityOf(chat: Chat, names: ReadonlyMap<string, string>): { n: number
   return { n: Math.floor(voters.length / 2) + 1, who }
 }
 
-/** Says how many messages nobody has got. That the order of the others is not final yet is no news for the user. */
-function aboutMessages(room: Room, me: string, when: string, byMail: boolean): string[] {
-  const { chat } = room
-  const pending = room.messages.filter((message) => awaitsPosition(message) && message.deleted !== true && message.state === 'pending').length
-  const unsent = pending + room.outbox.filter((item) => item.echo === undefined && item.problem === undefined).length
-  const isHeard = chat.keys.state !== 'lost' && chat.members.some((member) => member.online && !member.keeper && !isSamePerson(chat, me, member.device))
-  return unsent === 0 || isHeard || byMail ? [] : [t('{n} messages wait here and go out {when}.', { n: unsent, when })]
-}
-
-/** A change of members needs a majority of the voters: in turns if they vote by mail, and otherwise together. */
-function aboutMembers(chat: Chat, names: ReadonlyMap<string, string>, when: string, byMail: boolean): string {
-  const values = byMail ? majorityOf(chat, names) : null
-  if (values === null) return t('The change of members takes effect {when}.', { when })
+/** A change of members needs a majority of the voters: in turns if they vote by mail, and otherwise together. Null if naming the missing ones says more. */
+export function aboutMembers(chat: Chat, names: ReadonlyMap<string, string>): string | null {
+  const values = chat.mailbox === true ? majorityOf(chat, names) : null
+  if (values === null) return null
   if (chat.decides_by_mail === true) return t('The change of members takes effect when {n} of {who} have opened DeMes a few times, in turns.', values)
   return t('The change of members takes effect when {n} of {who} are online together.', values)
 }
 
-/** Whether a join, a removal or a change of role waits. */
-export function isChanging({ members_changing: changing, joining = [] }: Chat): boolean {
-  return changing === true || joining.length > 0
-}
-
 /** Names who is joining, and who is being removed. */
-function aboutPeople(chat: Chat, names: ReadonlyMap<string, string>): string[] {
+export function aboutPeople(chat: Chat, names: ReadonlyMap<string, string>): string[] {
   const own = accountOf(chat, chat.me)
   const returning = (chat.joining ?? []).filter(({ account }) => chat.members.some((member) => member.account === account))
   const joining = (chat.joining ?? []).filter((person) => !returning.includes(person)).map((person) => displayName(names, person))
@@ -127,50 +103,5 @@ function aboutPeople(chat: Chat, names: ReadonlyMap<string, string>): string[] {
     ...(joining.length > 0 ? [t('{who} are joining.', { n: joining.length, who: formatList(joining) })] : []),
     ...returning.map((person) => t('{name} is joining with a new device.', { name: displayName(names, person) })),
     ...(removing.length > 0 ? [t('{who} are being removed.', { n: removing.length, who: formatList(removing) })] : []),
-    ...(isBeingRemoved(chat) ? [t('You are being removed from this chat.')] : []),
   ]
-}
-
-/** A sentence for each kind of thing that waits. */
-function sentences(room: Room, names: ReadonlyMap<string, string>, me: string, when: string, byMail: boolean): string[] {
-  const knocks = room.chat.knocks?.length ?? 0
-  return [
-    ...aboutMessages(room, me, when, byMail),
-    ...(room.invited ? [t('Your invite link will work {when}.', { when })] : []),
-    ...(isChanging(room.chat) ? [...aboutPeople(room.chat, names), aboutMembers(room.chat, names, when, byMail)] : []),
-    ...(knocks > 0 ? [t('{n} people can join {when}.', { n: knocks, when })] : []),
-  ]
-}
-
-/** Whether the chat shows a better instruction than to wait. An invite that it asked for may have to wait, though. */
-function hasInstruction({ chat, invited }: Room): boolean {
-  if (chat.problem?.code === 'stale-copy' || chat.problem?.code === 'needs-update') return true
-  return chat.apart !== undefined && !(chat.apart.step === 'invite' && invited)
-}
-
-/** What waits in a room and for whom; null if nothing does. Friends who are offline are no news of their own. */
-export function waitingIn(room: Room, names: ReadonlyMap<string, string>, me: string, byMail = false): Waiting | null {
-  const { chat } = room
-  if (chat.phase !== 'live' || hasInstruction(room)) return null
-  const missing = missingIn(chat, names, me)
-  if (missing.stalled) return { ...missing, words: t('What you write is kept.'), stuck: true }
-  if (missing.overdue) return { ...missing, words: [...aboutPeople(chat, names), t('A change has waited for three days or more.')].join(' '), stuck: true }
-  if (chat.mode !== 'provisional' || missing.away.length === 0) return null
-  const words = sentences(room, names, me, missing.when, byMail)
-  const keysWait = chat.keys.state === 'lost' && missing.without.length > 0
-  const updateHelps = missing.why.some((why) => why === 'older' || why === 'newer') && room.messages.some(awaitsPosition)
-  return words.length > 0 || keysWait || updateHelps ? { ...missing, words: words.join(' '), stuck: keysWait } : null
-}
-
-/** Whether messages wait because people are not online together, and no keeper is there to take them. */
-export function lacksKeeper(room: Room, me: string): boolean {
-  const { chat } = room
-  if (chat.phase !== 'live' || chat.request !== undefined || chat.blocked === true || hasInstruction(room) || isHostStalled(chat)) return false
-  if (chat.members.some((member) => member.keeper && member.online) || unreachableDevices(chat).length > 0) return false
-  const others = people(chat, me).filter((person) => !person.you)
-  if (chat.mode !== 'provisional' && others.some((person) => person.online)) return false
-  const last = room.messages.findLast((message) => isOwn(chat, me, message) && message.deleted !== true && (message.position !== null || awaitsPosition(message)))
-  if (last === undefined) return false
-  const away = others.filter(({ online, devices }) => !online && devices.some((device) => device.incompatible !== true && device.revoked !== true && device.leaving !== true))
-  return away.some((person) => last.position === null || (last.held_by < last.members && person.held < last.position))
 }

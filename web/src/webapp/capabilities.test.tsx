@@ -7,7 +7,7 @@ import { CallLine } from '../calls/CallLine'
 import { AddMenu } from '../chat/AddMenu'
 import { ChatBar } from '../chat/ChatBar'
 import { Composer } from '../chat/Composer'
-import { WaitingLine } from '../chat/WaitingLine'
+import { StatusLine } from '../status/StatusLine'
 import { ChatSettings } from '../details/ChatSettings'
 import { attach, takeAttached } from '../files/uploads'
 import { WaitLine } from '../files/WaitLine'
@@ -98,8 +98,8 @@ it('names a member in a browser before a file is sent that would not reach them'
 
 it('leads to the remedy while a change of members waits for the only voter', async () => {
   const members = [member('alice', { council: false }), member('bob', { online: false, by_mail: true })]
-  const shown = chat({ mode: 'provisional', host: null, members, members_changing: true })
-  show(IN_BROWSER, shown, <WaitingLine room={roomOf(after(shown))} names={names} me="dev-alice" />)
+  const shown = chat({ mode: 'provisional', host: null, members, status: { cause: 'change', action: 'continue' } })
+  show(IN_BROWSER, shown, <StatusLine room={roomOf(after(shown))} names={names} />)
   fireEvent.click(await screen.findByRole('button', { name: 'Is that device gone for good?' }))
   expect(await screen.findByRole('dialog', { name: 'Continue without bob?' })).toBeDefined()
 })

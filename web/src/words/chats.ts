@@ -93,11 +93,6 @@ export const chats = {
     { one: '{who} uses a newer DeMes: update yours.', other: '{who} use a newer DeMes: update yours.' },
   ],
   '{who} are offline.': [{ one: '{who} ist offline.', other: '{who} sind offline.' }, '{who} آفلاین است.', { one: '{who} is offline.', other: '{who} are offline.' }],
-  '{n} messages wait here and go out {when}.': [
-    { one: 'Eine Nachricht wartet hier und wird gesendet, {when}.', other: '{n} Nachrichten warten hier und werden gesendet, {when}.' },
-    '{n} پیام اینجا می‌ماند و {when} ارسال می‌شود.',
-    { one: '{n} message waits here and goes out {when}.', other: '{n} messages wait here and go out {when}.' },
-  ],
   'Your invite link will work {when}.': ['Dein Einladungslink funktioniert, {when}.', 'لینک دعوت شما {when} کار می‌کند.'],
   'The change of members takes effect {when}.': ['Die Änderung der Mitglieder gilt, {when}.', 'تغییر اعضا {when} اعمال می‌شود.'],
   '{n} people can join {when}.': [
@@ -110,7 +105,6 @@ export const chats = {
   'your other device': ['dein anderes Gerät', 'دستگاه دیگر شما'],
   'Your other device': ['Dein anderes Gerät', 'دستگاه دیگر شما'],
   '{name}’s other device': ['das andere Gerät von {name}', 'دستگاه دیگر {name}'],
-  'Offline members': ['Mitglieder, die offline sind', 'اعضای آفلاین'],
   'Continue without {who}?': ['Ohne {who} weitermachen?', 'بدون {who} ادامه می‌دهید؟'],
   'Missing devices': ['Fehlende Geräte', 'دستگاه‌های غایب'],
   'A change has waited for three days or more.': ['Eine Änderung wartet seit mindestens drei Tagen.', 'تغییری سه روز یا بیشتر در انتظار مانده است.'],

@@ -41,5 +41,5 @@ export const files = {
   '{n} GB': ['{n} GB', '{n} گیگابایت'],
   '{n} MB': ['{n} MB', '{n} مگابایت'],
   '{n} KB': ['{n} KB', '{n} کیلوبایت'],
-  'Kept by {n} of {members}, and by an always-on computer': ['Bei {n} von {members} und auf einem ständig laufenden Computer', 'نزد {n} از {members}، و یک رایانهٔ همیشه‌روشن'],
+  'Kept by {n} of {members}, and by a server': ['Bei {n} von {members} und auf einem Server', 'نزد {n} از {members}، و یک سرور'],
 } satisfies Record<string, Translations>

@@ -10,7 +10,6 @@ export const host = {
   'A small lead does not change the host.': ['Ein kleiner Vorsprung ändert den Host nicht.', 'برتری اندک میزبان را عوض نمی‌کند.'],
   'Latest changes': ['Letzte Wechsel', 'آخرین تغییرها'],
   'Show ranking': ['Rangliste zeigen', 'نمایش رتبه‌بندی'],
-  'No host': ['Kein Host', 'بدون میزبان'],
   'Choosing a host…': ['Host wird gewählt…', 'در حال انتخاب میزبان…'],
   'No host until {who} returns': ['Kein Host, bis {who} zurück ist', 'بدون میزبان تا {who} برگردد'],
   'No host until {who} return': ['Kein Host, bis {who} zurück sind', 'بدون میزبان تا {who} برگردند'],
@@ -18,7 +17,6 @@ export const host = {
   'Your device': ['Dein Gerät', 'دستگاه شما'],
   'The chat continues without the missing devices.': ['Der Chat geht ohne die fehlenden Geräte weiter.', 'گفتگو بدون دستگاه‌های غایب ادامه دارد.'],
   '{name} stopped answering.': ['{name} hat nicht mehr geantwortet.', '{name} دیگر پاسخ نداد.'],
-  '{name} closed DeMes or left the chat.': ['{name} hat DeMes beendet oder den Chat verlassen.', '{name} برنامه را بست یا از گفتگو رفت.'],
   '{name} handed over.': ['{name} hat übergeben.', '{name} میزبانی را واگذار کرد.'],
   '{name} handed over at a member’s request.': ['{name} hat auf Wunsch eines Mitglieds übergeben.', '{name} به درخواست یکی از اعضا میزبانی را واگذار کرد.'],
   '{name} handed over to save power.': ['{name} hat übergeben, um Strom zu sparen.', '{name} برای صرفه‌جویی در انرژی میزبانی را واگذار کرد.'],
@@ -69,4 +67,6 @@ export const host = {
     '{name} hat den Mitgliedern verschiedene Fassungen dieses Chats gesendet. Der Chat geht ohne jenes Gerät weiter.',
     '{name} نسخه‌های متفاوتی از این گفتگو را برای اعضا فرستاد. گفتگو بدون آن دستگاه ادامه می‌یابد.',
   ],
+  '{name} went offline.': ['{name} ist offline gegangen.', '{name} آفلاین شد.'],
+  'Messages get through without a host too.': ['Nachrichten kommen auch ohne Host an.', 'پیام‌ها بدون میزبان هم می‌رسند.'],
 } satisfies Record<string, Translations>

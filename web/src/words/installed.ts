@@ -7,9 +7,9 @@ export const installed = {
     'Der Computer, auf dem DeMes läuft, hat deine Schlüssel und Nachrichten. Dein Handy ist ein Fenster dorthin und geht nur, solange dieser Computer an ist.',
     'کلیدها و پیام‌های شما روی رایانه‌ای است که DeMes را اجرا می‌کند. گوشی شما پنجره‌ای به آن است و فقط وقتی کار می‌کند که آن رایانه روشن باشد.',
   ],
-  'A keeper holds only encrypted messages, so it has none to show on a phone. Use a computer that is a member of your chats.': [
-    'Ein Verwahrer speichert nur verschlüsselte Nachrichten und hat daher keine fürs Handy. Nimm einen Computer, der Mitglied deiner Chats ist.',
-    'نگهدارنده فقط پیام‌های رمزگذاری‌شده دارد، پس چیزی برای نمایش در گوشی ندارد. از رایانه‌ای استفاده کنید که عضو گفتگوهای شماست.',
+  'A server holds only encrypted messages, so it has none to show on a phone. Use a computer that is a member of your chats.': [
+    'Ein Server speichert nur verschlüsselte Nachrichten und hat daher keine fürs Handy. Nimm einen Computer, der Mitglied deiner Chats ist.',
+    'سرور فقط پیام‌های رمزگذاری‌شده دارد، پس چیزی برای نمایش در گوشی ندارد. از رایانه‌ای استفاده کنید که عضو گفتگوهای شماست.',
   ],
   'Your phone needs an https address for that computer: a name with a certificate, and a proxy in front of DeMes. Then start DeMes with {option}.': [
     'Dein Handy braucht eine https-Adresse für diesen Computer: einen Namen mit Zertifikat und einen Proxy vor DeMes. Starte DeMes dann mit {option}.',

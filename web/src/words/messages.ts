@@ -5,7 +5,6 @@ export const messages = {
   // Writing
   'Message': ['Nachricht', 'پیام'],
   'Messages': ['Nachrichten', 'پیام‌ها'],
-  'Message (sent when someone is online)': ['Nachricht (wird gesendet, sobald jemand online ist)', 'پیام (وقتی کسی آنلاین شود ارسال می‌شود)'],
   'Send': ['Senden', 'ارسال'],
   'Edit message': ['Nachricht bearbeiten', 'ویرایش پیام'],
   'Cancel editing': ['Bearbeiten abbrechen', 'لغو ویرایش'],
@@ -164,6 +163,6 @@ export const messages = {
   '{n} messages found': [{ one: '{n} Nachricht gefunden', other: '{n} Nachrichten gefunden' }, '{n} پیام پیدا شد', { one: '{n} message found', other: '{n} messages found' }],
   '{who} now chooses the admins': ['{who} bestimmt jetzt die Admins', 'اکنون {who} مدیران را انتخاب می‌کند'],
   'Deleted by its author or an admin.': ['Von der verfassenden Person oder einem Admin gelöscht.', 'نویسنده یا یک مدیر آن را حذف کرده است.'],
-  'The always-on computer {who} was added. It stores encrypted messages': ['Der ständig laufende Computer {who} wurde hinzugefügt. Er speichert verschlüsselte Nachrichten', 'رایانهٔ همیشه‌روشن {who} اضافه شد. پیام‌های رمزگذاری‌شده را نگه می‌دارد'],
-  '{by} removed the always-on computer {who}': ['{by} hat den ständig laufenden Computer {who} entfernt', '{by} رایانهٔ همیشه‌روشن {who} را حذف کرد'],
+  'The server {who} was added. It stores encrypted messages': ['Der Server {who} wurde hinzugefügt. Er speichert verschlüsselte Nachrichten', 'سرور {who} اضافه شد. پیام‌های رمزگذاری‌شده را نگه می‌دارد'],
+  '{by} removed the server {who}': ['{by} hat den Server {who} entfernt', '{by} سرور {who} را حذف کرد'],
 } satisfies Record<string, Translations>

@@ -141,10 +141,6 @@ export const webapp = {
     'Dieser Chat hat keine Adresse. Die Links jedes Mitglieds nutzen daher die aus seinen Einstellungen, falls es eine gibt.',
     'این گفتگو نشانی ندارد، پس لینک‌های هر عضو از نشانیِ تنظیمات خودش استفاده می‌کنند، اگر داشته باشد.',
   ],
-  'Guests can join without installing DeMes, also on an iPhone, once an admin enters an address under “Browser app” in the chat’s details.': [
-    'Gäste können ohne Installation beitreten, auch auf dem iPhone, sobald ein Admin in den Details des Chats unter „Browser-App“ eine Adresse einträgt.',
-    'وقتی مدیری در جزئیات گفتگو زیر «برنامهٔ مرورگر» نشانی‌ای وارد کند، مهمانان می‌توانند بدون نصب DeMes بپیوندند، حتی با آیفون.',
-  ],
   'Your new chats get it, and your links open it where a chat has none. Whoever controls it can read the chats of guests who join there. Leave it empty for none.': [
     'Deine neuen Chats bekommen sie, und deine Links öffnen sie, wo ein Chat keine hat. Wer sie kontrolliert, kann die Chats der Gäste lesen, die dort beitreten. Leer heißt: keine.',
     'گفتگوهای تازهٔ شما آن را می‌گیرند، و اگر گفتگویی نشانی نداشته باشد لینک‌های شما آن را باز می‌کنند. هر کس آن را در اختیار دارد می‌تواند گفتگوهای مهمانانی را که از آن‌جا می‌پیوندند بخواند. اگر نمی‌خواهید، خالی بگذارید.',

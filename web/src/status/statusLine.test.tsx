@@ -4,7 +4,7 @@ import { draw } from '../testing/draw'
 import { after, chat, loaded, member, message, roomOf, who } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
 import { preloadParts } from '../ui/later'
-import { WaitingLine } from './WaitingLine'
+import { StatusLine } from './StatusLine'
 
 beforeAll(preloadParts)
 afterEach(cleanup)
@@ -16,19 +16,19 @@ function show(more: Parameters<typeof chat>[0]) {
   const api = { continueWithout: vi.fn(() => Promise.resolve({ chat: 'c1' })) }
   Object.defineProperty(drawn.session, 'api', { get: () => api })
   const room = roomOf(after(chat({ mode: 'provisional', host: null, members, ...more }), loaded(message('alice', 1, { state: 'pending' }))))
-  drawn.draw(<WaitingLine room={room} names={displayNames(members)} me="dev-alice" />)
+  drawn.draw(<StatusLine room={room} names={displayNames(members)} />)
   return { api }
 }
 
 it('does not press to go on without friends who are only offline', () => {
   show({ can_continue: [who('bob')] })
-  expect(screen.getByRole('status').textContent).toBe('bob is offline.')
+  expect(screen.getByRole('status').textContent).toBe('')
   expect(screen.queryByRole('button')).toBeNull()
 })
 
 it('offers to continue when a change is overdue', async () => {
-  const { api } = show({ can_continue: [who('bob')], offers_continue: true })
-  expect(screen.getByRole('region').textContent).toContain('A change has waited for three days or more.')
+  const { api } = show({ can_continue: [who('bob')], offers_continue: true, status: { cause: 'overdue', action: 'continue' } })
+  expect(screen.getByRole('status').textContent).toContain('A change has waited for three days or more.')
   fireEvent.click(screen.getByRole('button', { name: 'Continue without them…' }))
   const dialog = await screen.findByRole('dialog', { name: 'Continue without bob?' })
   expect(dialog.textContent).not.toContain('do nothing')
@@ -36,14 +36,9 @@ it('offers to continue when a change is overdue', async () => {
   await waitFor(() => expect(api.continueWithout).toHaveBeenCalledWith('c1', ['dev-bob']))
 })
 
-it('says for whom a change of members waits', () => {
-  show({ members_changing: true })
-  expect(screen.getByRole('region').textContent).toMatch(/^bob is offline\..* The change of members takes effect when they’re back\.$/)
-})
-
 it('goes on without who is offline when the keys are lost, once the user has said so', async () => {
-  const { api } = show({ can_continue: [who('bob')], keys: { state: 'lost' } })
-  expect(screen.getByRole('status').textContent).toBe('bob is offline.')
+  const { api } = show({ can_continue: [who('bob')], status: { cause: 'no_keys', action: 'continue' } })
+  expect(screen.getByRole('status').textContent).toBe('Waiting for bob. What you write is kept.')
   expect(screen.queryByText(/continue/i)).toBeNull()
   fireEvent.click(screen.getByRole('button', { name: 'Is that device gone for good?' }))
   const dialog = await screen.findByRole('dialog', { name: 'Continue without bob?' })
@@ -59,25 +54,11 @@ it('goes on without who is offline when the keys are lost, once the user has sai
 })
 
 it('goes on without a host at which nothing gets through', async () => {
-  const { api } = show({ mode: 'settled', host: who('bob'), members: [member('alice'), member('bob')], can_continue: [who('bob')] })
-  expect(screen.getByRole('status').textContent).toBe('Nothing gets through at bob’s device.')
+  const { api } = show({ status: { cause: 'stalled', action: 'continue' }, mode: 'settled', host: who('bob'), members: [member('alice'), member('bob')], can_continue: [who('bob')] })
+  expect(screen.getByRole('status').textContent).toBe('Nothing gets through at bob’s device. What you write is kept.')
   fireEvent.click(screen.getByRole('button', { name: 'Continue without it…' }))
   const dialog = await screen.findByRole('dialog', { name: 'Continue without bob’s device?' })
   expect(dialog.textContent).not.toMatch(/offline|gone for good/)
   fireEvent.click(screen.getByRole('button', { name: 'Continue without it' }))
   await waitFor(() => expect(api.continueWithout).toHaveBeenCalledWith('c1', ['dev-bob']))
-})
-
-it('offers nothing before the node does', () => {
-  show({})
-  expect(screen.getByText('1 message waits here and goes out when they’re back.', { exact: false })).toBeTruthy()
-  expect(screen.queryByRole('button')).toBeNull()
-})
-
-it('does not call members offline who cannot connect because of their version', () => {
-  const apart = (name: string, release: 'older' | 'newer') => member(name, { online: false, incompatible: true, release })
-  const all = [...members, apart('carol', 'older'), apart('dave', 'newer')]
-  const room = roomOf(after(chat({ mode: 'provisional', host: null, members: all }), loaded(message('alice', 1))))
-  draw(<WaitingLine room={room} names={displayNames(all)} me="dev-alice" />)
-  expect(screen.getByRole('status').textContent).toBe('carol has to update DeMes. dave uses a newer DeMes: update yours. bob is offline.')
 })

@@ -1,0 +1,55 @@
+package wording
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+)
+
+var statusSigns = map[demes.StatusCause]string{
+	demes.StatusRemoved:       RemovalSign,
+	demes.StatusStalled:       "Nothing gets through at the host's device",
+	demes.StatusNoKeys:        "This device gets new keys when the missing members are back",
+	demes.StatusAwaitsMember:  "Not sent yet. It goes out when another member has opened DeMes, and you open it again",
+	demes.StatusPosting:       "Not sent yet. Keep DeMes open",
+	demes.StatusPartlyPosted:  UnpostedSign,
+	demes.StatusOverdue:       "A change has waited for three days or more",
+	demes.StatusIncompatible:  "An update is needed: see demes member list",
+	demes.StatusUnsent:        "Not sent yet. It goes out when another member is online",
+	demes.StatusConsent:       "This chat has a mailbox, which this device does not use",
+	demes.StatusFilesLater:    "Files go out over the next days, when DeMes is open: the mailbox has a daily limit",
+	demes.StatusFilesTomorrow: "A file goes out tomorrow, when DeMes is open: today's limit for the mailbox is reached",
+	demes.StatusStored:        "The server has it for the others. You can close DeMes",
+}
+
+// Status words a chat's status. It is empty if there is none. The messages only add the progress of their files.
+func Status(chat demes.ChatView, messages ...demes.MessageView) string {
+	cause := chat.StatusCause()
+	switch cause {
+	case demes.StatusInvited:
+		return "Waiting for " + demes.NamesTitle(chat.Invited) + " to join. You can close DeMes"
+	case demes.StatusUnreachable:
+		return Unreachable(chat)
+	case demes.StatusBehind:
+		sign, _ := BehindSign(chat)
+		return sign
+	case demes.StatusMailed:
+		return mailedSign(chat)
+	case demes.StatusChange:
+		return "A change of members waits for " + chat.WaitingText
+	case demes.StatusKnocks, demes.StatusInvite:
+		return "Guests have to wait for " + chat.WaitingText
+	}
+	if cause == demes.StatusPosting && anyFileWaits(messages, demes.WaitsForPosting) {
+		return statusSigns[cause] + ": " + postingProgress(messages)
+	}
+	return statusSigns[cause]
+}
+
+// HasUnsent reports whether a chat's status is that something has yet to leave this device.
+func HasUnsent(chat demes.ChatView) bool {
+	return slices.Contains([]demes.StatusCause{
+		demes.StatusInvited, demes.StatusAwaitsMember, demes.StatusPosting, demes.StatusPartlyPosted, demes.StatusUnsent,
+		demes.StatusFilesLater, demes.StatusFilesTomorrow,
+	}, chat.StatusCause())
+}

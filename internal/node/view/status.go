@@ -1,0 +1,158 @@
+package view
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+)
+
+// situation has the facts from which a chat's status follows.
+type situation struct {
+	*demes.ChatView
+	backlog
+	settings         demes.NetworkSettings
+	hasPendingInvite bool
+}
+
+// statusRule is a row of the table of statuses.
+type statusRule struct {
+	applies bool
+	cause   demes.StatusCause
+	action  demes.StatusAction
+	warns   bool
+}
+
+// rules returns the table of statuses. The first that applies is shown, so whatever needs DeMes to stay open precedes
+// whatever lets the user close it.
+func (s situation) rules() []statusRule {
+	const none, delivery, goOn = "", demes.ActionDelivery, demes.ActionContinue
+	usesMail, isAlone := s.usesMail(), !s.hasOther(func(m demes.MemberView) bool { return m.Online })
+	awaitsVoters := s.Mode == demes.ModeProvisional && s.WaitingCount > 0 && !s.Notes
+	isChanging := awaitsVoters && (s.MembersChanging || len(s.Joining) > 0)
+	isStranded := s.isUnsent && isAlone
+	isUnasked := !s.settings.MailboxesAsked && !s.settings.MailboxesFixed
+	lacksUpdate := s.hasOther(func(m demes.MemberView) bool { return m.Council && m.Incompatible })
+	return []statusRule{
+		{s.isBeingRemoved(), demes.StatusRemoved, none, true},
+		{s.isHostStalled(), demes.StatusStalled, goOn, true},
+		{s.Keys.State == demes.KeysLost && len(s.CanContinue) > 0, demes.StatusNoKeys, goOn, true},
+		{s.isUnsent && s.InvitedByMail && len(s.Members) == 1, demes.StatusInvited, none, false},
+		{usesMail && s.isUnsent && s.AwaitsMember, demes.StatusAwaitsMember, none, false},
+		{usesMail && (isStranded || s.files[demes.WaitsForPosting]), demes.StatusPosting, none, false},
+		{usesMail && (s.isUnsent || s.Unposted), demes.StatusPartlyPosted, none, false},
+		{s.OffersContinue, demes.StatusOverdue, goOn, false},
+		{awaitsVoters && lacksUpdate, demes.StatusIncompatible, none, isStranded},
+		{s.isSomebodyCutOff(), demes.StatusUnreachable, delivery, isStranded},
+		{isStranded && !s.Notes, demes.StatusUnsent, delivery, false},
+		{s.Mailbox && !usesMail && isUnasked, demes.StatusConsent, delivery, false},
+		{s.files[demes.WaitsForLater], demes.StatusFilesLater, none, false},
+		{s.files[demes.WaitsForTomorrow], demes.StatusFilesTomorrow, none, false},
+		{s.Behind == demes.BehindKnown, demes.StatusBehind, none, false},
+		{usesMail && s.isMailed && !s.isUploading, demes.StatusMailed, none, false},
+		{s.isAtKeeper && !s.isUploading && !s.hasOther(isOnlineMember), demes.StatusStored, none, false},
+		{s.Behind == demes.BehindPossible, demes.StatusBehind, none, false},
+		{isChanging && s.isBrowserWithOneVoter(), demes.StatusChange, goOn, false},
+		{isChanging, demes.StatusChange, none, false},
+		{awaitsVoters && len(s.Knocks) > 0, demes.StatusKnocks, none, false},
+		{awaitsVoters && s.hasPendingInvite, demes.StatusInvite, none, false},
+	}
+}
+
+// status returns nil if the chat has nothing to tell.
+func (s situation) status() *demes.StatusView {
+	isOpen := s.Phase == demes.PhaseLive && s.Request == nil && !s.Blocked
+	if !isOpen || len(s.Members)+len(s.Invited) < 2 || s.hasInstruction() {
+		return nil
+	}
+	for _, rule := range s.rules() {
+		if rule.applies {
+			return &demes.StatusView{Cause: rule.cause, Action: rule.action, Warning: rule.warns}
+		}
+	}
+	return nil
+}
+
+// addStatus sets the status in an otherwise complete view.
+func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
+	if c.Facts().IsKeeper() || v.Phase != demes.PhaseLive {
+		return
+	}
+	isInvite := func(e *demes.Event) bool { return e.Kind == demes.KindInvite }
+	v.Status = situation{
+		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
+		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], isInvite),
+	}.status()
+	if statusOf(*v) != statusOf(f.Last()) {
+		f.pending.members = true
+		f.scheduleUpdate()
+	}
+}
+
+// statusOf returns a view's status as a comparable value.
+func statusOf(v demes.ChatView) demes.StatusView {
+	if v.Status == nil {
+		return demes.StatusView{}
+	}
+	return *v.Status
+}
+
+// hasInstruction reports whether the chat shows better advice than to wait. An invite that it asks for may wait, though.
+func (s situation) hasInstruction() bool {
+	if s.Problem != nil && (s.Problem.Code == demes.CodeStaleCopy || s.Problem.Code == demes.CodeNeedsUpdate) {
+		return true
+	}
+	return s.Apart != nil && (s.Apart.Step != demes.ApartInvite || !s.hasPendingInvite)
+}
+
+func (s situation) usesMail() bool {
+	mayUseOwn := s.OwnMailbox && !s.settings.MailboxesFixed
+	return s.Mailbox && (s.settings.Mailboxes || mayUseOwn)
+}
+
+func (s situation) hasOther(is func(demes.MemberView) bool) bool {
+	return slices.ContainsFunc(s.Members, func(m demes.MemberView) bool { return m.Device != s.Me && is(m) })
+}
+
+func isOnlineMember(m demes.MemberView) bool { return m.Online && !m.Keeper }
+
+func (s situation) self() demes.MemberView {
+	if at := slices.IndexFunc(s.Members, func(m demes.MemberView) bool { return m.Device == s.Me }); at >= 0 {
+		return s.Members[at]
+	}
+	return demes.MemberView{}
+}
+
+func (s situation) isBeingRemoved() bool {
+	own := s.self().Account
+	return slices.ContainsFunc(s.Removing, func(p demes.PersonView) bool { return p.Account == own })
+}
+
+func (s situation) isHostStalled() bool {
+	return s.Host != nil && slices.ContainsFunc(s.CanContinue, func(p demes.Peer) bool { return p.Device == s.Host.Device })
+}
+
+// isBrowserWithOneVoter reports whether one lost phone may be all that the chat waits for.
+func (s situation) isBrowserWithOneVoter() bool {
+	voters := 0
+	for _, m := range s.Members {
+		if m.Council {
+			voters++
+		}
+	}
+	return voters == 1 && s.self().Browser
+}
+
+// isSomebodyCutOff reports whether a person's network cannot connect to this one, and the mailbox does not help.
+func (s situation) isSomebodyCutOff() bool {
+	isHere := map[string]bool{}
+	for _, m := range s.Members {
+		isHere[m.Account] = isHere[m.Account] || isOnlineMember(m)
+	}
+	return s.hasOther(func(m demes.MemberView) bool {
+		isOut := m.Keeper || m.Revoked || m.Leaving
+		getsMail := s.usesMail() && m.ByMail && !m.NoMailbox
+		isServed := getsMail || isHere[m.Account]
+		return m.Unreachable && !isOut && !isServed
+	})
+}

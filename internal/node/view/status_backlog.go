@@ -1,0 +1,122 @@
+package view
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+)
+
+// maxTracked bounds the events of this device that are read for a status.
+const maxTracked = 64
+
+// backlog says where this device's undelivered messages are. Events leave in order, so the newest stands for all.
+type backlog struct {
+	isUnsent    bool
+	isMailed    bool
+	isAtKeeper  bool
+	isUploading bool // a keeper is fetching a file
+	files       map[demes.FileWait]bool
+}
+
+// outgoing tracks the sequence numbers of this device's messages that may be undelivered. A chat without any costs no
+// read.
+type outgoing struct {
+	scanned   uint64
+	messages  []uint64 // ascending
+	withFiles map[uint64]bool
+}
+
+// track records a message of this device that is new or has changed.
+func (o *outgoing) track(m demes.MessageView) {
+	seq := parseValidEventID(m.ID).Seq
+	if at, isTracked := slices.BinarySearch(o.messages, seq); !isTracked && seq > o.scanned {
+		o.messages = slices.Insert(o.messages, at, seq)
+		o.messages = o.messages[max(0, len(o.messages)-maxTracked):]
+	}
+	if len(m.Files) > 0 {
+		o.withFiles[seq] = true
+	}
+}
+
+// reviewStatus schedules a new status if one of the messages is by this device.
+func (f *Feed) reviewStatus(views ...demes.MessageView) {
+	self := f.cfg.Me.Device.String()
+	for _, m := range views {
+		if m.Author.Device == self {
+			f.outgoing.track(m)
+			f.scheduleUpdateAfter(settleDelay)
+		}
+	}
+}
+
+// readBacklog returns the backlog, and stops tracking what has been delivered.
+func (f *Feed) readBacklog(c *chat.Chat, v *demes.ChatView) backlog {
+	o, b := &f.outgoing, backlog{files: map[demes.FileWait]bool{}}
+	find := func(seq uint64) (demes.MessageView, bool) {
+		m, known, _ := f.messages.Find(c, demes.EventID{Device: c.Facts().Self(), Seq: seq}) // the message list reports errors
+		return m, known && !m.Deleted && m.State != demes.StateFailed
+	}
+	last := c.Outbox().NextSeq() - 1
+	for seq := max(o.scanned, last-min(last, maxTracked)) + 1; seq <= last; seq++ {
+		if slices.Contains(o.messages, seq) {
+			continue
+		}
+		if m, counts := find(seq); counts {
+			o.track(m)
+		}
+	}
+	o.scanned = last
+	for ; len(o.messages) > 0; o.messages = o.messages[:len(o.messages)-1] {
+		newest, counts := find(o.messages[len(o.messages)-1])
+		if !counts {
+			continue
+		}
+		if !b.addMessage(c, v, newest) {
+			o.messages = nil
+		}
+		break
+	}
+	maps.DeleteFunc(o.withFiles, func(seq uint64, _ bool) bool {
+		m, counts := find(seq)
+		return !counts || !b.addFiles(m.Files, len(c.Facts().State().Keepers) > 0)
+	})
+	return b
+}
+
+// addMessage records where the newest message is. It returns false if another member has it.
+func (b *backlog) addMessage(c *chat.Chat, v *demes.ChatView, m demes.MessageView) (waits bool) {
+	memberHolds := func(other demes.MemberView) bool {
+		return other.Device != v.Me && !other.Keeper && other.Held >= *m.Position
+	}
+	if m.HeldBy > 1 || m.Position != nil && slices.ContainsFunc(v.Members, memberHolds) {
+		return false
+	}
+	id := parseValidEventID(m.ID)
+	for keeper := range c.Facts().State().Keepers {
+		hasSettled := m.Position != nil && c.Reads().HeldBy(keeper) >= *m.Position
+		b.isAtKeeper = b.isAtKeeper || hasSettled
+	}
+	for d, peer := range c.Peers().All() {
+		isKeeper := c.Facts().State().Keepers[d] != nil
+		b.isAtKeeper = b.isAtKeeper || isKeeper && peer.Holds()[id.Device] >= id.Seq
+	}
+	b.isMailed = m.Mailed
+	b.isUnsent = !m.Mailed && (m.State == demes.StatePending || m.OnlyHere)
+	return true
+}
+
+// addFiles records what files wait for. It returns false if none needs this device to stay open.
+func (b *backlog) addFiles(files []demes.FileView, hasKeeper bool) (waits bool) {
+	for _, file := range files {
+		isUploading := file.Server == demes.ServerCopyUploading
+		b.files[file.Waits] = true
+		b.isUploading = b.isUploading || isUploading
+		b.isAtKeeper = b.isAtKeeper && file.Keepers > 0
+		isLeaving := isUploading || file.Waits.IsUnposted()
+		awaitsKeeper := hasKeeper && file.Copies+file.Keepers == 1
+		waits = waits || isLeaving || awaitsKeeper
+	}
+	return waits
+}
