@@ -1,8 +1,9 @@
-/** The shortcuts of calls. They have Shift, because Alt alone types letters on a Mac, and a slip must not call anybody. */
+/** The shortcuts of calls. They have Shift, because a slip must not call anybody. */
 import { can } from '../state/capabilities'
 import type { Session } from '../state/session'
 import { selectedRoom } from '../state/state'
 import { canJoinCall, canStartCall } from './calls'
+import { findShortcut } from '../ui/shortcut'
 
 export const CALL_KEYS = { call: 'Alt+Shift+C', mute: 'Alt+Shift+U', hangUp: 'Alt+Shift+H' }
 
@@ -19,10 +20,10 @@ function hangUp({ calls }: Session): void {
   else calls.hangUpElsewhere()
 }
 
-const ACTIONS: Record<string, (session: Session) => void> = { KeyC: call, KeyH: hangUp, KeyU: ({ calls }) => calls.toggleMute() }
+const ACTIONS: Record<string, (session: Session) => void> = { [CALL_KEYS.call]: call, [CALL_KEYS.hangUp]: hangUp, [CALL_KEYS.mute]: ({ calls }) => calls.toggleMute() }
 
-/** Returns what a key does that is pressed with Alt, or null if it is not one of these. */
+/** Returns what a key does, or null if it is not one of these. */
 export function callShortcut(event: KeyboardEvent, session: Session): (() => void) | null {
-  const act = event.shiftKey && can(session.store.get(), 'calls') ? ACTIONS[event.code] : undefined
+  const act = can(session.store.get(), 'calls') ? findShortcut(event, ACTIONS) : undefined
   return act === undefined ? null : () => void (event.repeat || act(session))
 }

@@ -30,6 +30,7 @@ import { Composer } from './Composer'
 import { Typing } from './Typing'
 import { whyOver } from './over'
 import { useComposerTarget } from './useComposerTarget'
+import { findShortcut } from '../ui/shortcut'
 
 const AdminHint = later(async () => (await import('../members/AdminHint')).AdminHint)
 const SaveWords = later(async () => (await import('../webapp/SaveWords')).SaveWords)
@@ -60,7 +61,7 @@ function usePanel() {
 function useChatKeys(keys: Record<string, () => void>): void {
   useEffect(() => {
     const pressed = (event: KeyboardEvent) => {
-      const act = event.altKey && !event.ctrlKey && !event.metaKey ? keys[event.code] : undefined
+      const act = findShortcut(event, keys)
       if (act === undefined) return
       event.preventDefault()
       act()
@@ -86,7 +87,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
   const target = useComposerTarget(room, me)
   const live = chat.phase === 'live'
   const hidesList = useMedia(ONE_COLUMN)
-  useChatKeys({ KeyM: panel.toggle, KeyI: () => live && isGroup(chat) && setInviting(true) })
+  useChatKeys({ 'Alt+M': panel.toggle, 'Alt+I': () => live && isGroup(chat) && setInviting(true) })
   const content = <Panel chat={chat} names={names} me={me} />
   return (
     <Faces chat={chat} me={me}>

@@ -1,8 +1,9 @@
 /** The keys that format the selection in the message field. */
 import type { KeyboardEvent } from 'react'
+import { findShortcut, isMac } from '../ui/shortcut'
 
 /** The marks by the key that is pressed with Ctrl or Cmd. */
-const MARKS: Record<string, string> = { b: '**', i: '_', 'shift x': '~~' }
+const MARKS: Record<string, string> = { 'Ctrl+B': '**', 'Ctrl+I': '_', 'Ctrl+Shift+X': '~~' }
 
 /** Replaces the range `from`..`to` by `insert`, and then selects `start`..`end`. */
 interface Edit {
@@ -39,11 +40,9 @@ export function toggleMark(text: string, start: number, end: number, mark: strin
   return { from, to, insert: mark + span + mark, start: from + size, end: to + size }
 }
 
-function markOf({ key, code, ctrlKey, metaKey, altKey, shiftKey }: KeyboardEvent): string | undefined {
-  const hasModifier = navigator.userAgent.includes('Mac') ? metaKey : ctrlKey // there, Ctrl+B moves the cursor
-  if (!hasModifier || altKey) return undefined
-  const letter = /^[a-z]$/iu.test(key) ? key : code.replace('Key', '') // the layout may have no Latin letters
-  return MARKS[`${shiftKey ? 'shift ' : ''}${letter.toLowerCase()}`]
+function markOf({ nativeEvent, ctrlKey, metaKey }: KeyboardEvent): string | undefined {
+  const hasModifier = isMac() ? metaKey : ctrlKey // there, Ctrl+B moves the cursor
+  return hasModifier ? findShortcut(nativeEvent, MARKS) : undefined
 }
 
 /** Applies a formatting key to its field. Returns false for any other key. */

@@ -6,6 +6,7 @@ import { useOpenThread } from '../threads/Replies'
 import type { MessageAction } from './MessageRow'
 import { lastVisible } from './places'
 import type { useMessageActions } from './useMessageActions'
+import { keyName } from '../ui/shortcut'
 
 /** Shortcuts for the focused message. */
 const KEYS: Record<string, MessageAction | 'forward' | 'copy' | 'star' | 'thread'> = { r: 'reply', t: 'thread', e: 'edit', '+': 'react', delete: 'delete', m: 'menu', f: 'forward', c: 'copy', s: 'star', ' ': 'select' }
@@ -77,7 +78,7 @@ export function useMessageKeys({ list, messages, rights, actions, onEnd }: KeysO
     else if (event.key === 'ArrowDown') moveFocus(box, 1)
     else if (event.key === 'End') onEnd()
     else if (event.key === 'Escape' && actions.selected !== null) actions.endSelection()
-    else if (active === null || !act(event.key.toLowerCase(), active)) return
+    else if (active === null || !act(keyName(event), active)) return
     event.preventDefault()
   }
 

@@ -4,17 +4,12 @@ import { callShortcut } from '../calls/keys'
 import { chosenFolder, inFolder, shownFolder } from '../folders/folders'
 import type { Session } from '../state/session'
 import { looksUnread, unarchivedRooms } from '../state/state'
-import { isComposing } from '../ui/composing'
 import { useSession } from '../state/context'
+import { findShortcut, isTyping } from '../ui/shortcut'
 
 export type DialogName = 'shortcuts' | 'find' | 'new' | 'search'
 
 const REGIONS = '[data-region]'
-
-/** Whether the user is typing in a field. */
-function typing(target: EventTarget | null): boolean {
-  return target instanceof HTMLElement && target.closest('input, textarea, [contenteditable]') !== null
-}
 
 function step(session: Session, by: 1 | -1, unreadOnly: boolean): void {
   const state = session.store.get()
@@ -33,25 +28,27 @@ function nextRegion(by: 1 | -1): void {
 
 /** Returns what a key does, or null if it is not a shortcut. */
 function meaning(event: KeyboardEvent, session: Session, show: (dialog: DialogName) => void): (() => void) | null {
-  const control = event.ctrlKey || event.metaKey
-  if (control && !event.altKey && event.key.toLowerCase() === 'k') return () => show('find')
-  // A second time opens the browser's own search.
-  if (control && !event.altKey && !event.shiftKey && event.key.toLowerCase() === 'f' && document.activeElement?.matches('.search > input') !== true) return () => show('search')
-  if (control && event.key === '/') return () => show('shortcuts')
-  if (event.key === '?' && !typing(event.target)) return () => show('shortcuts')
-  if (event.key === 'F6') return () => nextRegion(event.shiftKey ? -1 : 1)
-  if (!event.altKey || control) return null
-  if (event.key === 'ArrowDown') return () => step(session, 1, event.shiftKey)
-  if (event.key === 'ArrowUp') return () => step(session, -1, event.shiftKey)
-  if (event.code === 'KeyN') return () => show('new')
-  return callShortcut(event, session)
+  const isSearching = document.activeElement?.matches('.search > input') === true
+  return findShortcut(event, {
+    'Ctrl+K': () => show('find'),
+    'Ctrl+F': isSearching ? null : () => show('search'), // a second time opens the browser's own search
+    'Ctrl+/': () => show('shortcuts'),
+    '?': isTyping(event) ? null : () => show('shortcuts'),
+    F6: () => nextRegion(1),
+    'Shift+F6': () => nextRegion(-1),
+    'Alt+ArrowDown': () => step(session, 1, false),
+    'Alt+ArrowUp': () => step(session, -1, false),
+    'Alt+Shift+ArrowDown': () => step(session, 1, true),
+    'Alt+Shift+ArrowUp': () => step(session, -1, true),
+    'Alt+N': () => show('new'),
+  }) ?? callShortcut(event, session)
 }
 
 export function useShortcuts(show: (dialog: DialogName) => void): void {
   const session = useSession()
   useEffect(() => {
     const pressed = (event: KeyboardEvent) => {
-      if (isComposing(event) || event.defaultPrevented) return
+      if (event.defaultPrevented) return
       const act = meaning(event, session, show)
       if (act === null) return
       event.preventDefault()

@@ -10,6 +10,7 @@ import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 import { loadThread } from './loadThread'
 import { InThread } from './Replies'
+import { isShortcut } from '../ui/shortcut'
 
 const NONE: never[] = []
 
@@ -53,7 +54,7 @@ function useEscape(close: () => void): void {
     const stop = new AbortController()
     // A menu has closed by the time that the key arrives here.
     addEventListener('keydown', () => void (isTop = layers.count() === 1), { capture: true, signal: stop.signal })
-    addEventListener('keydown', (event) => event.key === 'Escape' && isTop && !event.defaultPrevented && close(), stop)
+    addEventListener('keydown', (event) => isShortcut(event, 'Escape') && isTop && !event.defaultPrevented && close(), stop)
     return () => stop.abort()
   }, [close])
 }
