@@ -34,12 +34,8 @@ const REMINDERS: Reminder[] = [
     isDue: (account) => account.backup_failed === true,
   },
   {
-    id: 'words', label: 'Your 24 words', title: 'Write down your 24 words.', text: 'Without them, no one can recover your account.', action: 'Show words', group: 'recovery',
+    id: 'words', label: 'Your 24 words', title: 'Write down your 24 words.', text: 'Only they bring back your account. For messages and files, set up a backup beside them.', action: 'Show words', group: 'recovery',
     isDue: (account, _, used) => used && account.has_words && !account.words_saved,
-  },
-  {
-    id: 'history', label: 'Backup', title: 'Back up your chats.', text: 'Unlike the 24 words, a backup brings back your messages and files.', action: 'Set up backup', group: 'recovery',
-    isDue: (account, _, used) => used && account.has_words && account.words_saved && account.history_saved !== true,
   },
 ]
 

@@ -16,8 +16,9 @@ export function presence(person: Pick<Person, 'devices' | 'online' | 'asleep' | 
   if (person.online) return person.asleep ? t('reachable') : t('online')
   const unreachable = unreachableState(person.devices)
   if (unreachable !== null) return unreachable
-  if (person.devices.some((device) => device.by_mail === true || device.browser === true)) return t('reachable by mailbox')
-  return whyApart(person.devices) ?? (person.lastSeen === null ? t('offline') : lastSeen(person.lastSeen, Date.now()))
+  const seen = person.lastSeen === null ? [] : [lastSeen(person.lastSeen, Date.now())]
+  if (person.devices.some((device) => device.by_mail === true || device.browser === true)) return [...seen, t('reachable by mailbox')].join(' · ')
+  return whyApart(person.devices) ?? seen[0] ?? t('offline')
 }
 
 /** Takes the place of who is online in a chat, on a node without connections. */

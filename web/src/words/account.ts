@@ -65,7 +65,6 @@ export const account = {
   'To add a device, use the device that has your 24 words.': ['Nutze zum Hinzufügen das Gerät, auf dem deine 24 Wörter sind.', 'برای افزودن دستگاه، از دستگاهی استفاده کنید که ۲۴ واژهٔ شما روی آن است.'],
   'Your 24 words': ['Deine 24 Wörter', '۲۴ واژهٔ شما'],
   'Write down your 24 words.': ['Schreib deine 24 Wörter auf.', '۲۴ واژهٔ خود را یادداشت کنید.'],
-  'Without them, no one can recover your account.': ['Ohne sie kann niemand dein Konto wiederherstellen.', 'بدون آن‌ها کسی نمی‌تواند حساب شما را بازیابی کند.'],
   'Show words': ['Wörter zeigen', 'نمایش واژه‌ها'],
   'Hide': ['Ausblenden', 'پنهان کردن'],
   'I’ve written them down': ['Ich habe sie aufgeschrieben', 'یادداشت کردم'],
@@ -119,4 +118,5 @@ export const account = {
     'Öffne dann DeMes und wähle „Ich nutze DeMes schon“.',
     'سپس DeMes را باز کنید و «از قبل DeMes دارم» را انتخاب کنید.',
   ],
+  'Only they bring back your account. For messages and files, set up a backup beside them.': ['Nur sie bringen dein Konto zurück. Für Nachrichten und Dateien richte dort auch eine Sicherung ein.', 'فقط آن‌ها حسابتان را برمی‌گردانند. برای پیام‌ها و فایل‌ها، همان‌جا پشتیبان هم تنظیم کنید.'],
 } satisfies Record<string, Translations>
