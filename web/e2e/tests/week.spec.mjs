@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { axe } from '../fixtures/axe.mjs'
 import { member, until } from '../fixtures/member.mjs'
-import { chatIn, composer, row, say } from '../fixtures/page.mjs'
+import { composer, row, say } from '../fixtures/page.mjs'
 import { missingRelay, startRelay } from '../fixtures/relay.mjs'
 import { test } from '../fixtures/test.ts'
 
@@ -62,10 +62,9 @@ for (const delivery of Object.keys(ALONE)) {
       await until('the writer knows who is here', async () => (await member(url).call('GET', chat)).members.filter(({ online, keeper }) => online && !keeper).length === present.length)
       const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 390, height: 700 }, colorScheme: day % 2 === 0 ? 'light' : 'dark' })
       const page = await context.newPage()
-      page.setDefaultTimeout(60_000)
+      page.setDefaultTimeout(30_000)
       watch(page, present[0])
       await page.goto(url)
-      await chatIn(page, /^Lake trip/u).click()
       await say(page, `Day ${day + 1}`)
       const isAlone = present.length === 1
       if (isAlone) await page.locator('.status-line').getByText(ALONE[delivery]).waitFor()
