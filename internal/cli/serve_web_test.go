@@ -77,7 +77,7 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	run := func(command string) string { return command1(t, ann, strings.Fields(command), "") }
 	member := startServer(t, ann, "run", "--port", "0", "--local-mailboxes")
 	run("new Garden")
-	containsAll(t, run("chat server on"), "This chat has no server", "demes invite --keeper", "exit 1")
+	containsAll(t, run("chat server on"), "This chat has no server", "demes chat server add LINK", "exit 1")
 
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
