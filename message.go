@@ -72,7 +72,7 @@ type MessageView struct {
 	// StateMissing: it may have been changed in a part of the chat that this device lacks.
 	StateMissing bool `json:"state_missing,omitempty" doc:"It may have been changed in a part of the chat that this device lacks. Its poll has no result and takes no vote, and its app does not open."`
 	// FilesDelivered counts the people in the audience who have all its files.
-	FilesDelivered *int `json:"files_delivered,omitempty" doc:"Only of the user's settled messages with files: how many people in the audience have all of them. It caps delivered and read in the chat's receipts."`
+	FilesDelivered *int `json:"files_delivered,omitempty" doc:"Only of the user's messages with files: how many people in the audience have all of them. It caps delivered and read in the chat's receipts."`
 	// Starred: the user has starred it. Only their own devices know.
 	Starred bool `json:"starred,omitempty"`
 	// Forwarded: its author says that it is a copy of another message.

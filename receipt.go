@@ -1,12 +1,12 @@
 package demes
 
-// The audience of a message is the other people who were in the chat when it settled, and still are. If there are none,
-// it is the first person who has joined since, if they may see the message.
+// The audience of a message is the other people who were in the chat when it settled, and still are or have got it.
+// If there are none, it is the first person who has joined since, if they may see the message.
 
 // ReceiptRun counts the receipts of the user's messages from one position on, up to the next run.
 type ReceiptRun struct {
 	From      uint64 `json:"from"`
-	Audience  int    `json:"audience" doc:"The other people who were in the chat then, and still are. Without any, the first who joined since, if they may see these messages."`
+	Audience  int    `json:"audience" doc:"The other people who were in the chat then, and still are or have got these messages. Without any, the first who joined since, if they may see these messages."`
 	Delivered int    `json:"delivered" doc:"Those of them who have got the content."`
 	Read      int    `json:"read" doc:"Those of them who have also read it."`
 }
@@ -28,9 +28,10 @@ type ReceiptView struct {
 	Account string       `json:"account"`
 	Name    string       `json:"name"`
 	State   ReceiptState `json:"state" enum:"joined_later,waiting,lacks_files,delivered,read"`
+	Left    bool         `json:"left,omitempty" doc:"The person is no longer in the chat."`
 }
 
 // ReceiptsView lists the receipts of a message.
 type ReceiptsView struct {
-	Receipts []ReceiptView `json:"receipts" doc:"One for each person in the chat but the author, by name. Empty if the message has no position."`
+	Receipts []ReceiptView `json:"receipts" doc:"One for each person in the chat but the author, and for each who has left with the message, by name. Empty for another person's message without a position."`
 }

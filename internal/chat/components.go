@@ -103,7 +103,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.contents = contents.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys, c.changes)
 	c.metadata = c.contents.Metadata()
 	c.history = history.New(c.facts, c.roster, c.peers, c.verifier, c.status, c.out, c.contents, c.changes)
-	c.receipts = receipts.New(c.facts, c.roster, c.reads, c.changes, c.contents, c.history)
+	c.receipts = receipts.New(c.facts, c.roster, c.peers, c.reads, c.out, c.outbox, c.changes, c.contents, c.history)
 	c.membership = membership.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.outbox, c.keys)
 	c.hosting = hosting.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys, c.proofs)
 	c.voting = voting.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, func(index uint64, data []byte) bool { return c.audit.AcceptsEntry(index, data) })
@@ -112,7 +112,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.replication = replication.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, c.history, c.audit, c.proofs, c.keys, c.recovery, c.apply)
 	c.mailRaft = mailraft.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.keys, c.contents, c.membership, c.hosting, c.voting, c.replication, c.proofs)
 	c.mailbox = mailbox.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.status, c.out, mailbox.Components{
-		Outbox: c.outbox, Keys: c.keys, Contents: c.contents, History: c.history, Membership: c.membership, Voting: c.voting,
+		Outbox: c.outbox, Keys: c.keys, Contents: c.contents, History: c.history, Membership: c.membership, Voting: c.voting, Receipts: c.receipts,
 		Recovery: c.recovery, Proofs: c.proofs, Replication: c.replication, Council: c.mailRaft, StepEvents: c.stepEvents, UpdatePhase: c.updatePhase,
 	})
 	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)

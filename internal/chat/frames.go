@@ -49,6 +49,7 @@ var frameKinds = map[reflect.Type]frameKind{
 	}},
 	reflect.TypeFor[*wire.Frame_Appended](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
 		c.replication.StepAppended(from, f.GetAppended())
+		c.receipts.Collector().Step(from, f.GetLine(), f.GetAppended().GetReceipts())
 		c.outbox.SaveAcknowledged()
 		return nil
 	}},

@@ -69,6 +69,9 @@ func (c *Chat) restoreSettled(saved *journal.Saved) error {
 	if err := c.rosterFiller.restoreRoster(saved.Values); err != nil {
 		return err
 	}
+	if err := c.receipts.Collector().Restore(saved.Values); err != nil {
+		return err
+	}
 	return c.reads.RestoreMarks(saved.Values)
 }
 

@@ -59,3 +59,12 @@ func (rs *readSync) handleReadAhead(from demes.DeviceID, m *wire.Marks) {
 		rs.out.Notify(session.Notice{Kind: session.NoticeMembers})
 	}
 }
+
+// reviewReceipts prunes the early receipts of others, and sends this device's. They wait for a queued acknowledgement,
+// so that both need one disk sync.
+func reviewReceipts(c *Chat) {
+	c.receipts.Collector().Prune()
+	if c.replication.ReceiptsAt() == 0 {
+		c.receipts.Reporter().Send()
+	}
+}

@@ -176,6 +176,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.proofs.Connected(from)
 	c.announcer.SendOffer(from)
 	c.pushes.RecordOpen(from)
+	c.receipts.Reporter().Resend(from)
 	if c.roster.IsMine(from) {
 		c.readSync.sharedRead = readState{} // it may have missed updates while offline
 	}

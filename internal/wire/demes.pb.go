@@ -344,7 +344,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114, 0}
+	return file_demes_proto_rawDescGZIP(), []int{117, 0}
 }
 
 type Slip_Farewell int32
@@ -393,7 +393,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133, 0}
+	return file_demes_proto_rawDescGZIP(), []int{136, 0}
 }
 
 type VoterState_Role int32
@@ -445,7 +445,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138, 0}
+	return file_demes_proto_rawDescGZIP(), []int{141, 0}
 }
 
 type JoinAnswer_State int32
@@ -503,7 +503,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154, 0}
+	return file_demes_proto_rawDescGZIP(), []int{157, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -553,7 +553,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158, 0}
+	return file_demes_proto_rawDescGZIP(), []int{161, 0}
 }
 
 type Sleep_Minder int32
@@ -602,7 +602,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159, 0}
+	return file_demes_proto_rawDescGZIP(), []int{162, 0}
 }
 
 // Why there are no notes, or not all.
@@ -667,7 +667,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170, 0}
+	return file_demes_proto_rawDescGZIP(), []int{173, 0}
 }
 
 type Event struct {
@@ -5711,9 +5711,10 @@ type KnownDevice struct {
 	Cert          *DeviceCert            `protobuf:"bytes,1,opt,name=cert,proto3" json:"cert,omitempty"`
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
 	Addresses     []string               `protobuf:"bytes,3,rep,name=addresses,proto3" json:"addresses,omitempty"`
-	LedUntil      uint64                 `protobuf:"varint,4,opt,name=led_until,json=ledUntil,proto3" json:"led_until,omitempty"`       // the last index at which it was seen as founder or admin
-	SinceIndex    uint64                 `protobuf:"varint,5,opt,name=since_index,json=sinceIndex,proto3" json:"since_index,omitempty"` // where its last membership began
-	LeftAt        uint64                 `protobuf:"varint,6,opt,name=left_at,json=leftAt,proto3" json:"left_at,omitempty"`             // where its person left during that membership; 0: it did not
+	LedUntil      uint64                 `protobuf:"varint,4,opt,name=led_until,json=ledUntil,proto3" json:"led_until,omitempty"`          // the last index at which it was seen as founder or admin
+	SinceIndex    uint64                 `protobuf:"varint,5,opt,name=since_index,json=sinceIndex,proto3" json:"since_index,omitempty"`    // where its last membership began
+	LeftAt        uint64                 `protobuf:"varint,6,opt,name=left_at,json=leftAt,proto3" json:"left_at,omitempty"`                // where its person left during that membership; 0: it did not
+	VisibleFrom   uint64                 `protobuf:"varint,7,opt,name=visible_from,json=visibleFrom,proto3" json:"visible_from,omitempty"` // of that membership; 0: unknown
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5786,6 +5787,13 @@ func (x *KnownDevice) GetSinceIndex() uint64 {
 func (x *KnownDevice) GetLeftAt() uint64 {
 	if x != nil {
 		return x.LeftAt
+	}
+	return 0
+}
+
+func (x *KnownDevice) GetVisibleFrom() uint64 {
+	if x != nil {
+		return x.VisibleFrom
 	}
 	return 0
 }
@@ -8794,6 +8802,7 @@ func (x *Events) GetEvents() []*Event {
 type Appended struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Marks         []*Mark                `protobuf:"bytes,1,rep,name=marks,proto3" json:"marks,omitempty"`
+	Receipts      *DirectReceipts        `protobuf:"bytes,2,opt,name=receipts,proto3" json:"receipts,omitempty"` // never to a keeper
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8835,6 +8844,196 @@ func (x *Appended) GetMarks() []*Mark {
 	return nil
 }
 
+func (x *Appended) GetReceipts() *DirectReceipts {
+	if x != nil {
+		return x.Receipts
+	}
+	return nil
+}
+
+// DirectReceipts go from member to member while there is no host (spec/contents.md#receipts-without-a-host).
+type DirectReceipts struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Held          uint64                 `protobuf:"varint,1,opt,name=held,proto3" json:"held,omitempty"`  // as in Marks
+	Read          uint64                 `protobuf:"varint,2,opt,name=read,proto3" json:"read,omitempty"`  // as in Marks
+	Lacks         *Positions             `protobuf:"bytes,3,opt,name=lacks,proto3" json:"lacks,omitempty"` // as in Marks
+	Early         []*EarlyReceipt        `protobuf:"bytes,4,rep,name=early,proto3" json:"early,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DirectReceipts) Reset() {
+	*x = DirectReceipts{}
+	mi := &file_demes_proto_msgTypes[100]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DirectReceipts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DirectReceipts) ProtoMessage() {}
+
+func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[100]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
+func (*DirectReceipts) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{100}
+}
+
+func (x *DirectReceipts) GetHeld() uint64 {
+	if x != nil {
+		return x.Held
+	}
+	return 0
+}
+
+func (x *DirectReceipts) GetRead() uint64 {
+	if x != nil {
+		return x.Read
+	}
+	return 0
+}
+
+func (x *DirectReceipts) GetLacks() *Positions {
+	if x != nil {
+		return x.Lacks
+	}
+	return nil
+}
+
+func (x *DirectReceipts) GetEarly() []*EarlyReceipt {
+	if x != nil {
+		return x.Early
+	}
+	return nil
+}
+
+// EarlyReceipt confirms pending messages of one device.
+type EarlyReceipt struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Author        []byte                 `protobuf:"bytes,1,opt,name=author,proto3" json:"author,omitempty"`
+	Seqs          *Positions             `protobuf:"bytes,2,opt,name=seqs,proto3" json:"seqs,omitempty"`     // sequence numbers; the sender has the content of each message among them
+	Read          uint64                 `protobuf:"varint,3,opt,name=read,proto3" json:"read,omitempty"`    // the last one that its person has read
+	Reader        []byte                 `protobuf:"bytes,4,opt,name=reader,proto3" json:"reader,omitempty"` // only when stored: the sender's account
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EarlyReceipt) Reset() {
+	*x = EarlyReceipt{}
+	mi := &file_demes_proto_msgTypes[101]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EarlyReceipt) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EarlyReceipt) ProtoMessage() {}
+
+func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[101]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
+func (*EarlyReceipt) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{101}
+}
+
+func (x *EarlyReceipt) GetAuthor() []byte {
+	if x != nil {
+		return x.Author
+	}
+	return nil
+}
+
+func (x *EarlyReceipt) GetSeqs() *Positions {
+	if x != nil {
+		return x.Seqs
+	}
+	return nil
+}
+
+func (x *EarlyReceipt) GetRead() uint64 {
+	if x != nil {
+		return x.Read
+	}
+	return 0
+}
+
+func (x *EarlyReceipt) GetReader() []byte {
+	if x != nil {
+		return x.Reader
+	}
+	return nil
+}
+
+// KnownEarlyReceipts is stored, and never sent.
+type KnownEarlyReceipts struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Receipts      []*EarlyReceipt        `protobuf:"bytes,1,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KnownEarlyReceipts) Reset() {
+	*x = KnownEarlyReceipts{}
+	mi := &file_demes_proto_msgTypes[102]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KnownEarlyReceipts) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KnownEarlyReceipts) ProtoMessage() {}
+
+func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[102]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
+func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{102}
+}
+
+func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
+	if x != nil {
+		return x.Receipts
+	}
+	return nil
+}
+
 // Settled is a part of the settled log.
 type Settled struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -8852,7 +9051,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8864,7 +9063,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8877,7 +9076,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -8955,7 +9154,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8967,7 +9166,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8980,7 +9179,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -9088,7 +9287,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9100,7 +9299,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9113,7 +9312,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Have) GetHead() *Head {
@@ -9214,7 +9413,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9226,7 +9425,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9239,7 +9438,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -9287,7 +9486,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9299,7 +9498,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9312,7 +9511,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -9334,7 +9533,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9346,7 +9545,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9359,7 +9558,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -9393,7 +9592,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9405,7 +9604,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9418,7 +9617,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -9439,7 +9638,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9451,7 +9650,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9464,7 +9663,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -9499,7 +9698,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9511,7 +9710,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9524,7 +9723,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -9553,7 +9752,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9565,7 +9764,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9578,7 +9777,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -9613,7 +9812,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9625,7 +9824,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9638,7 +9837,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -9663,7 +9862,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9675,7 +9874,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9688,7 +9887,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -9756,7 +9955,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9768,7 +9967,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9781,7 +9980,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -9847,7 +10046,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9859,7 +10058,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9872,7 +10071,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -9915,7 +10114,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9927,7 +10126,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9940,7 +10139,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -9977,7 +10176,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9989,7 +10188,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10002,7 +10201,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -10044,7 +10243,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10056,7 +10255,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10069,7 +10268,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -10100,7 +10299,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10112,7 +10311,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10125,7 +10324,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -10174,7 +10373,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10186,7 +10385,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10199,7 +10398,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -10227,7 +10426,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10239,7 +10438,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10252,7 +10451,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -10289,7 +10488,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10301,7 +10500,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10314,7 +10513,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -10399,7 +10598,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10411,7 +10610,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10424,7 +10623,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -10457,7 +10656,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10469,7 +10668,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10482,7 +10681,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -10497,7 +10696,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10509,7 +10708,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10522,7 +10721,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -10559,7 +10758,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10571,7 +10770,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10584,7 +10783,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -10630,7 +10829,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10642,7 +10841,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10655,7 +10854,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -10669,7 +10868,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10681,7 +10880,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10694,7 +10893,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -10722,7 +10921,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10734,7 +10933,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10747,7 +10946,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -10774,7 +10973,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10786,7 +10985,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10799,7 +10998,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -10826,7 +11025,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10838,7 +11037,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10851,7 +11050,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -10922,7 +11121,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10934,7 +11133,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10947,7 +11146,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -11005,13 +11204,14 @@ type LetterBody struct {
 	Lapsed           [][]byte               `protobuf:"bytes,30,rep,name=lapsed,proto3" json:"lapsed,omitempty"`                                             // SHA-256 of each subscription that its push service has ended
 	Reopens          bool                   `protobuf:"varint,31,opt,name=reopens,proto3" json:"reopens,omitempty"`                                          // the mailbox is off, and the sender has a pending amend that turns it on
 	Proof            *ProofLetter           `protobuf:"bytes,32,opt,name=proof,proto3" json:"proof,omitempty"`
+	Early            []*EarlyReceipt        `protobuf:"bytes,33,rep,name=early,proto3" json:"early,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11023,7 +11223,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11036,7 +11236,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -11263,6 +11463,13 @@ func (x *LetterBody) GetProof() *ProofLetter {
 	return nil
 }
 
+func (x *LetterBody) GetEarly() []*EarlyReceipt {
+	if x != nil {
+		return x.Early
+	}
+	return nil
+}
+
 // A join request that a member has seen before its invite expired.
 type Acceptance struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -11274,7 +11481,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11286,7 +11493,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11299,7 +11506,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -11336,7 +11543,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11348,7 +11555,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11361,7 +11568,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -11492,7 +11699,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11504,7 +11711,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11517,7 +11724,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -11561,7 +11768,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11573,7 +11780,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11586,7 +11793,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -11631,7 +11838,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11643,7 +11850,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11656,7 +11863,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -11708,7 +11915,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11720,7 +11927,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11733,7 +11940,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -11785,7 +11992,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11797,7 +12004,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11810,7 +12017,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -11901,7 +12108,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11913,7 +12120,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11926,7 +12133,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -11954,7 +12161,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11966,7 +12173,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11979,7 +12186,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -12013,7 +12220,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12025,7 +12232,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12038,7 +12245,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -12110,7 +12317,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12122,7 +12329,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12135,7 +12342,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -12181,7 +12388,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12193,7 +12400,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12206,7 +12413,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -12262,7 +12469,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12274,7 +12481,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12287,7 +12494,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -12318,7 +12525,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12330,7 +12537,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12343,7 +12550,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -12394,7 +12601,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12406,7 +12613,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12419,7 +12626,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -12473,7 +12680,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12485,7 +12692,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12498,7 +12705,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -12557,7 +12764,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12569,7 +12776,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12582,7 +12789,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -12649,7 +12856,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12661,7 +12868,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12674,7 +12881,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -12785,7 +12992,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12797,7 +13004,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12810,7 +13017,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Card) GetChat() []byte {
@@ -12923,7 +13130,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12935,7 +13142,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12948,7 +13155,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -12986,7 +13193,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12998,7 +13205,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13011,7 +13218,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -13069,7 +13276,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13081,7 +13288,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13094,7 +13301,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -13144,7 +13351,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13156,7 +13363,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13169,7 +13376,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -13298,7 +13505,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13310,7 +13517,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13323,7 +13530,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -13377,7 +13584,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13389,7 +13596,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13402,7 +13609,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -13477,7 +13684,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13489,7 +13696,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13502,7 +13709,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -13579,7 +13786,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13591,7 +13798,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13604,7 +13811,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -13686,7 +13893,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13698,7 +13905,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13711,7 +13918,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -13823,7 +14030,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13835,7 +14042,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13848,7 +14055,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -13925,7 +14132,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13937,7 +14144,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13950,7 +14157,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -13977,7 +14184,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13989,7 +14196,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14002,7 +14209,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -14030,7 +14237,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14042,7 +14249,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14055,7 +14262,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -14085,7 +14292,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14097,7 +14304,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14110,7 +14317,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -14152,7 +14359,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14164,7 +14371,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14177,7 +14384,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -14206,7 +14413,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14218,7 +14425,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14231,7 +14438,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -14267,7 +14474,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14279,7 +14486,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14292,7 +14499,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -14331,7 +14538,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14343,7 +14550,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14356,7 +14563,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -14420,7 +14627,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14432,7 +14639,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14445,7 +14652,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -14475,7 +14682,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14487,7 +14694,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14500,7 +14707,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -14549,7 +14756,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14561,7 +14768,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14574,7 +14781,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -14609,7 +14816,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14621,7 +14828,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14634,7 +14841,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -14662,7 +14869,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14674,7 +14881,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14687,7 +14894,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -14707,7 +14914,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14719,7 +14926,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14732,7 +14939,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -14760,7 +14967,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14772,7 +14979,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14785,7 +14992,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -14815,7 +15022,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14827,7 +15034,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14840,7 +15047,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -14895,7 +15102,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14907,7 +15114,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14920,7 +15127,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Link) GetChat() []byte {
@@ -14992,7 +15199,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15004,7 +15211,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15017,7 +15224,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -15462,7 +15669,7 @@ const file_demes_proto_rawDesc = "" +
 	"\fnot_after_ms\x18\x04 \x01(\x03R\n" +
 	"notAfterMs\x12\x18\n" +
 	"\ahistory\x18\x05 \x01(\bR\ahistory\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xc0\x01\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xe3\x01\n" +
 	"\vKnownDevice\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x1c\n" +
@@ -15470,7 +15677,8 @@ const file_demes_proto_rawDesc = "" +
 	"\tled_until\x18\x04 \x01(\x04R\bledUntil\x12\x1f\n" +
 	"\vsince_index\x18\x05 \x01(\x04R\n" +
 	"sinceIndex\x12\x17\n" +
-	"\aleft_at\x18\x06 \x01(\x04R\x06leftAt\"O\n" +
+	"\aleft_at\x18\x06 \x01(\x04R\x06leftAt\x12!\n" +
+	"\fvisible_from\x18\a \x01(\x04R\vvisibleFrom\"O\n" +
 	"\n" +
 	"HistoryEnd\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1d\n" +
@@ -15713,9 +15921,22 @@ const file_demes_proto_rawDesc = "" +
 	"\amessage\x18\x01 \x01(\fR\amessage\x12&\n" +
 	"\x04note\x18\x02 \x01(\v2\x12.demes.v1.HandoverR\x04note\"1\n" +
 	"\x06Events\x12'\n" +
-	"\x06events\x18\x01 \x03(\v2\x0f.demes.v1.EventR\x06events\"0\n" +
+	"\x06events\x18\x01 \x03(\v2\x0f.demes.v1.EventR\x06events\"f\n" +
 	"\bAppended\x12$\n" +
-	"\x05marks\x18\x01 \x03(\v2\x0e.demes.v1.MarkR\x05marks\"\xfb\x01\n" +
+	"\x05marks\x18\x01 \x03(\v2\x0e.demes.v1.MarkR\x05marks\x124\n" +
+	"\breceipts\x18\x02 \x01(\v2\x18.demes.v1.DirectReceiptsR\breceipts\"\x91\x01\n" +
+	"\x0eDirectReceipts\x12\x12\n" +
+	"\x04held\x18\x01 \x01(\x04R\x04held\x12\x12\n" +
+	"\x04read\x18\x02 \x01(\x04R\x04read\x12)\n" +
+	"\x05lacks\x18\x03 \x01(\v2\x13.demes.v1.PositionsR\x05lacks\x12,\n" +
+	"\x05early\x18\x04 \x03(\v2\x16.demes.v1.EarlyReceiptR\x05early\"{\n" +
+	"\fEarlyReceipt\x12\x16\n" +
+	"\x06author\x18\x01 \x01(\fR\x06author\x12'\n" +
+	"\x04seqs\x18\x02 \x01(\v2\x13.demes.v1.PositionsR\x04seqs\x12\x12\n" +
+	"\x04read\x18\x03 \x01(\x04R\x04read\x12\x16\n" +
+	"\x06reader\x18\x04 \x01(\fR\x06reader\"H\n" +
+	"\x12KnownEarlyReceipts\x122\n" +
+	"\breceipts\x18\x01 \x03(\v2\x16.demes.v1.EarlyReceiptR\breceipts\"\xfb\x01\n" +
 	"\aSettled\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x04R\x04from\x120\n" +
@@ -15883,7 +16104,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xb9\b\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xe7\b\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -15922,7 +16143,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x05wakes\x18\x1d \x01(\bR\x05wakes\x12\x16\n" +
 	"\x06lapsed\x18\x1e \x03(\fR\x06lapsed\x12\x18\n" +
 	"\areopens\x18\x1f \x01(\bR\areopens\x12+\n" +
-	"\x05proof\x18  \x01(\v2\x15.demes.v1.ProofLetterR\x05proof\"C\n" +
+	"\x05proof\x18  \x01(\v2\x15.demes.v1.ProofLetterR\x05proof\x12,\n" +
+	"\x05early\x18! \x03(\v2\x16.demes.v1.EarlyReceiptR\x05early\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
@@ -16303,199 +16525,202 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 12)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 179)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 182)
 var file_demes_proto_goTypes = []any{
-	(HostRecord_Cause)(0),     // 0: demes.v1.HostRecord.Cause
-	(CallStep_Kind)(0),        // 1: demes.v1.CallStep.Kind
-	(ServerOffer_Room)(0),     // 2: demes.v1.ServerOffer.Room
-	(CallPresence_Role)(0),    // 3: demes.v1.CallPresence.Role
-	(CallPresence_Picture)(0), // 4: demes.v1.CallPresence.Picture
-	(Cells_Column)(0),         // 5: demes.v1.Cells.Column
-	(Slip_Farewell)(0),        // 6: demes.v1.Slip.Farewell
-	(VoterState_Role)(0),      // 7: demes.v1.VoterState.Role
-	(JoinAnswer_State)(0),     // 8: demes.v1.JoinAnswer.State
-	(Ways_NAT)(0),             // 9: demes.v1.Ways.NAT
-	(Sleep_Minder)(0),         // 10: demes.v1.Sleep.Minder
-	(JourneyAnswer_Lack)(0),   // 11: demes.v1.JourneyAnswer.Lack
-	(*Event)(nil),             // 12: demes.v1.Event
-	(*EventBody)(nil),         // 13: demes.v1.EventBody
-	(*Mark)(nil),              // 14: demes.v1.Mark
-	(*Head)(nil),              // 15: demes.v1.Head
-	(*DeviceCert)(nil),        // 16: demes.v1.DeviceCert
-	(*Revocation)(nil),        // 17: demes.v1.Revocation
-	(*AccountNews)(nil),       // 18: demes.v1.AccountNews
-	(*DeviceName)(nil),        // 19: demes.v1.DeviceName
-	(*Record)(nil),            // 20: demes.v1.Record
-	(*RecordBody)(nil),        // 21: demes.v1.RecordBody
-	(*HostRecord)(nil),        // 22: demes.v1.HostRecord
-	(*PlanRecord)(nil),        // 23: demes.v1.PlanRecord
-	(*RulesRecord)(nil),       // 24: demes.v1.RulesRecord
-	(*Rank)(nil),              // 25: demes.v1.Rank
-	(*Found)(nil),             // 26: demes.v1.Found
-	(*Start)(nil),             // 27: demes.v1.Start
-	(*Commit)(nil),            // 28: demes.v1.Commit
-	(*Change)(nil),            // 29: demes.v1.Change
-	(*Leave)(nil),             // 30: demes.v1.Leave
-	(*KeeperChange)(nil),      // 31: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),       // 32: demes.v1.KeeperPlace
-	(*Invite)(nil),            // 33: demes.v1.Invite
-	(*Revoke)(nil),            // 34: demes.v1.Revoke
-	(*Exclusions)(nil),        // 35: demes.v1.Exclusions
-	(*Removal)(nil),           // 36: demes.v1.Removal
-	(*RemovalNote)(nil),       // 37: demes.v1.RemovalNote
-	(*RemovalBody)(nil),       // 38: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),   // 39: demes.v1.CancelledInvite
-	(*Profile)(nil),           // 40: demes.v1.Profile
-	(*Role)(nil),              // 41: demes.v1.Role
-	(*Settings)(nil),          // 42: demes.v1.Settings
-	(*Credential)(nil),        // 43: demes.v1.Credential
-	(*Voucher)(nil),           // 44: demes.v1.Voucher
-	(*JoinRequest)(nil),       // 45: demes.v1.JoinRequest
-	(*JoinBody)(nil),          // 46: demes.v1.JoinBody
-	(*Message)(nil),           // 47: demes.v1.Message
-	(*MessageContent)(nil),    // 48: demes.v1.MessageContent
-	(*LinkPreview)(nil),       // 49: demes.v1.LinkPreview
-	(*Activity)(nil),          // 50: demes.v1.Activity
-	(*Call)(nil),              // 51: demes.v1.Call
-	(*CallStep)(nil),          // 52: demes.v1.CallStep
-	(*App)(nil),               // 53: demes.v1.App
-	(*Poll)(nil),              // 54: demes.v1.Poll
-	(*Action)(nil),            // 55: demes.v1.Action
-	(*AppUpdate)(nil),         // 56: demes.v1.AppUpdate
-	(*AppPart)(nil),           // 57: demes.v1.AppPart
-	(*AppNotice)(nil),         // 58: demes.v1.AppNotice
-	(*Choice)(nil),            // 59: demes.v1.Choice
-	(*File)(nil),              // 60: demes.v1.File
-	(*Amend)(nil),             // 61: demes.v1.Amend
-	(*BoardChange)(nil),       // 62: demes.v1.BoardChange
-	(*Portrait)(nil),          // 63: demes.v1.Portrait
-	(*EventRef)(nil),          // 64: demes.v1.EventRef
-	(*Entry)(nil),             // 65: demes.v1.Entry
-	(*Continuation)(nil),      // 66: demes.v1.Continuation
-	(*Stand)(nil),             // 67: demes.v1.Stand
-	(*StandBody)(nil),         // 68: demes.v1.StandBody
-	(*Lines)(nil),             // 69: demes.v1.Lines
-	(*State)(nil),             // 70: demes.v1.State
-	(*Instant)(nil),           // 71: demes.v1.Instant
-	(*MemberState)(nil),       // 72: demes.v1.MemberState
-	(*KeeperState)(nil),       // 73: demes.v1.KeeperState
-	(*GoneState)(nil),         // 74: demes.v1.GoneState
-	(*InviteState)(nil),       // 75: demes.v1.InviteState
-	(*KnownDevice)(nil),       // 76: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),        // 77: demes.v1.HistoryEnd
-	(*Base)(nil),              // 78: demes.v1.Base
-	(*PrologueGrants)(nil),    // 79: demes.v1.PrologueGrants
-	(*Prologue)(nil),          // 80: demes.v1.Prologue
-	(*PrologueState)(nil),     // 81: demes.v1.PrologueState
-	(*PrologueEvent)(nil),     // 82: demes.v1.PrologueEvent
-	(*Retitled)(nil),          // 83: demes.v1.Retitled
-	(*Frame)(nil),             // 84: demes.v1.Frame
-	(*ServerOffer)(nil),       // 85: demes.v1.ServerOffer
-	(*PushNote)(nil),          // 86: demes.v1.PushNote
-	(*ServeAsk)(nil),          // 87: demes.v1.ServeAsk
-	(*SetupLink)(nil),         // 88: demes.v1.SetupLink
-	(*CallPresence)(nil),      // 89: demes.v1.CallPresence
-	(*CallBeat)(nil),          // 90: demes.v1.CallBeat
-	(*CallFeedback)(nil),      // 91: demes.v1.CallFeedback
-	(*Desk)(nil),              // 92: demes.v1.Desk
-	(*DeletionsAsk)(nil),      // 93: demes.v1.DeletionsAsk
-	(*Deletions)(nil),         // 94: demes.v1.Deletions
-	(*Deletion)(nil),          // 95: demes.v1.Deletion
-	(*Knock)(nil),             // 96: demes.v1.Knock
-	(*SignedHead)(nil),        // 97: demes.v1.SignedHead
-	(*HeadBody)(nil),          // 98: demes.v1.HeadBody
-	(*ProofLetter)(nil),       // 99: demes.v1.ProofLetter
-	(*Signers)(nil),           // 100: demes.v1.Signers
-	(*ContinueAsk)(nil),       // 101: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),           // 102: demes.v1.KeysAsk
-	(*KeysInfo)(nil),          // 103: demes.v1.KeysInfo
-	(*Rejoin)(nil),            // 104: demes.v1.Rejoin
-	(*Judge)(nil),             // 105: demes.v1.Judge
-	(*RevealAsk)(nil),         // 106: demes.v1.RevealAsk
-	(*Revealed)(nil),          // 107: demes.v1.Revealed
-	(*Content)(nil),           // 108: demes.v1.Content
-	(*Raft)(nil),              // 109: demes.v1.Raft
-	(*Events)(nil),            // 110: demes.v1.Events
-	(*Appended)(nil),          // 111: demes.v1.Appended
-	(*Settled)(nil),           // 112: demes.v1.Settled
-	(*SettledEntry)(nil),      // 113: demes.v1.SettledEntry
-	(*Have)(nil),              // 114: demes.v1.Have
-	(*Power)(nil),             // 115: demes.v1.Power
-	(*PowerHeard)(nil),        // 116: demes.v1.PowerHeard
-	(*Version)(nil),           // 117: demes.v1.Version
-	(*Versions)(nil),          // 118: demes.v1.Versions
-	(*VersionKnown)(nil),      // 119: demes.v1.VersionKnown
-	(*Fetch)(nil),             // 120: demes.v1.Fetch
-	(*Suspicion)(nil),         // 121: demes.v1.Suspicion
-	(*Latency)(nil),           // 122: demes.v1.Latency
-	(*Report)(nil),            // 123: demes.v1.Report
-	(*Status)(nil),            // 124: demes.v1.Status
-	(*StatusDelta)(nil),       // 125: demes.v1.StatusDelta
-	(*Cells)(nil),             // 126: demes.v1.Cells
-	(*Forward)(nil),           // 127: demes.v1.Forward
-	(*Forwarded)(nil),         // 128: demes.v1.Forwarded
-	(*Held)(nil),              // 129: demes.v1.Held
-	(*KnownMarks)(nil),        // 130: demes.v1.KnownMarks
-	(*Delivered)(nil),         // 131: demes.v1.Delivered
-	(*Marks)(nil),             // 132: demes.v1.Marks
-	(*Positions)(nil),         // 133: demes.v1.Positions
-	(*Goodbye)(nil),           // 134: demes.v1.Goodbye
-	(*Handover)(nil),          // 135: demes.v1.Handover
-	(*HandoverBody)(nil),      // 136: demes.v1.HandoverBody
-	(*Typing)(nil),            // 137: demes.v1.Typing
-	(*Hint)(nil),              // 138: demes.v1.Hint
-	(*Realtime)(nil),          // 139: demes.v1.Realtime
-	(*HandoverAsk)(nil),       // 140: demes.v1.HandoverAsk
-	(*Mailbox)(nil),           // 141: demes.v1.Mailbox
-	(*Letter)(nil),            // 142: demes.v1.Letter
-	(*LetterBody)(nil),        // 143: demes.v1.LetterBody
-	(*Acceptance)(nil),        // 144: demes.v1.Acceptance
-	(*Slip)(nil),              // 145: demes.v1.Slip
-	(*Expulsion)(nil),         // 146: demes.v1.Expulsion
-	(*Subscription)(nil),      // 147: demes.v1.Subscription
-	(*Side)(nil),              // 148: demes.v1.Side
-	(*CouncilLetter)(nil),     // 149: demes.v1.CouncilLetter
-	(*VoterState)(nil),        // 150: demes.v1.VoterState
-	(*Dispatch)(nil),          // 151: demes.v1.Dispatch
-	(*AccountSync)(nil),       // 152: demes.v1.AccountSync
-	(*FileLetter)(nil),        // 153: demes.v1.FileLetter
-	(*FilePart)(nil),          // 154: demes.v1.FilePart
-	(*EnclosureAsk)(nil),      // 155: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),     // 156: demes.v1.HistoryCursor
-	(*Enclosure)(nil),         // 157: demes.v1.Enclosure
-	(*Enclosed)(nil),          // 158: demes.v1.Enclosed
-	(*Beat)(nil),              // 159: demes.v1.Beat
-	(*Hosting)(nil),           // 160: demes.v1.Hosting
-	(*JoinAsk)(nil),           // 161: demes.v1.JoinAsk
-	(*Card)(nil),              // 162: demes.v1.Card
-	(*Admission)(nil),         // 163: demes.v1.Admission
-	(*AdmissionBody)(nil),     // 164: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),         // 165: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),        // 166: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),       // 167: demes.v1.DeviceAdded
-	(*AddedChat)(nil),         // 168: demes.v1.AddedChat
-	(*Contact)(nil),           // 169: demes.v1.Contact
-	(*Ways)(nil),              // 170: demes.v1.Ways
-	(*Sleep)(nil),             // 171: demes.v1.Sleep
-	(*FileAsk)(nil),           // 172: demes.v1.FileAsk
-	(*ListChanges)(nil),       // 173: demes.v1.ListChanges
-	(*ListRow)(nil),           // 174: demes.v1.ListRow
-	(*ListAnswer)(nil),        // 175: demes.v1.ListAnswer
-	(*FileAnswer)(nil),        // 176: demes.v1.FileAnswer
-	(*FilesHeld)(nil),         // 177: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),        // 178: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),      // 179: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),  // 180: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),        // 181: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),     // 182: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),       // 183: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),     // 184: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),       // 185: demes.v1.FilesWanted
-	(*FileWanted)(nil),        // 186: demes.v1.FileWanted
-	(*FilesKnown)(nil),        // 187: demes.v1.FilesKnown
-	(*FileKnown)(nil),         // 188: demes.v1.FileKnown
-	(*Link)(nil),              // 189: demes.v1.Link
-	(*DeviceLink)(nil),        // 190: demes.v1.DeviceLink
+	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
+	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
+	(ServerOffer_Room)(0),      // 2: demes.v1.ServerOffer.Room
+	(CallPresence_Role)(0),     // 3: demes.v1.CallPresence.Role
+	(CallPresence_Picture)(0),  // 4: demes.v1.CallPresence.Picture
+	(Cells_Column)(0),          // 5: demes.v1.Cells.Column
+	(Slip_Farewell)(0),         // 6: demes.v1.Slip.Farewell
+	(VoterState_Role)(0),       // 7: demes.v1.VoterState.Role
+	(JoinAnswer_State)(0),      // 8: demes.v1.JoinAnswer.State
+	(Ways_NAT)(0),              // 9: demes.v1.Ways.NAT
+	(Sleep_Minder)(0),          // 10: demes.v1.Sleep.Minder
+	(JourneyAnswer_Lack)(0),    // 11: demes.v1.JourneyAnswer.Lack
+	(*Event)(nil),              // 12: demes.v1.Event
+	(*EventBody)(nil),          // 13: demes.v1.EventBody
+	(*Mark)(nil),               // 14: demes.v1.Mark
+	(*Head)(nil),               // 15: demes.v1.Head
+	(*DeviceCert)(nil),         // 16: demes.v1.DeviceCert
+	(*Revocation)(nil),         // 17: demes.v1.Revocation
+	(*AccountNews)(nil),        // 18: demes.v1.AccountNews
+	(*DeviceName)(nil),         // 19: demes.v1.DeviceName
+	(*Record)(nil),             // 20: demes.v1.Record
+	(*RecordBody)(nil),         // 21: demes.v1.RecordBody
+	(*HostRecord)(nil),         // 22: demes.v1.HostRecord
+	(*PlanRecord)(nil),         // 23: demes.v1.PlanRecord
+	(*RulesRecord)(nil),        // 24: demes.v1.RulesRecord
+	(*Rank)(nil),               // 25: demes.v1.Rank
+	(*Found)(nil),              // 26: demes.v1.Found
+	(*Start)(nil),              // 27: demes.v1.Start
+	(*Commit)(nil),             // 28: demes.v1.Commit
+	(*Change)(nil),             // 29: demes.v1.Change
+	(*Leave)(nil),              // 30: demes.v1.Leave
+	(*KeeperChange)(nil),       // 31: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),        // 32: demes.v1.KeeperPlace
+	(*Invite)(nil),             // 33: demes.v1.Invite
+	(*Revoke)(nil),             // 34: demes.v1.Revoke
+	(*Exclusions)(nil),         // 35: demes.v1.Exclusions
+	(*Removal)(nil),            // 36: demes.v1.Removal
+	(*RemovalNote)(nil),        // 37: demes.v1.RemovalNote
+	(*RemovalBody)(nil),        // 38: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),    // 39: demes.v1.CancelledInvite
+	(*Profile)(nil),            // 40: demes.v1.Profile
+	(*Role)(nil),               // 41: demes.v1.Role
+	(*Settings)(nil),           // 42: demes.v1.Settings
+	(*Credential)(nil),         // 43: demes.v1.Credential
+	(*Voucher)(nil),            // 44: demes.v1.Voucher
+	(*JoinRequest)(nil),        // 45: demes.v1.JoinRequest
+	(*JoinBody)(nil),           // 46: demes.v1.JoinBody
+	(*Message)(nil),            // 47: demes.v1.Message
+	(*MessageContent)(nil),     // 48: demes.v1.MessageContent
+	(*LinkPreview)(nil),        // 49: demes.v1.LinkPreview
+	(*Activity)(nil),           // 50: demes.v1.Activity
+	(*Call)(nil),               // 51: demes.v1.Call
+	(*CallStep)(nil),           // 52: demes.v1.CallStep
+	(*App)(nil),                // 53: demes.v1.App
+	(*Poll)(nil),               // 54: demes.v1.Poll
+	(*Action)(nil),             // 55: demes.v1.Action
+	(*AppUpdate)(nil),          // 56: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 57: demes.v1.AppPart
+	(*AppNotice)(nil),          // 58: demes.v1.AppNotice
+	(*Choice)(nil),             // 59: demes.v1.Choice
+	(*File)(nil),               // 60: demes.v1.File
+	(*Amend)(nil),              // 61: demes.v1.Amend
+	(*BoardChange)(nil),        // 62: demes.v1.BoardChange
+	(*Portrait)(nil),           // 63: demes.v1.Portrait
+	(*EventRef)(nil),           // 64: demes.v1.EventRef
+	(*Entry)(nil),              // 65: demes.v1.Entry
+	(*Continuation)(nil),       // 66: demes.v1.Continuation
+	(*Stand)(nil),              // 67: demes.v1.Stand
+	(*StandBody)(nil),          // 68: demes.v1.StandBody
+	(*Lines)(nil),              // 69: demes.v1.Lines
+	(*State)(nil),              // 70: demes.v1.State
+	(*Instant)(nil),            // 71: demes.v1.Instant
+	(*MemberState)(nil),        // 72: demes.v1.MemberState
+	(*KeeperState)(nil),        // 73: demes.v1.KeeperState
+	(*GoneState)(nil),          // 74: demes.v1.GoneState
+	(*InviteState)(nil),        // 75: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 76: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 77: demes.v1.HistoryEnd
+	(*Base)(nil),               // 78: demes.v1.Base
+	(*PrologueGrants)(nil),     // 79: demes.v1.PrologueGrants
+	(*Prologue)(nil),           // 80: demes.v1.Prologue
+	(*PrologueState)(nil),      // 81: demes.v1.PrologueState
+	(*PrologueEvent)(nil),      // 82: demes.v1.PrologueEvent
+	(*Retitled)(nil),           // 83: demes.v1.Retitled
+	(*Frame)(nil),              // 84: demes.v1.Frame
+	(*ServerOffer)(nil),        // 85: demes.v1.ServerOffer
+	(*PushNote)(nil),           // 86: demes.v1.PushNote
+	(*ServeAsk)(nil),           // 87: demes.v1.ServeAsk
+	(*SetupLink)(nil),          // 88: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 89: demes.v1.CallPresence
+	(*CallBeat)(nil),           // 90: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 91: demes.v1.CallFeedback
+	(*Desk)(nil),               // 92: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 93: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 94: demes.v1.Deletions
+	(*Deletion)(nil),           // 95: demes.v1.Deletion
+	(*Knock)(nil),              // 96: demes.v1.Knock
+	(*SignedHead)(nil),         // 97: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 98: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 99: demes.v1.ProofLetter
+	(*Signers)(nil),            // 100: demes.v1.Signers
+	(*ContinueAsk)(nil),        // 101: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 102: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 103: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 104: demes.v1.Rejoin
+	(*Judge)(nil),              // 105: demes.v1.Judge
+	(*RevealAsk)(nil),          // 106: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 107: demes.v1.Revealed
+	(*Content)(nil),            // 108: demes.v1.Content
+	(*Raft)(nil),               // 109: demes.v1.Raft
+	(*Events)(nil),             // 110: demes.v1.Events
+	(*Appended)(nil),           // 111: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 112: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 113: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 114: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 115: demes.v1.Settled
+	(*SettledEntry)(nil),       // 116: demes.v1.SettledEntry
+	(*Have)(nil),               // 117: demes.v1.Have
+	(*Power)(nil),              // 118: demes.v1.Power
+	(*PowerHeard)(nil),         // 119: demes.v1.PowerHeard
+	(*Version)(nil),            // 120: demes.v1.Version
+	(*Versions)(nil),           // 121: demes.v1.Versions
+	(*VersionKnown)(nil),       // 122: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 123: demes.v1.Fetch
+	(*Suspicion)(nil),          // 124: demes.v1.Suspicion
+	(*Latency)(nil),            // 125: demes.v1.Latency
+	(*Report)(nil),             // 126: demes.v1.Report
+	(*Status)(nil),             // 127: demes.v1.Status
+	(*StatusDelta)(nil),        // 128: demes.v1.StatusDelta
+	(*Cells)(nil),              // 129: demes.v1.Cells
+	(*Forward)(nil),            // 130: demes.v1.Forward
+	(*Forwarded)(nil),          // 131: demes.v1.Forwarded
+	(*Held)(nil),               // 132: demes.v1.Held
+	(*KnownMarks)(nil),         // 133: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 134: demes.v1.Delivered
+	(*Marks)(nil),              // 135: demes.v1.Marks
+	(*Positions)(nil),          // 136: demes.v1.Positions
+	(*Goodbye)(nil),            // 137: demes.v1.Goodbye
+	(*Handover)(nil),           // 138: demes.v1.Handover
+	(*HandoverBody)(nil),       // 139: demes.v1.HandoverBody
+	(*Typing)(nil),             // 140: demes.v1.Typing
+	(*Hint)(nil),               // 141: demes.v1.Hint
+	(*Realtime)(nil),           // 142: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 143: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 144: demes.v1.Mailbox
+	(*Letter)(nil),             // 145: demes.v1.Letter
+	(*LetterBody)(nil),         // 146: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 147: demes.v1.Acceptance
+	(*Slip)(nil),               // 148: demes.v1.Slip
+	(*Expulsion)(nil),          // 149: demes.v1.Expulsion
+	(*Subscription)(nil),       // 150: demes.v1.Subscription
+	(*Side)(nil),               // 151: demes.v1.Side
+	(*CouncilLetter)(nil),      // 152: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 153: demes.v1.VoterState
+	(*Dispatch)(nil),           // 154: demes.v1.Dispatch
+	(*AccountSync)(nil),        // 155: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 156: demes.v1.FileLetter
+	(*FilePart)(nil),           // 157: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 158: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 159: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 160: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 161: demes.v1.Enclosed
+	(*Beat)(nil),               // 162: demes.v1.Beat
+	(*Hosting)(nil),            // 163: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 164: demes.v1.JoinAsk
+	(*Card)(nil),               // 165: demes.v1.Card
+	(*Admission)(nil),          // 166: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 167: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 168: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 169: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 170: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 171: demes.v1.AddedChat
+	(*Contact)(nil),            // 172: demes.v1.Contact
+	(*Ways)(nil),               // 173: demes.v1.Ways
+	(*Sleep)(nil),              // 174: demes.v1.Sleep
+	(*FileAsk)(nil),            // 175: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 176: demes.v1.ListChanges
+	(*ListRow)(nil),            // 177: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 178: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 179: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 180: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 181: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 182: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 183: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 184: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 185: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 186: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 187: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 188: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 189: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 190: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 191: demes.v1.FileKnown
+	(*Link)(nil),               // 192: demes.v1.Link
+	(*DeviceLink)(nil),         // 193: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	14,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -16543,7 +16768,7 @@ var file_demes_proto_depIdxs = []int32{
 	55,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
 	62,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	63,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	141, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	144, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	16,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	12,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
 	20,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
@@ -16566,10 +16791,10 @@ var file_demes_proto_depIdxs = []int32{
 	69,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	12,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
 	83,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	163, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	166, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	36,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	83,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	141, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	144, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	79,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
 	100, // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
 	82,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
@@ -16581,19 +16806,19 @@ var file_demes_proto_depIdxs = []int32{
 	12,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
 	109, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
 	110, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
-	112, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	114, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
-	120, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	121, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	115, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	117, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
+	123, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	124, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
 	69,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
 	101, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	122, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	124, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
-	134, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	135, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	140, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	137, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	132, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	125, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	127, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
+	137, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	138, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	143, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	140, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	135, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
 	111, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
 	102, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
 	103, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
@@ -16605,25 +16830,25 @@ var file_demes_proto_depIdxs = []int32{
 	96,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
 	93,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
 	94,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	139, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	115, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
-	116, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	142, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	118, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
+	119, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
 	92,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
 	89,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	141, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	189, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	170, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	152, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	168, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	144, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	192, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	173, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	155, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	171, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
 	85,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	127, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	128, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	138, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	130, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	131, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	141, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
 	18,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
 	2,   // 122: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
 	14,  // 123: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	189, // 124: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	169, // 125: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	192, // 124: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	172, // 125: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
 	3,   // 126: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
 	64,  // 127: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
 	4,   // 128: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
@@ -16631,7 +16856,7 @@ var file_demes_proto_depIdxs = []int32{
 	14,  // 130: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
 	95,  // 131: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
 	12,  // 132: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	161, // 133: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	164, // 133: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
 	97,  // 134: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
 	15,  // 135: demes.v1.HeadBody.head:type_name -> demes.v1.Head
 	97,  // 136: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
@@ -16640,129 +16865,135 @@ var file_demes_proto_depIdxs = []int32{
 	64,  // 139: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
 	108, // 140: demes.v1.Revealed.contents:type_name -> demes.v1.Content
 	37,  // 141: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	135, // 142: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	138, // 142: demes.v1.Raft.note:type_name -> demes.v1.Handover
 	12,  // 143: demes.v1.Events.events:type_name -> demes.v1.Event
 	14,  // 144: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	113, // 145: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	15,  // 146: demes.v1.Settled.head:type_name -> demes.v1.Head
-	97,  // 147: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	12,  // 148: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	20,  // 149: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	14,  // 150: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	15,  // 151: demes.v1.Have.head:type_name -> demes.v1.Head
-	14,  // 152: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	15,  // 153: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	117, // 154: demes.v1.Have.version:type_name -> demes.v1.Version
-	37,  // 155: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	115, // 156: demes.v1.Have.power:type_name -> demes.v1.Power
-	119, // 157: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	117, // 158: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	123, // 159: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	129, // 160: demes.v1.Status.held:type_name -> demes.v1.Held
-	123, // 161: demes.v1.Status.reports:type_name -> demes.v1.Report
-	97,  // 162: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	125, // 163: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	126, // 164: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	5,   // 165: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	133, // 166: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	129, // 167: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	131, // 168: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	133, // 169: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	15,  // 170: demes.v1.Marks.head:type_name -> demes.v1.Head
-	14,  // 171: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	133, // 172: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	133, // 173: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 174: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	64,  // 175: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	64,  // 176: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	114, // 177: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	12,  // 178: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	112, // 179: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	155, // 180: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	157, // 181: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	161, // 182: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	149, // 183: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	148, // 184: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	84,  // 185: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	133, // 186: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	17,  // 187: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	144, // 188: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	145, // 189: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	99,  // 190: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	15,  // 191: demes.v1.Slip.head:type_name -> demes.v1.Head
-	157, // 192: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	141, // 193: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	146, // 194: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	6,   // 195: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	157, // 196: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	37,  // 197: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	69,  // 198: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	150, // 199: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	112, // 200: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	7,   // 201: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	84,  // 202: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	168, // 203: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	154, // 204: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	64,  // 205: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	156, // 206: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	93,  // 207: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	156, // 208: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	156, // 209: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	113, // 210: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	108, // 211: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	80,  // 212: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	94,  // 213: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	82,  // 214: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	160, // 215: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	15,  // 216: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	45,  // 217: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	165, // 218: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	189, // 219: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	168, // 220: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	168, // 221: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	162, // 222: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	17,  // 223: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	87,  // 224: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	15,  // 225: demes.v1.Card.head:type_name -> demes.v1.Head
-	163, // 226: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	37,  // 227: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	8,   // 228: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	78,  // 229: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	169, // 230: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	167, // 231: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	162, // 232: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	16,  // 233: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	16,  // 234: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	85,  // 235: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	16,  // 236: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	168, // 237: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	169, // 238: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	9,   // 239: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	10,  // 240: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	177, // 241: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	185, // 242: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	178, // 243: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	181, // 244: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	173, // 245: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	173, // 246: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	174, // 247: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	15,  // 248: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	15,  // 249: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	15,  // 250: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	15,  // 251: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	64,  // 252: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	184, // 253: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	11,  // 254: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	183, // 255: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	186, // 256: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	188, // 257: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	169, // 258: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	169, // 259: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	260, // [260:260] is the sub-list for method output_type
-	260, // [260:260] is the sub-list for method input_type
-	260, // [260:260] is the sub-list for extension type_name
-	260, // [260:260] is the sub-list for extension extendee
-	0,   // [0:260] is the sub-list for field type_name
+	112, // 145: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	136, // 146: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	113, // 147: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	136, // 148: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	113, // 149: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	116, // 150: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	15,  // 151: demes.v1.Settled.head:type_name -> demes.v1.Head
+	97,  // 152: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	12,  // 153: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	20,  // 154: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	14,  // 155: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	15,  // 156: demes.v1.Have.head:type_name -> demes.v1.Head
+	14,  // 157: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	15,  // 158: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	120, // 159: demes.v1.Have.version:type_name -> demes.v1.Version
+	37,  // 160: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	118, // 161: demes.v1.Have.power:type_name -> demes.v1.Power
+	122, // 162: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	120, // 163: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	126, // 164: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	132, // 165: demes.v1.Status.held:type_name -> demes.v1.Held
+	126, // 166: demes.v1.Status.reports:type_name -> demes.v1.Report
+	97,  // 167: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	128, // 168: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	129, // 169: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	5,   // 170: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	136, // 171: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	132, // 172: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	134, // 173: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	136, // 174: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	15,  // 175: demes.v1.Marks.head:type_name -> demes.v1.Head
+	14,  // 176: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	136, // 177: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	136, // 178: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 179: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	64,  // 180: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	64,  // 181: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	117, // 182: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	12,  // 183: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	115, // 184: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	158, // 185: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	160, // 186: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	164, // 187: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	152, // 188: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	151, // 189: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	84,  // 190: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	136, // 191: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	17,  // 192: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	147, // 193: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	148, // 194: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	99,  // 195: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	113, // 196: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	15,  // 197: demes.v1.Slip.head:type_name -> demes.v1.Head
+	160, // 198: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	144, // 199: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	149, // 200: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	6,   // 201: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	160, // 202: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	37,  // 203: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	69,  // 204: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	153, // 205: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	115, // 206: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	7,   // 207: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	84,  // 208: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	171, // 209: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	157, // 210: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	64,  // 211: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	159, // 212: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	93,  // 213: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	159, // 214: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	159, // 215: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	116, // 216: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	108, // 217: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	80,  // 218: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	94,  // 219: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	82,  // 220: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	163, // 221: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	15,  // 222: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	45,  // 223: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	168, // 224: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	192, // 225: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	171, // 226: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	171, // 227: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	165, // 228: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	17,  // 229: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	87,  // 230: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	15,  // 231: demes.v1.Card.head:type_name -> demes.v1.Head
+	166, // 232: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	37,  // 233: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	8,   // 234: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	78,  // 235: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	172, // 236: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	170, // 237: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	165, // 238: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	16,  // 239: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	16,  // 240: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	85,  // 241: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	16,  // 242: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	171, // 243: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	172, // 244: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	9,   // 245: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	10,  // 246: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	180, // 247: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	188, // 248: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	181, // 249: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	184, // 250: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	176, // 251: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	176, // 252: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	177, // 253: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	15,  // 254: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	15,  // 255: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	15,  // 256: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	15,  // 257: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	64,  // 258: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	187, // 259: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	11,  // 260: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	186, // 261: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	189, // 262: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	191, // 263: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	172, // 264: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	172, // 265: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	266, // [266:266] is the sub-list for method output_type
+	266, // [266:266] is the sub-list for method input_type
+	266, // [266:266] is the sub-list for extension type_name
+	266, // [266:266] is the sub-list for extension extendee
+	0,   // [0:266] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -16860,12 +17091,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[101].OneofWrappers = []any{
+	file_demes_proto_msgTypes[104].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[133].OneofWrappers = []any{
+	file_demes_proto_msgTypes[136].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -16879,7 +17110,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      12,
-			NumMessages:   179,
+			NumMessages:   182,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

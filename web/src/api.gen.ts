@@ -2547,6 +2547,10 @@ export interface components {
             own_mailbox?: boolean;
             /** @description The last 32 changes that have not settled, oldest first. They get another id and time when they do. See also joining and removing. */
             pending_changes?: components["schemas"]["Change"][];
+            /** @description The same for the user's messages without a position, by the device that wrote them. There, from is a sequence number: the end of a message's id. */
+            pending_receipts?: {
+                [key: string]: components["schemas"]["ReceiptRun"][];
+            };
             /** @description The settings once the pending changes settle, if they differ from those in force. */
             pending_settings?: components["schemas"]["Settings"];
             /** @enum {string} */
@@ -3572,7 +3576,7 @@ export interface components {
             files?: components["schemas"]["File"][];
             /**
              * Format: int64
-             * @description Only of the user's settled messages with files: how many people in the audience have all of them. It caps delivered and read in the chat's receipts.
+             * @description Only of the user's messages with files: how many people in the audience have all of them. It caps delivered and read in the chat's receipts.
              */
             files_delivered?: number;
             /** @description Its author says that it is a copy of another message. */
@@ -4160,6 +4164,8 @@ export interface components {
         };
         Receipt: {
             account: string;
+            /** @description The person is no longer in the chat. */
+            left?: boolean;
             name: string;
             /** @enum {string} */
             state: "joined_later" | "waiting" | "lacks_files" | "delivered" | "read";
@@ -4167,7 +4173,7 @@ export interface components {
         ReceiptRun: {
             /**
              * Format: int64
-             * @description The other people who were in the chat then, and still are. Without any, the first who joined since, if they may see these messages.
+             * @description The other people who were in the chat then, and still are or have got these messages. Without any, the first who joined since, if they may see these messages.
              */
             audience: number;
             /**
@@ -4184,7 +4190,7 @@ export interface components {
             read: number;
         };
         Receipts: {
-            /** @description One for each person in the chat but the author, by name. Empty if the message has no position. */
+            /** @description One for each person in the chat but the author, and for each who has left with the message, by name. Empty for another person's message without a position. */
             receipts: components["schemas"]["Receipt"][];
         };
         ReducedFile: {

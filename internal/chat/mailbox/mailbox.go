@@ -52,6 +52,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/proof"
+	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -81,6 +82,7 @@ type Mailbox struct {
 	out    *session.Turn
 
 	outbox      *outbox.Outbox
+	receipts    *receipts.Receipts
 	keys        *keys.Keys
 	contents    *contents.Contents
 	history     *history.History
@@ -133,6 +135,7 @@ type Mailbox struct {
 // Components are the other parts of a chat that its Mailbox uses.
 type Components struct {
 	Outbox      *outbox.Outbox
+	Receipts    *receipts.Receipts
 	Keys        *keys.Keys
 	Contents    *contents.Contents
 	History     *history.History
@@ -157,7 +160,7 @@ func New(
 	m := &Mailbox{
 		boxSent:  session.NewPerPeer[int64](peers),
 		localLog: localLog{facts, &clock{}}, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
-		outbox: c.Outbox, keys: c.Keys, contents: c.Contents, history: c.History, membership: c.Membership, voting: c.Voting,
+		outbox: c.Outbox, keys: c.Keys, contents: c.Contents, history: c.History, membership: c.Membership, voting: c.Voting, receipts: c.Receipts,
 		proofs: c.Proofs, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents, updatePhase: c.UpdatePhase,
 	}
 	m.initParts()

@@ -1,6 +1,8 @@
 package mailbox
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 )
@@ -43,8 +45,11 @@ func (rs *readers) restoreDelivered() {
 }
 
 // hasUnpostedRead reports whether the user has a new receipt to post to the store-and-forward relays: a read
-// position, or contents that the last letter named as missing.
+// position, an early receipt, or contents that the last letter named as missing.
 func (m *Mailbox) hasUnpostedRead() bool {
+	if m.hasUnpostedEarly() {
+		return true
+	}
 	gotContents := m.reads.OwnLacks().HasShrunkSince(m.stored.LacksPosted)
 	if m.outbox.ReadMarks().Receipt() <= m.stored.ReadPosted && !gotContents {
 		return false
@@ -52,6 +57,21 @@ func (m *Mailbox) hasUnpostedRead() bool {
 	// Only offline members who use the relays need it. Members who are online get read receipts over links.
 	for d := range m.stored.Recipients {
 		if m.WroteRecently(d) && !m.hosts.Online(d) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasUnpostedEarly reports whether an author without a link lacks an early receipt. With a host, the message settles
+// before a letter would arrive.
+func (m *Mailbox) hasUnpostedEarly() bool {
+	if m.facts.Mode() != demes.ModeProvisional {
+		return false
+	}
+	for _, one := range m.receipts.Reporter().Early() {
+		needsLetter := m.WroteRecently(one.Author) && !m.peers.IsConnected(one.Author)
+		if needsLetter && !slices.ContainsFunc(m.stored.EarlyPosted, one.IsCoveredBy) {
 			return true
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
 	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
+	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/session"
 )
 
@@ -87,8 +88,9 @@ type storedState struct {
 	Parts        partBudget `json:",omitzero"`
 	Enclosed     uint64     `json:",omitempty"` // the relays have this device's events up to here in a guest's history
 
-	ReadPosted    uint64        `json:",omitempty"` // the read receipt in this device's last letter
-	LacksPosted   session.Lacks `json:",omitzero"`  // the missing contents in this device's last letter
-	CouncilPosted demes.Hash    `json:",omitzero"`  // the councilHash when the whole order was last posted
-	SidePosted    sideNews      `json:",omitzero"`  // what this device's last letter said of its side
+	EarlyPosted   []receipts.Early `json:",omitempty"` // the early receipts in this device's last letter
+	ReadPosted    uint64           `json:",omitempty"` // the read receipt in this device's last letter
+	LacksPosted   session.Lacks    `json:",omitzero"`  // the missing contents in this device's last letter
+	CouncilPosted demes.Hash       `json:",omitzero"`  // the councilHash when the whole order was last posted
+	SidePosted    sideNews         `json:",omitzero"`  // what this device's last letter said of its side
 }

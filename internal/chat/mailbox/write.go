@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
+	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
@@ -101,6 +102,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	body.Reopens = m.phase() == phaseReopening && len(m.choice.relays) > 0 && facts.Checked()
 	body.Accepted = m.joinBoxes.Accepted()
 	body.Lacks = m.reads.OwnLacks().Wire()
+	body.Early = receipts.PutEarly(m.receipts.Reporter().Early())
 	body.Council, body.Proof = m.composeCouncil(), m.proofs.Compose()
 	if isSuperseded := p.isOld || p.isClosed || earlier != nil; isSuperseded && p.box.isStale(facts.State()) {
 		body.Council.Append, body.Council.Settled = nil, nil // a former member may read along
@@ -179,6 +181,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	}
 	k.RevokedPosted = l.body.GetRevoked()
 	k.ReadPosted, k.SidePosted = l.body.GetRead(), l.side
+	k.EarlyPosted = receipts.GetEarly(l.body.GetEarly())
 	k.LacksPosted = session.ReadLacks(l.body.GetLacks())
 	if f := l.body.GetKeys(); f != nil && !l.parcel.isOld {
 		m.rejoins.posted = demes.Sum(wire.Marshal(f))

@@ -25,6 +25,14 @@ type readAhead struct {
 // HasReadAhead reports whether the user read a message before it was committed.
 func (rm *ReadMarks) HasReadAhead(id demes.EventID) bool { return id.Seq <= rm.ahead.upTo[id.Device] }
 
+// EarlyReceipt returns up to which sequence number an author may know that the user has read ahead, or 0.
+func (rm *ReadMarks) EarlyReceipt(author demes.DeviceID) uint64 {
+	if rm.ahead.hidden || rm.roster.HidesRead() {
+		return 0
+	}
+	return rm.ahead.upTo[author]
+}
+
 // MarkReadThrough marks all committed messages as read, and the pending ones up to id in display order. If id is
 // still in the outbox, all pending messages are marked.
 func (rm *ReadMarks) MarkReadThrough(id demes.EventID) {

@@ -1,6 +1,6 @@
 // Package receipts works out the audience of each message, and who of them has its content and has read it
-// (spec/contents.md#receipts). It stores nothing: the members' reports are in session.Reads, and their joins in package
-// changes.
+// (spec/contents.md#receipts). The members' reports by position are in session.Reads, and their joins in package
+// changes. A pending message has no position, so it gets an *early* receipt, by sequence number.
 package receipts
 
 import (
@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/changes"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/history"
+	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 )
@@ -25,6 +26,8 @@ type Receipts struct {
 	changes  *changes.Changes
 	contents *contents.Contents
 	history  *history.History
+	early    *Collector
+	reporter *Reporter
 
 	positions map[uint64]uint64 // cache of positionAt, by log index
 	present   present
@@ -32,16 +35,26 @@ type Receipts struct {
 
 // New returns the receipts of a chat, and registers them as the source of what this device lacks.
 func New(
-	facts *session.Facts, roster *session.Roster, reads *session.Reads, changes *changes.Changes, contents *contents.Contents, history *history.History,
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, reads *session.Reads, out *session.Turn,
+	outbox *outbox.Outbox, changes *changes.Changes, contents *contents.Contents, history *history.History,
 ) *Receipts {
 	r := &Receipts{facts: facts, roster: roster, reads: reads, changes: changes, contents: contents, history: history, positions: map[uint64]uint64{}}
+	r.early = newCollector(facts, roster, reads, out)
+	r.reporter = newReporter(facts, roster, peers, reads, outbox)
 	reads.SetOwnLacks(r.ownLacks)
 	return r
 }
 
+// Collector returns the store of the others' early receipts.
+func (r *Receipts) Collector() *Collector { return r.early }
+
+// Reporter returns the source of this device's receipts that need no host.
+func (r *Receipts) Reporter() *Reporter { return r.reporter }
+
 // Unsettle clears the cache after a rollback of the log.
 func (r *Receipts) Unsettle() {
 	clear(r.positions)
+	clear(r.early.positions)
 	r.present = present{}
 }
 
@@ -95,23 +108,14 @@ func (r *Receipts) Audience(author demes.DeviceID) Audience {
 	if r.facts.IsKeeper() {
 		return nil
 	}
-	people := map[demes.AccountID]*membership{}
-	for _, d := range demes.SortedDevices(r.facts.State().Members) {
-		m := r.facts.State().Members[d]
-		if people[m.Account] == nil {
-			people[m.Account] = &membership{visibleFrom: math.MaxUint64}
-		}
-		p := people[m.Account]
-		p.devices = append(p.devices, d)
-		p.visibleFrom = min(p.visibleFrom, m.VisibleFrom)
-	}
+	people, early := r.people(), r.early.byPosition()
 	delete(people, r.roster.PersonOf(author))
 	joins := r.lastJoins()
 	var all Audience
 	for account, p := range people {
 		one := Recipient{
 			Account: account, Devices: p.devices, joined: r.joinOf(p, joins[account.String()]), hasHistory: p.visibleFrom <= 1,
-			delivered: r.reads.DeliveredTo(account), read: r.reads.ReadBy(p.devices[0]),
+			delivered: r.reads.DeliveredTo(account), read: r.reads.ReadByPerson(account), early: early[account], HasLeft: p.hasLeft,
 		}
 		if r.facts.Config().Planted.Has(planted.Backdated) {
 			one.joined = join{}
@@ -124,10 +128,73 @@ func (r *Receipts) Audience(author demes.DeviceID) Audience {
 	return newAudience(all)
 }
 
+// PendingAudience returns the recipients of the pending messages of a device, with sequence numbers in place of
+// positions. It is empty unless the device is the user's, because only an author gets early receipts.
+func (r *Receipts) PendingAudience(author demes.DeviceID) (all Audience) {
+	if !r.roster.IsMine(author) {
+		return nil
+	}
+	for _, p := range r.Audience(author) {
+		next := Recipient{Account: p.Account, Devices: p.Devices, HasLeft: p.HasLeft}
+		for _, one := range r.early.all {
+			if one.reader == p.Account && one.author == author {
+				next.delivered, next.read = one.seqs, one.read
+			}
+		}
+		all = append(all, next)
+	}
+	return all
+}
+
+// PendingRuns returns the counts of early receipts by the user's devices, or nil if there are none.
+func (r *Receipts) PendingRuns() map[string][]demes.ReceiptRun {
+	if len(r.early.all) == 0 {
+		return nil
+	}
+	runs := map[string][]demes.ReceiptRun{}
+	for _, one := range r.early.all {
+		if author := one.author.String(); runs[author] == nil {
+			runs[author] = r.PendingAudience(one.author).Runs()
+		}
+	}
+	return runs
+}
+
+// people returns everybody who is in the chat, or whom the state remembers as gone.
+func (r *Receipts) people() map[demes.AccountID]*membership {
+	people := map[demes.AccountID]*membership{}
+	for _, d := range demes.SortedDevices(r.facts.State().Members) {
+		m := r.facts.State().Members[d]
+		if people[m.Account] == nil {
+			people[m.Account] = &membership{visibleFrom: math.MaxUint64}
+		}
+		p := people[m.Account]
+		p.devices = append(p.devices, d)
+		p.visibleFrom = min(p.visibleFrom, m.VisibleFrom)
+	}
+	for _, d := range demes.SortedDevices(r.facts.State().Gone) {
+		if r.roster.VisibleFrom(d) == 0 {
+			continue
+		}
+		account := r.roster.PersonOf(d)
+		if people[account] == nil {
+			people[account] = &membership{visibleFrom: math.MaxUint64, hasLeft: true}
+		}
+		p := people[account]
+		if !p.hasLeft {
+			continue
+		}
+		p.devices = append(p.devices, d)
+		p.visibleFrom = min(p.visibleFrom, r.roster.VisibleFrom(d))
+	}
+	return people
+}
+
 // membership is what the ledger state says of a person.
 type membership struct {
 	devices     []demes.DeviceID
 	visibleFrom uint64
+	hasLeft     bool
 }
 
 // join is where a person joined: a log index, and the position of the last message before it.

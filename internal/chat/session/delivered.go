@@ -51,12 +51,16 @@ func (rs *Reads) recordDelivered(person demes.AccountID, held uint64, lacks Lack
 // encodeDelivered returns the sets that do not follow from the highest positions of the people's devices.
 func (rs *Reads) encodeDelivered() (out []*wire.Delivered) {
 	held := map[demes.AccountID]uint64{}
+	for d := range rs.facts.state.Gone { // their receipts stay, although their positions are not stored
+		held[rs.roster.PersonOf(d)] = 0
+	}
+	delete(held, demes.AccountID{}) // former keepers
 	for d, m := range rs.facts.state.Members {
 		held[m.Account] = max(held[m.Account], rs.marks.held[d])
 	}
 	for _, person := range slices.SortedFunc(maps.Keys(held), func(a, b demes.AccountID) int { return bytes.Compare(a[:], b[:]) }) {
 		set := rs.marks.delivered[person]
-		if slices.Equal(set, PositionSet{}.with(Positions{1, held[person]})) {
+		if slices.Equal(set, PositionSet{}.With(Positions{1, held[person]})) {
 			continue
 		}
 		one := &wire.Delivered{Account: person[:]}
@@ -73,12 +77,12 @@ func (rs *Reads) restoreDelivered(all *wire.KnownMarks) {
 	delivered := rs.marks.delivered
 	for _, one := range all.GetDevices() {
 		person := rs.roster.PersonOf(wire.Device(one.GetDevice()))
-		delivered[person] = delivered[person].with(Positions{1, one.GetHeld()})
+		delivered[person] = delivered[person].With(Positions{1, one.GetHeld()})
 	}
 	for _, one := range all.GetPeople() {
 		var set PositionSet
 		for _, part := range one.GetRanges() {
-			set = set.with(ReadPositions(part))
+			set = set.With(ReadPositions(part))
 		}
 		delivered[demes.AccountID(wire.HashOf(one.GetAccount()))] = set
 	}

@@ -57,12 +57,12 @@ func (l Lacks) HasShrunkSince(before Lacks) bool {
 // withReport returns the union of the set and all positions up to held that are not in lacks.
 func (s PositionSet) withReport(held uint64, lacks Lacks) PositionSet {
 	if lacks.isEmpty() {
-		return s.with(Positions{1, held})
+		return s.With(Positions{1, held})
 	}
 	for _, one := range lacks.Except {
-		s = s.with(Positions{one.From, min(one.To, held)})
+		s = s.With(Positions{one.From, min(one.To, held)})
 	}
-	return s.with(Positions{1, min(held, lacks.From-1)}).with(Positions{min(lacks.To, held) + 1, held})
+	return s.With(Positions{1, min(held, lacks.From-1)}).With(Positions{min(lacks.To, held) + 1, held})
 }
 
 // lacksUpTo covers the positions up to last which are not in the set.

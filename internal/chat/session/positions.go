@@ -42,8 +42,8 @@ func (s PositionSet) covers(p Positions) bool {
 	return slices.ContainsFunc(s, func(one Positions) bool { return one.From <= p.From && p.To <= one.To })
 }
 
-// with returns the union of the set and a range.
-func (s PositionSet) with(added Positions) (out PositionSet) {
+// With returns the union of the set and a range.
+func (s PositionSet) With(added Positions) (out PositionSet) {
 	if added.isEmpty() || s.covers(added) {
 		return s
 	}

@@ -82,6 +82,9 @@ func (rs *Reads) HeldBy(d demes.DeviceID) uint64 {
 // ReadBy returns the position of the last message that the owner of d is known to have read, on any device.
 func (rs *Reads) ReadBy(d demes.DeviceID) uint64 { return rs.marks.read[rs.roster.PersonOf(d)] }
 
+// ReadByPerson returns the position of the last message that a person is known to have read.
+func (rs *Reads) ReadByPerson(person demes.AccountID) uint64 { return rs.marks.read[person] }
+
 // RecordMarks records member d's delivery and read receipts. held and read are the positions of the last messages
 // that d has received and read, and lacks covers those without a content. Positions beyond the local log take effect
 // as the log grows.

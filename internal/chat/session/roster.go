@@ -41,6 +41,7 @@ var rosterName = storekey.NewChatPrefix("roster:", storekey.InBackup, storekey.K
 func (ro *Roster) RecordMembers(state *wire.State) {
 	for _, m := range state.GetMembers() {
 		known := &wire.KnownDevice{Cert: m.GetCert(), Name: m.GetName(), Addresses: m.GetAddresses(), SinceIndex: m.GetSinceIndex()}
+		known.VisibleFrom = max(m.GetShownFrom(), 1)
 		if m.GetRole() != ledger.RoleNumber(demes.RoleMember) {
 			known.LedUntil = state.GetIndex()
 		}
@@ -62,6 +63,9 @@ func (ro *Roster) RecordDevice(known *wire.KnownDevice) {
 	d := wire.Device(known.GetCert().GetDevice())
 	old := ro.devices[d]
 	known.LedUntil = max(known.GetLedUntil(), old.GetLedUntil())
+	if known.GetSinceIndex() < old.GetSinceIndex() || known.GetVisibleFrom() == 0 {
+		known.VisibleFrom = old.GetVisibleFrom()
+	}
 	known.SinceIndex = max(known.GetSinceIndex(), old.GetSinceIndex())
 	known.LeftAt = max(known.GetLeftAt(), old.GetLeftAt())
 	if known.LeftAt <= known.SinceIndex {
@@ -73,6 +77,9 @@ func (ro *Roster) RecordDevice(known *wire.KnownDevice) {
 	ro.setDevice(known)
 	ro.out.Put(rosterName.With(d.String()), wire.Marshal(known))
 }
+
+// VisibleFrom returns the log index from which a former member could read, or 0 if that is unknown.
+func (ro *Roster) VisibleFrom(d demes.DeviceID) uint64 { return ro.devices[d].GetVisibleFrom() }
 
 // setDevice replaces the record of a device in memory.
 func (ro *Roster) setDevice(known *wire.KnownDevice) {

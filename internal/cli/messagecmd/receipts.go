@@ -39,7 +39,7 @@ after it was sent are listed as such, whether or not they can see it.` + aboutMe
 		}
 		t.PrintResultTable(all, rows)
 		if len(all.Receipts) == 0 && !t.JSON {
-			t.Warn("This message has no receipts", "It needs its number in the chat, and another member.")
+			t.Warn("This message has no receipts", "It needs another member. Until it has its number in the chat, only its author gets receipts.")
 		}
 		return nil
 	})

@@ -29,7 +29,8 @@ func (d *Drive) holds(by source, id demes.Hash) bool {
 	return h != nil && (h.held.rows[id] == isStored || h.assumed[id])
 }
 
-// IsHeldByAny reports whether one of the given devices of a chat is known to hold a file. This device may be among them.
+// IsHeldByAny reports whether one of the given devices of a chat is known to hold a file, or left with it.
+// This device may be among them.
 func (d *Drive) IsHeldByAny(chat demes.ChatID, id demes.Hash, devices []demes.DeviceID) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -37,7 +38,7 @@ func (d *Drive) IsHeldByAny(chat demes.ChatID, id demes.Hash, devices []demes.De
 		if device == d.Self {
 			return d.Blobs.Has(id)
 		}
-		return d.holds(source{device, chat}, id)
+		return d.hasHeld(source{device, chat}, id)
 	})
 }
 
@@ -188,10 +189,27 @@ func (d *Drive) notifyCopiesChanged() {
 	}
 }
 
-// pruneFormerMembers deletes the file lists of devices that have left their chats. d.mu must be held.
+// pruneFormerMembers sets aside the file lists of devices that have left their chats. A device that returns begins a
+// new list. d.mu must be held.
 func (d *Drive) pruneFormerMembers(chats map[demes.ChatID]Chat) {
-	maps.DeleteFunc(d.others, func(by source, _ *holding) bool {
+	isPeer := func(by source, _ *holding) bool {
 		_, in := chats[by.chat].Peers[by.device]
-		return chats[by.chat].Open && !in
-	})
+		return in
+	}
+	maps.DeleteFunc(d.former, isPeer)
+	for by, h := range d.others {
+		if !chats[by.chat].Open || isPeer(by, h) {
+			continue
+		}
+		delete(d.others, by)
+		if !d.Keeper && d.former[by] == nil {
+			d.former[by] = h
+		}
+	}
+}
+
+// hasHeld reports whether a peer holds a file, or did when it left. d.mu must be held.
+func (d *Drive) hasHeld(by source, id demes.Hash) bool {
+	h := d.former[by]
+	return d.holds(by, id) || h != nil && h.held.rows[id] == isStored
 }

@@ -1,6 +1,7 @@
 package replicate
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -56,7 +57,7 @@ func (d *Drive) snapshot(chat demes.ChatID) *wire.FilesKnown {
 		return devices
 	}
 	var others []source
-	for by := range d.others {
+	for _, by := range slices.AppendSeq(slices.Collect(maps.Keys(d.others)), maps.Keys(d.former)) {
 		if by.chat == chat {
 			others = append(others, by)
 		}
@@ -67,7 +68,7 @@ func (d *Drive) snapshot(chat demes.ChatID) *wire.FilesKnown {
 		}
 		one := &wire.FileKnown{Id: slices.Clone(id[:])}
 		for _, by := range others {
-			if d.holds(by, id) {
+			if d.hasHeld(by, id) {
 				one.Held = append(one.Held, number(by.device))
 			}
 		}

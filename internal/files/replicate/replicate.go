@@ -109,6 +109,7 @@ type Drive struct {
 
 	mu      sync.Mutex
 	files   map[demes.Hash]*file
+	former  map[source]*holding    // the last lists of the devices that have left, for receipts
 	others  map[source]*holding    // the file lists that each peer has announced
 	unsaved map[demes.ChatID]bool  // chats whose state is not persisted yet
 	serving map[demes.DeviceID]int // streams
@@ -157,7 +158,7 @@ func New(cfg Config) *Drive {
 		cfg.Limits = DefaultLimits
 	}
 	d := &Drive{
-		Config: cfg, files: map[demes.Hash]*file{}, others: map[source]*holding{}, unsaved: map[demes.ChatID]bool{},
+		Config: cfg, files: map[demes.Hash]*file{}, others: map[source]*holding{}, former: map[source]*holding{}, unsaved: map[demes.ChatID]bool{},
 		serving: map[demes.DeviceID]int{}, changed: make(chan struct{}), mailed: map[demes.ChatID]map[demes.Hash]PostStatus{},
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
@@ -255,6 +256,7 @@ func (d *Drive) DropChat(chat demes.ChatID) {
 			unused = append(unused, id)
 		}
 	}
+	maps.DeleteFunc(d.former, func(by source, _ *holding) bool { return by.chat == chat })
 	maps.DeleteFunc(d.others, func(by source, _ *holding) bool { return by.chat == chat })
 	delete(d.mailed, chat)
 	d.unsaved[chat] = true // in case the old state is being persisted right now

@@ -664,6 +664,7 @@ schema = {
   },
   ["appended"] = {
     [1] = { name = "marks", form = "message", encoding = 2, repeated = true, inner = "mark" },
+    [2] = { name = "receipts", form = "message", encoding = 2, inner = "direct_receipts" },
   },
   ["base"] = {
     [1] = { name = "state", form = "message", encoding = 2, inner = "state" },
@@ -813,6 +814,18 @@ schema = {
     [1] = { name = "cert", form = "message", encoding = 2, inner = "device_cert" },
     [2] = { name = "name", form = "size", encoding = 2 },
     [3] = { name = "at_ms", form = "int", encoding = 0 },
+  },
+  ["direct_receipts"] = {
+    [1] = { name = "held", form = "uint", encoding = 0 },
+    [2] = { name = "read", form = "uint", encoding = 0 },
+    [3] = { name = "lacks", form = "message", encoding = 2, inner = "positions" },
+    [4] = { name = "early", form = "message", encoding = 2, repeated = true, inner = "early_receipt" },
+  },
+  ["early_receipt"] = {
+    [1] = { name = "author", form = "id", encoding = 2 },
+    [2] = { name = "seqs", form = "message", encoding = 2, inner = "positions" },
+    [3] = { name = "read", form = "uint", encoding = 0 },
+    [4] = { name = "reader", form = "size", encoding = 2 },
   },
   ["entry"] = {
     [1] = { name = "line", form = "uint", encoding = 0 },

@@ -45,10 +45,10 @@ func (w *world) checkReceiptsNow() error {
 	return w.checkReceipts(running)
 }
 
-// receiptsOf returns the receipts that a device shows for a message of the model; nil if it is gone or has no position.
+// receiptsOf returns the receipts that a device shows for a message of the model; nil if it is gone.
 func (s *snapshot) receiptsOf(v demes.MessageView) map[*person]demes.ReceiptState {
 	w := s.world
-	if !isReadable(v) || v.Position == nil || w.byID(v.ID) == nil {
+	if !isReadable(v) || w.byID(v.ID) == nil {
 		return nil
 	}
 	all, err := s.Receipts(ctx, w.chat, w.eventID(v))
@@ -91,7 +91,8 @@ func (p *person) mayHave(v demes.MessageView, state demes.ReceiptState) bool {
 		}
 		theirs, _ := d.FindMessage(ctx, d.world.chat, d.world.eventID(v)) // the zero value if it is unknown
 		has = has || hasWhole(theirs)
-		hasRead = hasRead || theirs.Position == nil || d.view().Desk.Read >= *theirs.Position
+		isBelowMark := theirs.Position == nil || d.view().Desk.Read >= *theirs.Position
+		hasRead = hasRead || isBelowMark || theirs.ReadAhead
 	}
 	return has && (hasRead || state != demes.ReceiptRead)
 }
@@ -101,7 +102,8 @@ func (w *world) checkReceiptsArrive(members []*snapshot) error {
 	for _, s := range members {
 		for _, v := range s.messages {
 			states := s.receiptsOf(v)
-			if !v.Mine || states == nil || s.isAsleep() {
+			isOwnSettled := v.Mine && v.Position != nil
+			if !isOwnSettled || states == nil || s.isAsleep() {
 				continue
 			}
 			m := w.byID(v.ID)

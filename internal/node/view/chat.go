@@ -37,6 +37,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	f.all.lastSeen.observe(f.cfg.Now(), c, &v)
 	f.addPaths(&v)
 	v.Receipts = c.Receipts().Audience(c.Facts().Self()).Runs()
+	v.PendingReceipts = c.Receipts().PendingRuns()
 	var err error
 	v.Gaps, err = f.messages.gaps(c)
 	if err != nil {

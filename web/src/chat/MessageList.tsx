@@ -48,9 +48,9 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
   const { rights, isMine } = members
   const { loaded, outbox } = room
   const { rows, listed, messages, hasOlder, hasNewer, onOlder, onNewer, loader, hasPast, importsProblem } = useRows(room, thread !== undefined, isMine)
-  const { id, receipts } = room.chat
+  const { id, receipts, pending_receipts: pendingReceipts } = room.chat
   const others = useMemo(() => people({ members: room.chat.members }, me).filter((person) => !person.you), [room.chat.members, me])
-  const deliveryOf = useCallback((message: Message) => deliveryIn(receipts, message), [receipts])
+  const deliveryOf = useCallback((message: Message) => deliveryIn(receipts, message, pendingReceipts), [receipts, pendingReceipts])
   const [kept] = useState(() => (thread === undefined ? spotsOf(session).kept.get(id) : undefined))
   const [first] = useState(thread === undefined ? kept : { message: thread.from })
   const scroll = useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewer })

@@ -41,12 +41,14 @@ export function stateOf(message: Message, { delivered, others, read }: Delivery,
   const later = isCutOff ? t('The others get it when they can be reached.') : t('Members who are offline will get it later.')
   const soon = isCutOff ? t('It will be sent as soon as you can connect.') : t('It will be sent as soon as someone is online.')
   if (message.state === 'failed') return { icon: 'failed', title: fromNode(message.problem?.title ?? t('Not sent')), detail: fromNode(message.problem?.detail ?? '') }
-  if (here === 'alone') return { icon: 'system', title: t('Saved on this device'), detail: t('No other device is in this chat.') }
-  if (mail === false) return { icon: 'clock', title: t('Not sent yet. Keep DeMes open.'), detail: t('Neither the mailbox nor a member has taken it yet.') }
-  if (mail !== null) return { icon: 'mailbox', title: mail, detail: t('It is in the mailbox, encrypted. Nobody has confirmed it yet.') }
-  if (message.state === 'pending' || here === 'waits') return { icon: 'clock', title: t('Waiting to send'), detail: soon }
   const rest = message.files_delivered === undefined ? later : t('It counts as delivered to those who have its files too.')
-  if (message.state === 'sent' || delivered === 0) return { icon: 'check', title: t('Sent'), detail: rest }
+  if (delivered === 0) {
+    if (here === 'alone') return { icon: 'system', title: t('Saved on this device'), detail: t('No other device is in this chat.') }
+    if (mail === false) return { icon: 'clock', title: t('Not sent yet. Keep DeMes open.'), detail: t('Neither the mailbox nor a member has taken it yet.') }
+    if (mail !== null) return { icon: 'mailbox', title: mail, detail: t('It is in the mailbox, encrypted. Nobody has confirmed it yet.') }
+    if (message.state === 'pending' || here === 'waits') return { icon: 'clock', title: t('Waiting to send'), detail: soon }
+    return { icon: 'check', title: t('Sent'), detail: rest }
+  }
   if (delivered < others) return { icon: 'check', title: t('Delivered to {n} of {others}', { n: delivered, others }), detail: rest }
   return read ? { icon: 'read', title: t('Read by everyone'), detail: '' } : { icon: 'checks', title: t('Delivered'), detail: t('Everyone has it.') }
 }

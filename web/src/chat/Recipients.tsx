@@ -21,7 +21,7 @@ const SIGNS: Record<Receipt['state'], [IconName, Text]> = {
 /** Loads the receipts of a message, and again whenever the chat's receipts or the message change. */
 function useReceipts({ chat, id }: Message) {
   const session = useSession()
-  const runs = useStore((state) => JSON.stringify(state.rooms[chat]?.chat.receipts))
+  const runs = useStore((state) => JSON.stringify([state.rooms[chat]?.chat.receipts, state.rooms[chat]?.chat.pending_receipts]))
   const current = useStore((state) => state.rooms[chat]?.messages.find((message) => message.id === id))
   const [loaded, setLoaded] = useState<{ id: string; receipts: Receipt[] }>()
   const { problem, run } = useRequest()
@@ -36,7 +36,7 @@ function useReceipts({ chat, id }: Message) {
   return { receipts: loaded?.id === id ? loaded.receipts : [], problem }
 }
 
-/** Lists who has received and read a message. That is only known once it is settled. */
+/** Lists who has received and read a message. Somebody who has left has no card. */
 export function Recipients({ message, names, me }: { message: Message; names: Map<string, string>; me: string }) {
   const chat = useStore((state) => state.rooms[message.chat]?.chat)
   const { receipts, problem } = useReceipts(message)
@@ -46,13 +46,15 @@ export function Recipients({ message, names, me }: { message: Message; names: Ma
   return (
     <PersonCards chat={chat} me={me}>
       <ul className="recipients">
-        {receipts.map(({ account, state }) => {
+        {receipts.map(({ account, name, state }) => {
           const person = byAccount.get(account)
           const [icon, words] = SIGNS[state]
-          return person !== undefined && (
+          return (
             <li key={account}>
               <Icon name={icon} />
-              <PersonLink person={person.primary}><Name you={person.you}>{names.get(person.primary.device) ?? ''}</Name></PersonLink>
+              {person === undefined
+                ? <Name>{name}</Name>
+                : <PersonLink person={person.primary}><Name you={person.you}>{names.get(person.primary.device) ?? ''}</Name></PersonLink>}
               <span className="hint">{t(words)}</span>
             </li>
           )

@@ -17,3 +17,10 @@ it('has no tick without an audience or a position', () => {
   expect(deliveryIn(receipts, settled('alice', 1, 1))).toBe(NO_DELIVERY)
   expect(deliveryIn(receipts, message('alice', 6, { held_by: 3 }))).toBe(NO_DELIVERY)
 })
+
+it('finds the tick of a message without a position by its device and number', () => {
+  const pending = { [message('alice', 4).author.device]: receipts }
+  expect(deliveryIn([], message('alice', 4), pending)).toEqual({ delivered: 1, others: 1, read: true })
+  expect(deliveryIn([], message('alice', 15), pending)).toEqual({ delivered: 1, others: 2, read: false })
+  expect(deliveryIn([], message('bob', 4), pending)).toBe(NO_DELIVERY)
+})

@@ -10,8 +10,11 @@ export interface Delivery {
 
 export const NO_DELIVERY: Delivery = { delivered: 0, others: 0, read: false }
 
-export function deliveryIn(receipts: Chat['receipts'], { position, files_delivered: withFiles = Infinity }: Message): Delivery {
-  const run = position === null ? undefined : receipts?.findLast(({ from }) => from <= position)
-  if (run === undefined) return NO_DELIVERY
+export function deliveryIn(receipts: Chat['receipts'], message: Message, pending?: Chat['pending_receipts']): Delivery {
+  const { id, author, position, files_delivered: withFiles = Infinity } = message
+  const runs = position === null ? pending?.[author.device] : receipts
+  const at = position ?? Number(/\d+$/.exec(id)?.[0])
+  const run = runs?.findLast(({ from }) => from <= at)
+  if (run === undefined || run.audience === 0) return NO_DELIVERY
   return { delivered: Math.min(run.delivered, withFiles), others: run.audience, read: Math.min(run.read, withFiles) === run.audience }
 }
