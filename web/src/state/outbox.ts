@@ -12,6 +12,10 @@ import type { Store } from './store'
 /** How long to wait before sending again, while the socket is open. */
 const AGAIN_MS = 2_000
 
+/** For so long after connecting, messages wait for the earlier ones of other tabs. A frozen tab holds them up no longer. */
+const TAKE_TURNS_MS = 15_000
+const TURN_POLL_MS = 100
+
 /** So many files fit into one message. */
 const TOGETHER = 10
 
@@ -37,6 +41,7 @@ export class Outbox {
   readonly #busy = new Set<string>()
   /** By message, since the connection was opened. */
   readonly #failedUploads = new Map<string, number>()
+  #takesTurnsUntil = 0
 
   constructor(store: Store, api: () => Api) {
     this.#store = store
@@ -85,12 +90,25 @@ export class Outbox {
   /** Sends all that waits, after the connection has been opened. */
   flushAll(): void {
     this.#failedUploads.clear()
+    this.#takesTurnsUntil = performance.now() + TAKE_TURNS_MS
     void this.#persisted.resume()
     for (const chat of Object.keys(this.#store.get().rooms)) void this.#flush(chat)
   }
 
   #next(chat: string) {
-    return this.#store.get().rooms[chat]?.outbox.find((item) => item.problem === undefined)
+    const sendable = this.#store.get().rooms[chat]?.outbox.filter((item) => item.problem === undefined) ?? []
+    return sendable.toSorted((a, b) => this.#persisted.orderOf(a.key) - this.#persisted.orderOf(b.key))[0]
+  }
+
+  /** Sends a message unless an earlier one has to go first. Returns false if it has failed for now. */
+  async #sendInTurn(chat: string, item: Queued): Promise<boolean> {
+    const mayBePreceded = this.#store.get().connection === 'lost' || performance.now() < this.#takesTurnsUntil
+    if (!mayBePreceded) return this.#sendOne(chat, item)
+    if (await this.#persisted.isPreceded(item.key)) {
+      await new Promise((resolve) => setTimeout(resolve, TURN_POLL_MS))
+      return this.#store.get().connection !== 'lost'
+    }
+    return this.#next(chat) !== item || this.#sendOne(chat, item)
   }
 
   async #flush(chat: string): Promise<void> {
@@ -102,7 +120,7 @@ export class Outbox {
       if (item === undefined) break
       // One after the other, because the order of the requests is the order of the messages.
       // oxlint-disable-next-line no-await-in-loop
-      answered = await this.#sendOne(chat, item)
+      answered = await this.#sendInTurn(chat, item)
     }
     this.#busy.delete(chat)
     if (!answered && this.#store.get().connection === 'open') setTimeout(() => void this.#flush(chat), AGAIN_MS)

@@ -131,11 +131,18 @@ export class OutboxDatabase {
 
   /** Reads a record; null if it is gone. It has no uploads unless all their contents are there. */
   async get(key: string): Promise<Persisted | null> {
-    const record = await transact<(Header & Sealed) | undefined>('readonly', (items) => items.get(key))
-    if (record === undefined) return null
-    const { chat, item, uploads } = JSON.parse(new TextDecoder().decode(await this.#unseal(record))) as Body
+    const record = await this.peek(key)
+    if (record === null) return null
+    const { chat, item, uploads } = record
     const restored = (await Promise.all(uploads.map((upload) => this.#restore(key, upload)))).filter((upload) => upload !== null)
     return { chat, order: record.order, item, uploads: restored.length === uploads.length ? restored : [] }
+  }
+
+  /** Reads a record without the contents of its files; null if it is gone. */
+  async peek(key: string): Promise<(Body & Pick<Header, 'order'>) | null> {
+    const record = await transact<(Header & Sealed) | undefined>('readonly', (items) => items.get(key))
+    if (record === undefined) return null
+    return { ...(JSON.parse(new TextDecoder().decode(await this.#unseal(record))) as Body), order: record.order }
   }
 
   async #restore(item: string, { name, type, ...upload }: Described): Promise<Upload | null> {

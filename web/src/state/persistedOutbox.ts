@@ -90,6 +90,23 @@ export class PersistedOutbox {
     }))
   }
 
+  /** Returns a message's place in the order of all tabs. */
+  orderOf(key: string): number {
+    return this.#entries.get(key)?.order ?? 0
+  }
+
+  /** Whether an earlier message of the same chat is still to be sent, and is not in this tab's room. */
+  async isPreceded(key: string): Promise<boolean> {
+    const entry = this.#entries.get(key)
+    if (entry === undefined) return false
+    const isElsewhere = (header: Header) => !this.#known.has(header.key) || this.#entries.get(header.key)?.phase === 'waiting'
+    return inTime(this.#operate(entry.device, async (database) => {
+      const earlier = (await database.list()).filter((header) => header.order < entry.order && isElsewhere(header))
+      const records = await Promise.all(earlier.map((header) => database.peek(header.key)))
+      return records.some((record) => record?.chat === entry.chat && record.item.problem === undefined)
+    }))
+  }
+
   /** Waits for some work and for all that was given before, each within its timeout. */
   #inTurn(work: Promise<boolean>): Promise<boolean> {
     const result = inTime(work)
