@@ -62,7 +62,7 @@ test('goOn', async ({ browser, nodes, watch, step }) => {
   await page.getByRole('heading', { name: 'Missing devices', includeHidden: true }).waitFor({ state: 'detached' })
   await closePanel(page)
   await settled(page, 'is anybody there?')
-  await line.waitFor({ state: 'detached' })
+  await line.getByText('Not sent yet.').waitFor() // it has its place, but nobody else has it
   await say(page, 'I go on alone')
   await settled(page, 'I go on alone')
 
@@ -78,4 +78,5 @@ test('goOn', async ({ browser, nodes, watch, step }) => {
   await settled(back, 'here I am again')
   const said = ['both are here', 'is anybody there?', 'I go on alone', 'here I am again']
   for (const each of [page, back]) await until('all of it in its order', async () => isDeepStrictEqual(await texts(each), said))
+  await line.getByText('Not sent yet.').waitFor({ state: 'detached' })
 })

@@ -7,20 +7,20 @@ export function isTyping({ target }: KeyboardEvent): boolean {
   return target instanceof HTMLElement && target.closest('input, textarea, [contenteditable]') !== null
 }
 
+const isLatinLetter = (key: string) => /^[a-z]$/iu.test(key)
 const isCharacter = (key: string) => [...key].length === 1 || key === 'Dead'
 
 /** Whether AltGr, or Option in a field on a Mac, types a character. */
 function typesWithAlt(event: KeyboardEvent): boolean {
   if (!isCharacter(event.key)) return false
-  return isMac() ? event.altKey && isTyping(event) : event.getModifierState('AltGraph')
+  return isMac() ? event.altKey && isTyping(event) : event.getModifierState('AltGraph') && !isLatinLetter(event.key)
 }
 
 /** Returns the name of a key in lower case. One without a Latin letter has the letter of its place on a US keyboard. */
 export function keyName({ key = '', code = '', shiftKey }: Partial<Pick<KeyboardEvent, 'key' | 'code' | 'shiftKey'>>): string {
   if (key === '؟') return '?'
-  const isLatinLetter = /^[a-z]$/iu.test(key)
   const isOwnSign = /^[ -~]$/u.test(key) && shiftKey !== true // Dvorak and AZERTY have signs in the places of letters
-  const keepsName = isLatinLetter || isOwnSign || key === '?'
+  const keepsName = isLatinLetter(key) || isOwnSign || key === '?'
   return (!keepsName && code.startsWith('Key') ? code.slice('Key'.length) : key).toLowerCase()
 }
 
