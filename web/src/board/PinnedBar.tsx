@@ -18,7 +18,7 @@ const PREVIEW_CHARACTERS = 300
 
 function Preview({ message }: { message: Message }) {
   const text = placeholderFor(message)?.title ?? plainText(message)
-  return <span className="pinned-text">{message.state_missing === true && `(${t('may be outdated')}) `}<OwnWords>{Array.from(text).slice(0, PREVIEW_CHARACTERS).join('')}</OwnWords></span>
+  return <span className="pinned-text">{message.state_missing === true && `(${t('may be outdated')}) `}<OwnWords isPreview>{Array.from(text).slice(0, PREVIEW_CHARACTERS).join('')}</OwnWords></span>
 }
 
 function PinnedList({ pinned, mayPin, onShow }: { pinned: Message[]; mayPin: boolean; onShow: (message: Message) => void }) {

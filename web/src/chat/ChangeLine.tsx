@@ -11,7 +11,7 @@ import { t, tRich } from '../words/words'
 import { Mentioned } from './MessageText'
 
 const ICONS: Record<Change['kind'], IconName> = {
-  joined: 'people', left: 'leave', removed: 'leave', device_added: 'system', device_removed: 'system', role: 'crown', name: 'pen', title: 'pen',
+  joined: 'people', left: 'leave', removed: 'leave', device_added: 'system', device_removed: 'system', role: 'people', name: 'pen', title: 'pen',
   timer: 'hourglass', keeper_added: 'archive', keeper_removed: 'archive', started: 'people', history: 'settings', admins_post: 'settings',
 }
 

@@ -21,7 +21,7 @@ export function ComposerAbout({ names, replyTo, editing, onCancel }: ComposerAbo
     <div className="composer-reply">
       <span className="composer-quote">
         <span>{editing !== null ? t('Edit message') : tRich('Reply to {name}', { name: <Name>{displayName(names, about.author)}</Name> })}</span>
-        <OwnWords className="quote-text">{plainText(about)}</OwnWords>
+        <OwnWords isPreview className="quote-text">{plainText(about)}</OwnWords>
       </span>
       <IconButton label={editing !== null ? t('Cancel editing') : t('Cancel reply')} keys="Esc" icon="close" onMouseDown={(event) => event.preventDefault()} onClick={onCancel} />
     </div>

@@ -63,7 +63,7 @@ function Quote({ message, quoted, names, onJump }: Pick<MessageRowProps, 'messag
     <button type="button" className="quote" onClick={jump}>
       <span className="visually-hidden">{t('In reply to')} </span>
       <span className="quote-author"><Name>{displayName(names, quoted.author)}</Name><ImportedMark of={quoted} /></span>
-      <OwnWords className="quote-text">{summary}</OwnWords>
+      <OwnWords isPreview className="quote-text">{summary}</OwnWords>
     </button>
   )
 }

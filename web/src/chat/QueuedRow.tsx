@@ -21,7 +21,7 @@ function Quote({ chat, id }: { chat: string; id: string }) {
   const summary = useSummary(quoted)
   if (useContext(InThread) === id) return null
   if (quoted === null) return <p className="quote quote-far">{t('In reply to an earlier message')}</p>
-  return <p className="quote"><span className="visually-hidden">{t('In reply to')} </span><OwnWords className="quote-text">{summary}</OwnWords></p>
+  return <p className="quote"><span className="visually-hidden">{t('In reply to')} </span><OwnWords isPreview className="quote-text">{summary}</OwnWords></p>
 }
 
 /** A message that the node has not stored yet. */

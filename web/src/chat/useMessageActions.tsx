@@ -115,7 +115,7 @@ export function useMessageActions({ room, listed, names, me, rights, isMine, del
       <AnchoredMenu open={menu !== null} anchor={shown?.anchor ?? null} back={shown?.back ?? null} onClose={() => setMenu(null)}>
         {shown !== null && can !== null && (
           <>
-            {isTouchScreen() && <p className="menu-title menu-quote" aria-hidden="true"><OwnWords>{placeholderFor(shown.message)?.title ?? plainText(shown.message)}</OwnWords></p>}
+            {isTouchScreen() && <p className="menu-title menu-quote" aria-hidden="true"><OwnWords isPreview>{placeholderFor(shown.message)?.title ?? plainText(shown.message)}</OwnWords></p>}
             {can.react && isTouchScreen() && <QuickReactions message={shown.message} />}
             {can.reply && <MenuItem icon="reply" keys="R" onClick={() => onReply(shown.message)}>{t('Reply')}</MenuItem>}
             <ThreadItem message={shown.message} />

@@ -12,9 +12,10 @@ import { isGroup, partnerOf } from '../state/partner'
 import { isOwn, people } from '../state/people'
 import { isMuted, ownDevice, type Room, unreadOf } from '../state/state'
 import { storedDraft } from '../state/storage'
-import { harmlessName, harmlessText } from '../text/harmless'
+import { harmlessName } from '../text/harmless'
 import { displayName } from '../text/namesakes'
 import { formatUnread, listTime } from '../text/time'
+import { plainDraft } from '../text/plain'
 import { useToday } from '../text/today'
 import { followFinger } from '../ui/gesture'
 import { Icon } from '../ui/Icon'
@@ -50,14 +51,14 @@ function Preview({ room, names, me, selected }: ChatListItemProps & { names: Map
   const [knock] = chat.knocks ?? []
   if (knock !== undefined) return <span>{tRich('{name} wants to join', { name: <bdi>{harmlessName(knock.name)}</bdi> })}</span>
   const you = chat.notes !== true && <><span>{t('You')}:</span> </>
-  if (waiting?.problem !== undefined) return <><span>{t('Not sent')}:</span> <OwnWords>{harmlessText(waiting.text)}</OwnWords></>
+  if (waiting?.problem !== undefined) return <><span>{t('Not sent')}:</span> <OwnWords isPreview>{plainDraft(waiting.text)}</OwnWords></>
   const draft = (storedDraft.get(chat.id) ?? chat.desk.draft ?? '').trim()
   const showsDraft = draft !== '' && !selected && chat.phase === 'live' && unreadOf(room) === 0
-  if (showsDraft) return <><span className="list-draft">{t('Draft')}:</span> <OwnWords>{harmlessText(draft)}</OwnWords></>
-  if (waiting !== undefined) return <>{you}<OwnWords>{waiting.text === '' ? t('Waiting to send') : harmlessText(waiting.text)}</OwnWords></>
+  if (showsDraft) return <><span className="list-draft">{t('Draft')}:</span> <OwnWords isPreview>{plainDraft(draft)}</OwnWords></>
+  if (waiting !== undefined) return <>{you}<OwnWords isPreview>{waiting.text === '' ? t('Waiting to send') : plainDraft(waiting.text)}</OwnWords></>
   if (last === null || hasDisappeared(last, Date.now()) || chat.phase !== 'live') return <span>{here}</span>
   const author = isOwn(chat, me, last) ? you : isGroup(chat) && <><span><bdi>{displayName(names, last.author)}</bdi>:</span> </>
-  return <>{author}<OwnWords>{summary}</OwnWords></>
+  return <>{author}<OwnWords isPreview>{summary}</OwnWords></>
 }
 
 function UnreadBadge({ count, quiet }: { count: number; quiet: boolean }) {

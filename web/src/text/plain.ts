@@ -31,3 +31,9 @@ export function plainText({ text, tree, files = [], app, call, location }: Pick<
 function said({ text, tree }: Pick<Message, 'text' | 'tree'>): string {
   return harmlessText(tree === undefined ? text : letters(tree).replace(/\n+/gu, '\n').trim())
 }
+
+/** Paired marks around whole words, within what a preview shows. */
+const TYPED_MARKS = /(^|[\s(])(\*\*|_|`)(\S(?:.{0,200}?\S)??)\2(?=$|[\s.,;:!?)])/gu
+
+/** Like `plainText`, for a text that the node has not parsed yet. */
+export const plainDraft = (text: string) => harmlessText(text.replace(TYPED_MARKS, '$1$3'))
