@@ -29,6 +29,7 @@ type ReceiptView struct {
 	Name    string       `json:"name"`
 	State   ReceiptState `json:"state" enum:"joined_later,waiting,lacks_files,delivered,read"`
 	Left    bool         `json:"left,omitempty" doc:"The person is no longer in the chat."`
+	Has     bool         `json:"has,omitempty" doc:"With joined_later: the person has got the message with the history."`
 }
 
 // ReceiptsView lists the receipts of a message.

@@ -4164,6 +4164,8 @@ export interface components {
         };
         Receipt: {
             account: string;
+            /** @description With joined_later: the person has got the message with the history. */
+            has?: boolean;
             /** @description The person is no longer in the chat. */
             left?: boolean;
             name: string;
@@ -4530,7 +4532,9 @@ export interface components {
              * @description Later releases may add causes.
              * @enum {string}
              */
-            cause: "removed" | "stalled" | "no_keys" | "invited" | "awaits_member" | "posting" | "partly_posted" | "overdue" | "incompatible" | "unreachable" | "unsent" | "consent" | "files_later" | "files_tomorrow" | "behind" | "mailed" | "stored" | "change" | "knocks" | "invite";
+            cause: "removed" | "stalled" | "no_keys" | "invited" | "awaits_member" | "posting" | "partly_posted" | "overdue" | "incompatible" | "unreachable" | "unsent" | "consent" | "files_later" | "files_tomorrow" | "behind" | "mailed" | "stored" | "change" | "knocks" | "invite" | "partly_delivered";
+            /** @description With partly_delivered: the people who have not confirmed the message. */
+            lacking?: components["schemas"]["Person"][];
             /** @description Messages do not get through, and waiting does not help. */
             warning?: boolean;
         };

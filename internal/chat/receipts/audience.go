@@ -38,6 +38,9 @@ func (p Recipient) StateAt(position uint64) demes.ReceiptState {
 	return demes.ReceiptRead
 }
 
+// Has reports whether the person has reported the content at a position, even if they joined later.
+func (p Recipient) Has(position uint64) bool { return p.delivered.Has(position) }
+
 // edges returns the positions at which StateAt can change, in ascending order.
 func (p Recipient) edges() []uint64 {
 	edges := []uint64{p.joined.position + 1, p.read + 1}

@@ -35,6 +35,8 @@ func Status(chat demes.ChatView, messages ...demes.MessageView) string {
 		return sign
 	case demes.StatusMailed:
 		return mailedSign(chat)
+	case demes.StatusPartlyDelivered:
+		return "Everyone but " + demes.NamesTitle(chat.Status.Lacking) + " has your last message"
 	case demes.StatusChange:
 		return "A change of members waits for " + chat.WaitingText
 	case demes.StatusKnocks, demes.StatusInvite:

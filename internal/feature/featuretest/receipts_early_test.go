@@ -112,6 +112,9 @@ func TestEarlyReceiptsTravelByMail(t *testing.T) {
 		w.visit(reader, func() { w.must(reader.MarkReadThrough(ctx, w.chat, 0, &id)) })
 		w.visit(author, func() {
 			w.wantReceipt(author, reader, id, demes.ReceiptRead)
+			if v, _ := author.Chat(ctx, w.chat); v.StatusCause() != demes.StatusPartlyDelivered {
+				t.Errorf("the status is %+v, although one member has the message", v.Status)
+			}
 			if w.last(author).Position != nil {
 				t.Error("the message has settled, so it needed no early receipt")
 			}

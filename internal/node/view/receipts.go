@@ -27,7 +27,10 @@ func (m Messages) Receipts(c *chat.Chat, id demes.EventID) (demes.ReceiptsView, 
 		if hasContent && !m.hasFiles(p, v.Files) {
 			state = demes.ReceiptLacksFiles
 		}
-		out.Receipts = append(out.Receipts, demes.ReceiptView{Account: p.Account.String(), Name: wire.GetLine(c.Roster().Name(p.Devices[0])), State: state, Left: p.HasLeft})
+		out.Receipts = append(out.Receipts, demes.ReceiptView{
+			Account: p.Account.String(), Name: wire.GetLine(c.Roster().Name(p.Devices[0])), State: state, Left: p.HasLeft,
+			Has: state == demes.ReceiptJoinedLater && p.Has(at),
+		})
 	}
 	slices.SortStableFunc(out.Receipts, func(a, b demes.ReceiptView) int { return cmp.Compare(a.Name, b.Name) })
 	return out, nil

@@ -1,11 +1,15 @@
 package view
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 )
+
+// maxLacking is how many people a status names. In a large group, somebody is always away.
+const maxLacking = 3
 
 // situation has the facts from which a chat's status follows.
 type situation struct {
@@ -56,6 +60,7 @@ func (s situation) rules() []statusRule {
 		{isChanging, demes.StatusChange, none, false},
 		{awaitsVoters && len(s.Knocks) > 0, demes.StatusKnocks, none, false},
 		{awaitsVoters && s.hasPendingInvite, demes.StatusInvite, none, false},
+		{s.lacksOnlyAFewOffline(), demes.StatusPartlyDelivered, none, false},
 	}
 }
 
@@ -66,9 +71,14 @@ func (s situation) status() *demes.StatusView {
 		return nil
 	}
 	for _, rule := range s.rules() {
-		if rule.applies {
-			return &demes.StatusView{Cause: rule.cause, Action: rule.action, Warning: rule.warns}
+		if !rule.applies {
+			continue
 		}
+		status := &demes.StatusView{Cause: rule.cause, Action: rule.action, Warning: rule.warns}
+		if rule.cause == demes.StatusPartlyDelivered {
+			status.Lacking = s.lacking
+		}
+		return status
 	}
 	return nil
 }
@@ -83,18 +93,18 @@ func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
 		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
 		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], isInvite),
 	}.status()
-	if statusOf(*v) != statusOf(f.Last()) {
+	if !reflect.DeepEqual(v.Status, f.Last().Status) {
 		f.pending.members = true
 		f.scheduleUpdate()
 	}
 }
 
-// statusOf returns a view's status as a comparable value.
-func statusOf(v demes.ChatView) demes.StatusView {
-	if v.Status == nil {
-		return demes.StatusView{}
+// lacksOnlyAFewOffline reports whether those who lack the last message are worth naming.
+func (s situation) lacksOnlyAFewOffline() bool {
+	isOnline := func(p demes.PersonView) bool {
+		return s.hasOther(func(m demes.MemberView) bool { return m.Account == p.Account && m.Online })
 	}
-	return *v.Status
+	return len(s.lacking) > 0 && len(s.lacking) <= maxLacking && !slices.ContainsFunc(s.lacking, isOnline)
 }
 
 // hasInstruction reports whether the chat shows better advice than to wait. An invite that it asks for may wait, though.

@@ -16,7 +16,8 @@ type backlog struct {
 	isUnsent    bool
 	isMailed    bool
 	isAtKeeper  bool
-	isUploading bool // a keeper is fetching a file
+	isUploading bool               // a keeper is fetching a file
+	lacking     []demes.PersonView // set once somebody else has it
 	files       map[demes.FileWait]bool
 }
 
@@ -85,13 +86,19 @@ func (f *Feed) readBacklog(c *chat.Chat, v *demes.ChatView) backlog {
 	return b
 }
 
-// addMessage records where the newest message is. It returns false if another member has it.
+// addMessage records where the newest message is. It returns false once no status can be about it.
 func (b *backlog) addMessage(c *chat.Chat, v *demes.ChatView, m demes.MessageView) (waits bool) {
 	memberHolds := func(other demes.MemberView) bool {
 		return other.Device != v.Me && !other.Keeper && other.Held >= *m.Position
 	}
-	if m.HeldBy > 1 || m.Position != nil && slices.ContainsFunc(v.Members, memberHolds) {
-		return false
+	delivered, lacking := countRecipients(c, m)
+	isHeld := m.HeldBy > 1 || m.Position != nil && slices.ContainsFunc(v.Members, memberHolds)
+	if isHeld || delivered > 0 {
+		isLastText := len(m.Files) == 0 && isLast(c, m)
+		if isLastText && delivered > 0 {
+			b.lacking = lacking
+		}
+		return isLastText && len(lacking) > 0
 	}
 	id := parseValidEventID(m.ID)
 	for keeper := range c.Facts().State().Keepers {
@@ -105,6 +112,32 @@ func (b *backlog) addMessage(c *chat.Chat, v *demes.ChatView, m demes.MessageVie
 	b.isMailed = m.Mailed
 	b.isUnsent = !m.Mailed && (m.State == demes.StatePending || m.OnlyHere)
 	return true
+}
+
+// countRecipients returns how many people have confirmed a message, and who has not.
+func countRecipients(c *chat.Chat, m demes.MessageView) (delivered int, lacking []demes.PersonView) {
+	audience, at := audienceOf(c, m)
+	for _, p := range audience {
+		if state := p.StateAt(at); state == demes.ReceiptWaiting {
+			lacking = append(lacking, demes.PersonView{Account: p.Account.String(), Name: c.Roster().Name(p.Devices[0])})
+		} else if state != demes.ReceiptJoinedLater {
+			delivered++
+		}
+	}
+	return delivered, lacking
+}
+
+// isLast reports whether nobody has written after a message.
+func isLast(c *chat.Chat, m demes.MessageView) bool {
+	isLater := func(e *demes.Event) bool {
+		return e.Kind == demes.KindMessage && (m.Position != nil || e.SentAt > m.SentAt.UnixMilli())
+	}
+	for _, log := range c.Facts().Pending().Logs {
+		if slices.ContainsFunc(log, isLater) {
+			return false
+		}
+	}
+	return m.Position == nil || *m.Position == c.Facts().State().Position
 }
 
 // addFiles records what files wait for. It returns false if none needs this device to stay open.

@@ -21,6 +21,7 @@ func TestAChatHasOneStatus(t *testing.T) {
 		missing     fact = func(s *situation) { s.CanContinue = bo }
 		overdue     fact = func(s *situation) { s.OffersContinue = true }
 		invite      fact = func(s *situation) { s.hasPendingInvite = true }
+		lacked      fact = func(s *situation) { s.lacking = []demes.PersonView{{Account: "bo"}} }
 		apart       fact = func(s *situation) { s.Apart = &demes.ApartView{Step: demes.ApartInvite} }
 	)
 	file := func(wait demes.FileWait) fact {
@@ -61,6 +62,8 @@ func TestAChatHasOneStatus(t *testing.T) {
 		"the user's removal":       {"removed!", []fact{mail, mailed, func(s *situation) { s.Removing = []demes.PersonView{{Account: "ann"}} }}},
 		"a deaf host":              {"stalled continue!", []fact{missing, func(s *situation) { s.Host = &bo[0] }}},
 		"lost keys":                {"no_keys continue!", []fact{missing, func(s *situation) { s.Keys.State = demes.KeysLost }}},
+		"Bo lacks it":              {"partly_delivered", []fact{lacked}},
+		"Bo is about to get it":    {"", []fact{lacked, online}},
 		"a knock":                  {"knocks", []fact{func(s *situation) { s.Knocks = make([]demes.KnockView, 1) }}},
 		"apart":                    {"", []fact{apart, unsent}},
 		"apart, with an invite":    {"invite", []fact{apart, invite}},
@@ -77,7 +80,7 @@ func TestAChatHasOneStatus(t *testing.T) {
 		}
 		s.Status = s.status()
 		covered[s.StatusCause()] = true
-		if got := describeStatus(statusOf(*s.ChatView)); got != c.want {
+		if got := describeStatus(s.Status); got != c.want {
 			t.Errorf("%s: the status is %q, want %q", name, got, c.want)
 		}
 	}
@@ -88,7 +91,10 @@ func TestAChatHasOneStatus(t *testing.T) {
 	}
 }
 
-func describeStatus(s demes.StatusView) string {
+func describeStatus(s *demes.StatusView) string {
+	if s == nil {
+		return ""
+	}
 	text := string(s.Cause)
 	if s.Action != "" {
 		text += " " + string(s.Action)

@@ -11,7 +11,7 @@ const [ANA, BEN, CLEO] = ['Anastasia-Konstantinopoulou', 'Benedikt-Okafor-Lindqv
 /** Who is online on each day. The first one writes. */
 const WEEK = [[ANA, BEN, CLEO], [ANA], [BEN], [BEN, ANA], [ANA], [CLEO], [CLEO, ANA, BEN]]
 const ALONE = { together: /^Not sent yet\. It goes out when/u, mailbox: /^Sent to the mailbox\..*You can close DeMes\.$/u, server: /^Sent to the server\..*You can close DeMes\.$/u }
-const ABOUT_DELIVERY = /offline|no host|wait|not sent|sent (to|when)|mailbox|closed DeMes/iu
+const ABOUT_DELIVERY = /offline|no host|wait|not sent|sent (to|when)|mailbox|has it|closed DeMes/iu
 const JARGON = /keeper|always-on|relay|voter|council|settle/iu
 
 /** Founds the chat, and returns its path. */
@@ -69,6 +69,7 @@ for (const delivery of Object.keys(ALONE)) {
       const isAlone = present.length === 1
       if (isAlone) await page.locator('.status-line').getByText(ALONE[delivery]).waitFor()
       else await row(page, `Day ${day + 1}`).getByRole('button', { name: /^(Delivered|Read)/u }).waitFor()
+      if (present.length === 2) await page.locator('.status-line').getByText(`Everyone but ${CLEO} has it.`).waitFor()
       if (day === WEEK.length - 1) for (const each of WEEK.keys()) await row(page, `Day ${each + 1}`).waitFor()
       if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/week-${delivery}-${day + 1}.png`, animations: 'disabled' })
       await checkScreen(page, isAlone)

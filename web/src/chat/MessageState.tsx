@@ -45,7 +45,7 @@ export function stateOf(message: Message, { delivered, others, read }: Delivery,
   if (delivered === 0) {
     if (here === 'alone') return { icon: 'system', title: t('Saved on this device'), detail: t('No other device is in this chat.') }
     if (mail === false) return { icon: 'clock', title: t('Not sent yet. Keep DeMes open.'), detail: t('Neither the mailbox nor a member has taken it yet.') }
-    if (mail !== null) return { icon: 'mailbox', title: mail, detail: t('It is in the mailbox, encrypted. Nobody has confirmed it yet.') }
+    if (mail !== null) return { icon: 'check', title: mail, detail: t('It is in the mailbox, encrypted. Nobody has confirmed it yet.') }
     if (message.state === 'pending' || here === 'waits') return { icon: 'clock', title: t('Waiting to send'), detail: soon }
     return { icon: 'check', title: t('Sent'), detail: rest }
   }

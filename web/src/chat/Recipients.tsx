@@ -46,7 +46,7 @@ export function Recipients({ message, names, me }: { message: Message; names: Ma
   return (
     <PersonCards chat={chat} me={me}>
       <ul className="recipients">
-        {receipts.map(({ account, name, state }) => {
+        {receipts.map(({ account, name, state, has }) => {
           const person = byAccount.get(account)
           const [icon, words] = SIGNS[state]
           return (
@@ -55,7 +55,7 @@ export function Recipients({ message, names, me }: { message: Message; names: Ma
               {person === undefined
                 ? <Name>{name}</Name>
                 : <PersonLink person={person.primary}><Name you={person.you}>{names.get(person.primary.device) ?? ''}</Name></PersonLink>}
-              <span className="hint">{t(words)}</span>
+              <span className="hint">{has === true ? t('Joined later, and has it') : t(words)}</span>
             </li>
           )
         })}

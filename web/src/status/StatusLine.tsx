@@ -51,7 +51,7 @@ export function StatusLine({ room, names }: { room: Room; names: Map<string, str
   return (
     <div className={status?.warning === true ? 'status-line banner-warn' : 'status-line'}>
       <div role="status">
-        {status !== undefined && <p><Icon name={letsClose(status) ? 'check' : 'clock'} /><span>{sentenceOf(status.cause, chat, names)}</span></p>}
+        {status !== undefined && <p><Icon name={letsClose(status) || status.cause === 'partly_delivered' ? 'check' : 'clock'} /><span>{sentenceOf(status.cause, chat, names)}</span></p>}
       </div>
       {status?.action === 'delivery' && (
         <button type="button" className="continue-link" aria-haspopup="dialog" onClick={() => setChoosing(true)}>{t('Change delivery…')}</button>

@@ -45,6 +45,7 @@ export function sentenceOf(cause: Status['cause'], chat: Chat, names: Names): st
     stored: () => [t('Sent to the server.'), t('Waiting for the others. You can close DeMes.')],
     change: () => [...aboutPeople(chat, names), aboutMembers(chat, names) ?? `${waitingFor} ${t('The change of members takes effect {when}.', { when })}`],
     knocks: () => [waitingFor, t('{n} people can join {when}.', { n: chat.knocks?.length ?? 0, when })],
+    partly_delivered: () => [t('Everyone but {who} has it. Whoever has it passes it on.', { who: formatList((chat.status?.lacking ?? []).map((person) => displayName(names, person))) })],
     invite: () => [waitingFor, t('Your invite link will work {when}.', { when })],
   }
   return Object.hasOwn(sentences, cause) ? sentences[cause]().join(' ').trim() : '' // an updated node may have more causes

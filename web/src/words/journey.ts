@@ -37,4 +37,5 @@ export const journey = {
 
   'Privacy': ['Privatsphäre', 'حریم خصوصی'],
   'Hide when messages reach this device': ['Verbergen, wann Nachrichten dieses Gerät erreichen', 'زمان رسیدن پیام‌ها به این دستگاه پنهان بماند'],
+  'Joined later, and has it': ['Ist später beigetreten und hat sie', 'بعداً عضو شد و آن را دارد'],
 } satisfies Record<string, Translations>

@@ -109,4 +109,5 @@ export const mailbox = {
   'Sent to the server.': ['An den Server gesendet.', 'به سرور فرستاده شد.'],
   'Sent to the mailbox.': ['An den Briefkasten gesendet.', 'به صندوق پستی فرستاده شد.'],
   'Change delivery…': ['Zustellung ändern…', 'تغییر روش تحویل…'],
+  'Everyone but {who} has it. Whoever has it passes it on.': ['Alle außer {who} haben die Nachricht. Wer sie hat, gibt sie weiter.', 'همه به‌جز {who} آن را دارند. هر کس آن را دارد به دیگران می‌رساند.'],
 } satisfies Record<string, Translations>
