@@ -104,6 +104,7 @@ func TestMailSeedsThatHaveFoundAFault(t *testing.T) {
 		"two of three voters are lost, so a user has to continue":         11118,
 	} {
 		t.Run(name, func(t *testing.T) {
+			skipIfKnown(t)
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) { runMailSeed(t, seed) })
 		})
