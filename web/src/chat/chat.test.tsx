@@ -245,7 +245,8 @@ describe('a message', () => {
 
   it.each([
     [message('alice', 1, { state: 'pending', held_by: 1 }), 'Waiting to send'],
-    [message('alice', 1, { state: 'sent', held_by: 2 }), 'Sent'],
+    [message('alice', 1, { state: 'sent', held_by: 1 }), 'Sent'],
+    [message('alice', 1, { state: 'sent', held_by: 2 }), 'Delivered to 1 of 2'],
     [{ ...settled('alice', 1, 4), held_by: 2 }, 'Delivered to 1 of 2'],
     [settled('alice', 1, 4), 'Delivered'],
     [message('alice', 1, { state: 'failed' }), 'Not sent'],
