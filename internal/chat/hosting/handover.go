@@ -119,7 +119,7 @@ func (h *Hosting) startHandover(to demes.DeviceID, cause wire.HostRecord_Cause) 
 
 // HandOverByMail begins to pass this device's only vote to a device that has no link to it.
 func (h *Hosting) HandOverByMail(to demes.DeviceID) {
-	if h.successor.IsZero() {
+	if h.successor.IsZero() && !h.hasJustHosted(to) {
 		h.startHandover(to, wire.HostRecord_RESTING)
 	}
 }

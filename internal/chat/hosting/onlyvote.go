@@ -53,6 +53,12 @@ func (h *Hosting) mayHandOverUnasked(d demes.DeviceID) bool {
 	return h.canKeepOnlyVote(d) && (leavesBrowser || len(state.People()) <= 2)
 }
 
+// hasJustHosted reports whether this host has just taken over from d. A device that leaves writes its leave only after
+// that, so the two would pass the vote back and forth for ever.
+func (h *Hosting) hasJustHosted(d demes.DeviceID) bool {
+	return d == h.lastHost && h.facts.Now().Mono-h.hostSince < HandoverTimeout
+}
+
 // handOverToHeir begins to pass the only vote to the Heir, if that is connected.
 func (h *Hosting) handOverToHeir() {
 	heir, found := h.Heir()

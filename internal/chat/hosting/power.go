@@ -130,7 +130,9 @@ func (h *Hosting) mayYieldTo(d demes.DeviceID) bool {
 	left := h.hostSince + h.facts.Config().Timing.Grow - h.facts.Now().Mono
 	justHosted := left > 0 && d == h.lastHost
 	// Do not hand leadership straight back to the previous leader, which may be about to leave.
-	if justHosted && lowered < h.hostSince && h.hosts.Raft().Group().HandedOver() {
+	wasChosen := lowered < h.hostSince && h.hosts.Raft().Group().HandedOver()
+	isBrowserAlone := h.votesAlone() && h.facts.State().Members[h.facts.Self()].IsBrowser() // it may have won by mail
+	if justHosted && (wasChosen || isBrowserAlone) {
 		h.hosts.ScheduleDuties(left)
 		return false
 	}
