@@ -144,7 +144,7 @@ async function alone({ page, nodes, step }) {
   await composer(page).press('Alt+m')
   await page.getByRole('button', { name: 'Advanced' }).click()
   await page.getByText('Connection', { exact: true }).click()
-  const claims = () => page.locator('.app').evaluate((app) => `${app.textContent} ${app.querySelector('textarea').placeholder}`.match(/.{0,60}(?:(?<!are both )online|(?<!who are )offline|last seen|host).{0,30}/gi) ?? [])
+  const claims = () => page.locator('.app').evaluate((app) => `${app.textContent} ${app.querySelector('textarea').placeholder}`.match(/.{0,60}(?:(?<!are both |When )online|(?<!who are )offline|last seen|host).{0,30}/gi) ?? [])
   assert.notDeepEqual(await claims(), [])
   await nodes.kill('alice')
   await page.getByText('DeMes isn’t responding').waitFor()
