@@ -2,11 +2,12 @@ import { useId } from 'react'
 import { NetworkNotice } from '../account/NetworkPart'
 import { useRequest } from '../account/useRequest'
 import type { Chat, Member } from '../api/types'
+import { useMailbox } from '../mailbox/useMailbox'
 import { LocalOnlyHint } from '../members/LocalOnlyHint'
 import { AddServer } from '../server/AddServer'
 import { useCan, useSession, useStore } from '../state/context'
 import { people } from '../state/people'
-import { canInvite, canManage } from '../state/rights'
+import { canInvite } from '../state/rights'
 import type { KeeperLink } from '../state/state'
 import { absences, missingIn } from '../state/waiting'
 import { displayName } from '../text/namesakes'
@@ -81,16 +82,18 @@ function WithoutName(about: About) {
 
 function Start({ onClose, ...about }: About & { onClose: () => void }) {
   const { chat, me } = about
-  const mayChoose = canManage(chat, me) || people(chat, me).length <= 2
+  const [mailbox] = useMailbox(chat)
+  const mayChoose = mailbox?.may_change
   const mayLink = useCan('connections')
-  const mayAdd = canInvite(chat, me) && (mayChoose || mayLink)
+  const mayAdd = canInvite(chat, me) && (mayChoose !== false || mayLink)
   return (
     <>
       <p>{t('You need a Linux computer that stays on, such as a small rented server or a 64-bit Raspberry Pi, and a terminal on it.')}</p>
       <p className="hint">{t('It sees who is in the chat and when they write. It keeps a message until everyone has it, for up to half a year, or longer while too few of you are online together. All members see that it is there.')}</p>
       <p className="hint">{t('It gets no key to the messages. But whoever provides the browser app could read the chat.')}</p>
       {!mayAdd && <WhomToAsk {...about} />}
-      {mayAdd && mayChoose && <WithName chat={chat} onClose={onClose} />}
+      {mayAdd && mayChoose === true && <WithName chat={chat} onClose={onClose} />}
+      {mayAdd && mayChoose === false && <p>{t('For members in a browser, as on an iPhone, an admin has to add the server.')}</p>}
       {mayAdd && mayLink && <WithoutName {...about} />}
     </>
   )

@@ -30,6 +30,7 @@ describe('the guide to a keeper', () => {
         return { id: 'k1', link: 'demes://join#abc', qr_svg: '', expires_at }
       },
       invites: async () => ({ invites: [...open] }),
+      mailbox: async () => ({ relays: [], may_change: false }),
       cancelInvite: async () => void open.pop(),
       network: async () => ({ reach: 'everywhere' }),
       networkSettings: async () => ({ dht: true, port_mapping: true }),
@@ -44,6 +45,12 @@ describe('the guide to a keeper', () => {
     fireEvent.click(await screen.findByRole('button', { name: 'Create a link for the server', description: /reachable.*Strangers may then see its internet address/ }))
     await screen.findByText('Waiting for the server…')
   }
+
+  it('says who can add a server for browsers', async () => {
+    show(chat())
+    await screen.findByText(/an admin has to add the server/u)
+    expect(screen.queryByLabelText('Setup link')).toBeNull()
+  })
 
   it('says that the link stays open when it is closed early, and lets the user cancel it', async () => {
     const { open, session } = show(chat())

@@ -102,7 +102,7 @@ it.each([
 
 it('leads from the question about an iPhone to the guide with the setup link', async () => {
   const shown = chat({ members: [alice] })
-  await show(<ServerSteps chat={shown} />, [shown], { invites: async () => ({ invites: [] }), networkSettings: async () => UNASKED })
+  await show(<ServerSteps chat={shown} />, [shown], { mailbox: async () => ({ relays: [], may_change: true }), invites: async () => ({ invites: [] }), networkSettings: async () => UNASKED })
   await press('Add your own server')
   expect(await screen.findByDisplayValue('demes serve --web chat.example.org --site')).toBeTruthy()
   expect(screen.getByLabelText('Setup link')).toBeTruthy()

@@ -38,4 +38,5 @@ export const keeper = {
   'A server can hold messages and files for members who are offline.': ['Ein Server kann Nachrichten und Dateien für Mitglieder aufbewahren, die offline sind.', 'سرور می‌تواند پیام‌ها و فایل‌ها را برای اعضای آفلاین نگه دارد.'],
   'In this chat, only admins can add one.': ['In diesem Chat können nur Admins einen hinzufügen.', 'در این گفتگو فقط مدیران می‌توانند آن را اضافه کنند.'],
   'If all members have installed DeMes, the server needs no name on the internet.': ['Wenn alle Mitglieder DeMes installiert haben, braucht der Server keinen Namen im Internet.', 'اگر همهٔ اعضا DeMes را نصب کرده‌اند، سرور به نامی در اینترنت نیاز ندارد.'],
+  'For members in a browser, as on an iPhone, an admin has to add the server.': ['Für Mitglieder im Browser, etwa auf einem iPhone, muss ein Admin den Server hinzufügen.', 'برای اعضایی که در مرورگر هستند، مثلاً روی آیفون، یک مدیر باید سرور را اضافه کند.'],
 } satisfies Record<string, Translations>
