@@ -59,6 +59,9 @@ func unsettledChanges(c *Chat, shown contents.Provisional) (events []*demes.Even
 			events = append(events, &demes.Event{ID: id, Kind: item.Kind, Payload: item.Payload, SentAt: item.SentAt})
 		}
 	}
+	if grant := c.metadata.ExpectedGrant(); grant != nil {
+		events = append(events, grant)
+	}
 	return events
 }
 

@@ -334,18 +334,29 @@ func (cs *chats) SetSettings(ctx context.Context, id demes.ChatID, change demes.
 				return err
 			}
 		}
-		settings := c.Outbox().NextSettings()
-		if change.AdminsInvite != nil {
-			settings.AdminsInvite = *change.AdminsInvite
-		}
-		if change.DisappearAfterS != nil {
-			settings.DisappearAfterS = *change.DisappearAfterS
-		}
-		if change.Copies != nil {
-			settings.Copies = *change.Copies
-		}
-		return c.At(now).Outbox().SetSettings(settings)
+		return changeLogSettings(c.At(now), change)
 	})
+}
+
+// changeLogSettings applies the fields of change that are part of the chat's state.
+func changeLogSettings(c *chat.Chat, change demes.SettingsChange) error {
+	before := c.Outbox().NextSettings()
+	settings := before
+	if change.AdminsInvite != nil {
+		settings.AdminsInvite = *change.AdminsInvite
+	}
+	if change.Copies != nil {
+		settings.Copies = *change.Copies
+	}
+	if change.DisappearAfterS == nil {
+		return c.Outbox().SetSettings(settings)
+	}
+	changesMore := settings != before
+	settings.DisappearAfterS = *change.DisappearAfterS
+	if changesMore {
+		return c.Outbox().SetSettings(settings)
+	}
+	return c.Metadata().SetTimer(settings.DisappearAfterS)
 }
 
 // SetRole sets an account's role in a chat, which determines what its devices may do.

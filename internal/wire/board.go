@@ -43,6 +43,12 @@ func IsPin(a *Amend) bool {
 	return is
 }
 
+// IsTimerRequest reports whether an amend requests a timer for a private chat.
+func IsTimerRequest(a *Amend) bool {
+	_, is := a.GetBoard().GetKind().(*BoardChange_TimerS)
+	return is
+}
+
 // ChangesChat reports whether an amend can change the title, the board or the pins. It may be nil.
 func ChangesChat(a *Amend) bool { return a.GetBoard() != nil || IsPermanent(a) }
 

@@ -2751,6 +2751,7 @@ type Settings struct {
 	AdminsInvite     bool                   `protobuf:"varint,1,opt,name=admins_invite,json=adminsInvite,proto3" json:"admins_invite,omitempty"`               // only the founder and admins may invite
 	DisappearAfterMs int64                  `protobuf:"varint,2,opt,name=disappear_after_ms,json=disappearAfterMs,proto3" json:"disappear_after_ms,omitempty"` // messages are deleted this long after they settled; 0: never
 	Copies           uint32                 `protobuf:"varint,300,opt,name=copies,proto3" json:"copies,omitempty"`                                             // so many members' devices keep a large file; 0: three
+	TimerAskedBy     []byte                 `protobuf:"bytes,301,opt,name=timer_asked_by,json=timerAskedBy,proto3" json:"timer_asked_by,omitempty"`            // the device whose timer request this grants; no part of the state
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -2804,6 +2805,13 @@ func (x *Settings) GetCopies() uint32 {
 		return x.Copies
 	}
 	return 0
+}
+
+func (x *Settings) GetTimerAskedBy() []byte {
+	if x != nil {
+		return x.TimerAskedBy
+	}
+	return nil
 }
 
 // Credential is the identity in an MLS credential. It chains the account, the
@@ -4348,6 +4356,7 @@ type BoardChange struct {
 	//	*BoardChange_Mailbox
 	//	*BoardChange_History
 	//	*BoardChange_WebApp
+	//	*BoardChange_TimerS
 	Kind          isBoardChange_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4462,6 +4471,15 @@ func (x *BoardChange) GetWebApp() string {
 	return ""
 }
 
+func (x *BoardChange) GetTimerS() uint32 {
+	if x != nil {
+		if x, ok := x.Kind.(*BoardChange_TimerS); ok {
+			return x.TimerS
+		}
+	}
+	return 0
+}
+
 type isBoardChange_Kind interface {
 	isBoardChange_Kind()
 }
@@ -4498,6 +4516,10 @@ type BoardChange_WebApp struct {
 	WebApp string `protobuf:"bytes,8,opt,name=web_app,json=webApp,proto3,oneof"` // the address of the browser app that invite links name; empty: none
 }
 
+type BoardChange_TimerS struct {
+	TimerS uint32 `protobuf:"varint,9,opt,name=timer_s,json=timerS,proto3,oneof"` // requests this timer in a private chat; 0: off
+}
+
 func (*BoardChange_Description) isBoardChange_Kind() {}
 
 func (*BoardChange_Picture) isBoardChange_Kind() {}
@@ -4513,6 +4535,8 @@ func (*BoardChange_Mailbox) isBoardChange_Kind() {}
 func (*BoardChange_History) isBoardChange_Kind() {}
 
 func (*BoardChange_WebApp) isBoardChange_Kind() {}
+
+func (*BoardChange_TimerS) isBoardChange_Kind() {}
 
 // Portrait is the picture of the author's person.
 type Portrait struct {
@@ -15424,11 +15448,12 @@ const file_demes_proto_rawDesc = "" +
 	"\tchosen_ms\x18\x03 \x01(\x03R\bchosenMs\"4\n" +
 	"\x04Role\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\fR\aaccount\x12\x12\n" +
-	"\x04role\x18\x02 \x01(\rR\x04role\"v\n" +
+	"\x04role\x18\x02 \x01(\rR\x04role\"\x9d\x01\n" +
 	"\bSettings\x12#\n" +
 	"\radmins_invite\x18\x01 \x01(\bR\fadminsInvite\x12,\n" +
 	"\x12disappear_after_ms\x18\x02 \x01(\x03R\x10disappearAfterMs\x12\x17\n" +
-	"\x06copies\x18\xac\x02 \x01(\rR\x06copies\"T\n" +
+	"\x06copies\x18\xac\x02 \x01(\rR\x06copies\x12%\n" +
+	"\x0etimer_asked_by\x18\xad\x02 \x01(\fR\ftimerAskedBy\"T\n" +
 	"\n" +
 	"Credential\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x1c\n" +
@@ -15551,7 +15576,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x05title\x18\x06 \x01(\tH\x00R\x05title\x12*\n" +
 	"\x06action\x18P \x01(\v2\x10.demes.v1.ActionH\x00R\x06action\x12,\n" +
 	"\x05board\x18\xf4\x03 \x01(\v2\x15.demes.v1.BoardChangeR\x05boardB\x06\n" +
-	"\x04kind\"\xa4\x02\n" +
+	"\x04kind\"\xbf\x02\n" +
 	"\vBoardChange\x12\"\n" +
 	"\vdescription\x18\x01 \x01(\tH\x00R\vdescription\x12\x1a\n" +
 	"\apicture\x18\x02 \x01(\fH\x00R\apicture\x120\n" +
@@ -15561,7 +15586,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x03pin\x18\x05 \x01(\bH\x00R\x03pin\x12-\n" +
 	"\amailbox\x18\x06 \x01(\v2\x11.demes.v1.MailboxH\x00R\amailbox\x12\x1a\n" +
 	"\ahistory\x18\a \x01(\bH\x00R\ahistory\x12\x19\n" +
-	"\aweb_app\x18\b \x01(\tH\x00R\x06webAppB\x06\n" +
+	"\aweb_app\x18\b \x01(\tH\x00R\x06webApp\x12\x19\n" +
+	"\atimer_s\x18\t \x01(\rH\x00R\x06timerSB\x06\n" +
 	"\x04kind\"k\n" +
 	"\bPortrait\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x18\n" +
@@ -17044,6 +17070,7 @@ func file_demes_proto_init() {
 		(*BoardChange_Mailbox)(nil),
 		(*BoardChange_History)(nil),
 		(*BoardChange_WebApp)(nil),
+		(*BoardChange_TimerS)(nil),
 	}
 	file_demes_proto_msgTypes[53].OneofWrappers = []any{
 		(*Entry_Event)(nil),

@@ -2430,6 +2430,8 @@ export interface components {
             /** @enum {string} */
             role?: "founder" | "admin" | "member";
             title?: string;
+            /** @description The admin whose device has set a private chat's timer at the request of by. */
+            via?: components["schemas"]["ChangePerson"];
         };
         ChangeCallInputBody: {
             /** @description The node sends no sound while this is true. */
@@ -2530,6 +2532,8 @@ export interface components {
             mailbox?: boolean;
             /** @description The user may pin and unpin messages. */
             may_pin?: boolean;
+            /** @description The user may change disappear_after_s: an admin, or either person of a private chat. */
+            may_set_timer?: boolean;
             me: string;
             members: components["schemas"]["Member"][];
             /** @description A removal or a change of role waits for those in waiting_for. */

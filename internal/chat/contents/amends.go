@@ -189,8 +189,11 @@ func (c *Contents) applyStoredBoard() error {
 // historyAppliedValue is the storage key that is set once applyStoredHistorySetting has run.
 var historyAppliedValue = storekey.NewChat("applied-history-setting", storekey.InBackup, storekey.KeptOnRejoin)
 
+// appliedSettings is the value of historyAppliedValue. Raise it when applyStoredHistorySetting covers another kind.
+const appliedSettings = 2
+
 // applyStoredHistorySetting is a migration that applies the changes of the history setting and of the browser app's
-// address which an earlier release has stored without knowing them.
+// address, and the timer requests, which an earlier release has stored without knowing them.
 func (c *Contents) applyStoredHistorySetting() error {
 	if !c.hasAmends {
 		return nil
@@ -200,11 +203,11 @@ func (c *Contents) applyStoredHistorySetting() error {
 		_, isSetting := about.Says.GetBoard().GetKind().(*wire.BoardChange_History)
 		_, isWebApp := about.Says.GetBoard().GetKind().(*wire.BoardChange_WebApp)
 		isSettled := about.Index >= max(c.facts.Log().First(), 1) && about.Void == ""
-		if isSettled && (isSetting || isWebApp) {
+		if isSettled && (isSetting || isWebApp || wire.IsTimerRequest(about.Says)) {
 			c.applyAmend(about.Event, about.Index)
 		}
 	}
-	c.out.Put(historyAppliedValue, []byte{1})
+	c.out.Put(historyAppliedValue, []byte{appliedSettings})
 	return err
 }
 

@@ -11,6 +11,8 @@
 package contents
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/amends"
 	"github.com/demes-chat/demes/internal/chat/changes"
@@ -67,6 +69,7 @@ func New(
 	c.metadata = metadata.New(facts, roster, peers, out, own, changes, func(id demes.EventID) {
 		c.putTombstones(journal.Content{Event: id, Plain: Gone, Amends: true, Target: new(wire.BoardTarget())})
 	})
+	c.metadata.SetProvisional(func() metadata.View { return c.Views().Provisional().View })
 	c.aside = &Aside{facts: facts, roster: roster, out: out, index: c.index, contents: c}
 	c.fetcher = &Fetcher{facts: facts, roster: roster, peers: peers, out: out, keys: keys, metadata: c.metadata, contents: c}
 	c.prologue = &Prologue{facts: facts, roster: roster, peers: peers, out: out, contents: c, stored: prologueState{States: &receivedStates{}}}
@@ -110,7 +113,7 @@ func (c *Contents) Restore(values journal.Values) error {
 		c.out.Put(amendedValue, []byte{amendedWithBoard})
 		err = c.applyStoredBoard()
 	}
-	if err == nil && len(values[historyAppliedValue]) == 0 {
+	if err == nil && !slices.Equal(values[historyAppliedValue], []byte{appliedSettings}) {
 		err = c.applyStoredHistorySetting()
 	}
 	return err

@@ -55,7 +55,7 @@ func (r *Raft) anyNeedsOrder(events []*demes.Event) bool {
 // waitsForOrder reports whether an amend has no effect until it settles.
 func waitsForOrder(amend *wire.Amend) bool {
 	switch amend.GetBoard().GetKind().(type) {
-	case *wire.BoardChange_Mailbox, *wire.BoardChange_AdminsPost:
+	case *wire.BoardChange_Mailbox, *wire.BoardChange_AdminsPost, *wire.BoardChange_TimerS:
 		return true
 	}
 	return amend.GetAction().GetAppUpdate() != nil

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -40,6 +41,8 @@ type Metadata struct {
 	lobbyHistory  *wire.BoardChange          // the history setting, until the chat starts
 	lobbyWebApp   *wire.BoardChange          // the address of the browser app, until the chat starts
 	boardRequests map[demes.DeviceID]request // by member; not persisted
+	provisional   func() View
+	granted       demes.EventID // the timer request that this device has last granted; not persisted
 }
 
 // New returns the component that holds a chat's title, description and pictures, with no changes yet. eraseContent
@@ -52,6 +55,8 @@ func New(
 		facts: facts, roster: roster, peers: peers, out: out, outbox: own, changes: changes, eraseContent: eraseContent,
 		board: map[part]posting{}, boardRequests: map[demes.DeviceID]request{},
 	}
+	md.provisional = func() View { return md.With(nil) }
+	own.SetRequestedTimer(md.requestedTimer)
 	own.SetPostingCheck(func() bool { return md.MayPost(facts.Self(), 0) })
 	return md
 }
@@ -73,6 +78,7 @@ const (
 	partPicture     part = "picture"
 	partAdminsPost  part = "admins-post"
 	partHistory     part = "history"
+	partTimer       part = "asked-timer"
 	partWebApp      part = "browser-app" // sorts before the portraits, which may be cut off
 	portraitPrefix       = "portrait:"   // followed by an account
 )
@@ -104,6 +110,10 @@ func newPosting(e *demes.Event, plain []byte, says *wire.BoardChange, index uint
 		p.part = partAdminsPost
 	case *wire.BoardChange_History:
 		p.part = partHistory
+	case *wire.BoardChange_TimerS:
+		if kind.TimerS <= ledger.MaxDisappear/1000 {
+			p.part = partTimer
+		}
 	case *wire.BoardChange_WebApp:
 		if isValidWebApp(kind.WebApp) {
 			p.part = partWebApp
@@ -307,6 +317,7 @@ func (md *Metadata) Inherit(values journal.Values, upTo uint64) {
 func (md *Metadata) ShowRights(v *demes.ChatView) {
 	v.Settings.AdminsPost = md.adminsPostAt(0)
 	v.MayPin = v.Phase == demes.PhaseLive && !md.facts.IsKeeper() && md.roster.MayPin(md.facts.Self(), 0)
+	v.MaySetTimer = v.Phase == demes.PhaseLive && !md.facts.IsKeeper() && md.roster.MaySetTimer(md.facts.Self(), 0)
 }
 
 // Portrait returns a person's profile picture in this chat, or nil if they never sent one.

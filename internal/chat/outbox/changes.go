@@ -100,18 +100,30 @@ func (o *Outbox) NextSettings() demes.SettingsView {
 // SetSettings queues a change of the chat's settings. Only the founder and admins can do this.
 func (o *Outbox) SetSettings(v demes.SettingsView) error {
 	me := o.facts.State().Members[o.facts.Self()]
-	switch {
-	case me == nil || me.Role == demes.RoleMember:
+	if me == nil || me.Role == demes.RoleMember {
 		return feature.AdminsOnly()
+	}
+	if err := CheckSettings(v); err != nil {
+		return err
+	}
+	_, err := o.Submit(demes.KindSettings, wire.Marshal(PutSettings(v)), "")
+	return err
+}
+
+// CheckSettings returns an error for the user if a setting is out of range.
+func CheckSettings(v demes.SettingsView) error {
+	switch {
 	case v.DisappearAfterS < 0 || v.DisappearAfterS > ledger.MaxDisappear/1000:
 		return demes.Problem(demes.CodeBadInput, "The time cannot be used", "Choose at most one year, or 0 to keep messages.")
 	case v.Copies < 0 || v.Copies == 1 || v.Copies > ledger.BaseMembers:
 		return demes.Problem(demes.CodeBadInput, "The number of copies cannot be used", fmt.Sprintf("Choose a number from 2 to %d.", ledger.BaseMembers))
 	}
-	_, err := o.Submit(demes.KindSettings, wire.Marshal(&wire.Settings{
-		AdminsInvite: v.AdminsInvite, DisappearAfterMs: v.DisappearAfterS * 1000, Copies: uint32(v.Copies),
-	}), "")
-	return err
+	return nil
+}
+
+// PutSettings returns the payload of the settings event that sets v.
+func PutSettings(v demes.SettingsView) *wire.Settings {
+	return &wire.Settings{AdminsInvite: v.AdminsInvite, DisappearAfterMs: v.DisappearAfterS * 1000, Copies: uint32(v.Copies)}
 }
 
 // How long an invite is valid, in ms, and how often it can be used.

@@ -49,6 +49,8 @@ type Outbox struct {
 	left         bool                 // the leave event is written, and nothing may follow it
 	sent         demes.Mark           // the last event that is stored as sent
 	mayPost      func() bool          // nil: always
+
+	requestedTimer func() (afterMs int64, isRequested bool) // nil: there are no requests
 }
 
 // New returns an empty outbox.

@@ -29,9 +29,17 @@ func (o *Outbox) timerFor(content *wire.MessageContent) *int64 {
 	return nil
 }
 
+// SetRequestedTimer sets the function that returns the timer of an open request, in ms.
+func (o *Outbox) SetRequestedTimer(requested func() (int64, bool)) { o.requestedTimer = requested }
+
 // effectiveTimer returns the chat's disappearing-message timer in ms, including the user's own uncommitted changes
-// to it.
+// to it, and an open request.
 func (o *Outbox) effectiveTimer() int64 {
+	if o.requestedTimer != nil {
+		if after, isRequested := o.requestedTimer(); isRequested {
+			return after
+		}
+	}
 	after := o.facts.State().Settings.DisappearAfter
 	read := func(kind demes.Kind, payload []byte) {
 		if kind != demes.KindSettings {

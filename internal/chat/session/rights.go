@@ -28,6 +28,17 @@ func (ro *Roster) MayChooseRelays(by demes.DeviceID, index uint64) bool {
 	return ro.HasAdminRights(by, index) || len(ro.facts.state.People()) <= 2
 }
 
+// IsPrivate reports whether the chat was created without a title, and has at most two people.
+func (ro *Roster) IsPrivate() bool {
+	return ro.facts.state.Title == "" && len(ro.facts.state.People()) <= 2
+}
+
+// MaySetTimer reports whether the given device may change the chat's timer. That requires admin rights, except in a
+// private chat. index is the log index of the event being authorized, or 0 if it is uncommitted.
+func (ro *Roster) MaySetTimer(by demes.DeviceID, index uint64) bool {
+	return ro.HasAdminRights(by, index) || ro.IsPrivate()
+}
+
 // mayChangeBoard reports whether the given device may make the given change to the chat's board (shared metadata,
 // such as pins and the picture). Its rights are checked as of the given log index.
 func (ro *Roster) mayChangeBoard(by demes.DeviceID, a *wire.Amend, index uint64) bool {
@@ -39,6 +50,8 @@ func (ro *Roster) mayChangeBoard(by demes.DeviceID, a *wire.Amend, index uint64)
 		return ro.MayPin(by, index)
 	case a.GetBoard().GetMailbox() != nil:
 		return ro.MayChooseRelays(by, index)
+	case wire.IsTimerRequest(a):
+		return ro.MaySetTimer(by, index)
 	}
 	return ro.HasAdminRights(by, index)
 }

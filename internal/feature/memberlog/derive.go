@@ -216,7 +216,14 @@ func (s step) timer() []demes.ChangeView {
 		return nil
 	}
 	seconds := (s.after.TimerMs + 999) / 1000 // 0 only if it is off
-	return []demes.ChangeView{{Kind: demes.ChangeTimer, By: s.author(), DisappearAfterS: &seconds}}
+	change := demes.ChangeView{Kind: demes.ChangeTimer, By: s.author(), DisappearAfterS: &seconds}
+	if asker := wire.Device(payload(s.entry.Event.Payload, &wire.Settings{}).GetTimerAskedBy()); !asker.IsZero() {
+		change.Via = change.By
+		if _, isMember := s.before.Devices[asker]; isMember {
+			change.By = s.before.person(asker)
+		}
+	}
+	return []demes.ChangeView{change}
 }
 
 // start returns the change for the end of a lobby in which others have waited.

@@ -1372,6 +1372,7 @@ schema = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },
     [2] = { name = "disappear_after_ms", form = "int", encoding = 0 },
     [300] = { name = "copies", form = "uint", encoding = 0 },
+    [301] = { name = "timer_asked_by", form = "size", encoding = 2 },
   },
   ["settled"] = {
     [1] = { name = "term", form = "uint", encoding = 0 },

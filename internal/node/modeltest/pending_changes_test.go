@@ -53,6 +53,9 @@ var withoutRow = map[string]string{
 	"start":  "the founder hosts the lobby",
 	"target": "it is no change",
 	"board":  "its fields have rows",
+
+	"timer_s":        "only a private chat has it: see TestBothSetThePrivateChatsTimer in featuretest",
+	"timer_asked_by": "it is no change",
 }
 
 func hasPendingLine(kind demes.ChangeKind) func(*resident) bool {

@@ -108,10 +108,17 @@ function ReadOnlyRules({ chat, settings }: Omit<RulesProps, 'onChange'>) {
   )
 }
 
+/** Names those for whom a change waits: the voters, or the admin whose device grants a requested timer. */
+function awaitedIn(chat: Chat): string | undefined {
+  if (chat.waiting_for !== undefined && chat.waiting_text !== undefined) return namesFromNode(harmlessLine(chat.waiting_text))
+  const granter = chat.pending_changes?.findLast((change) => change.via !== undefined)?.via
+  return granter === undefined ? undefined : inSentence(harmlessName(granter.name))
+}
+
 /** Says for whom a change of a setting waits. */
 function Awaited({ chat }: { chat: Chat }) {
-  if (chat.waiting_for === undefined || chat.waiting_text === undefined) return null
-  return <p className="hint">{t('This change waits for {who}.', { who: namesFromNode(harmlessLine(chat.waiting_text)) })}</p>
+  const who = awaitedIn(chat)
+  return who === undefined ? null : <p className="hint">{t('This change waits for {who}.', { who })}</p>
 }
 
 /** Two rows of a chat's panel: disappearing messages, and its other settings. */
@@ -124,9 +131,9 @@ export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }
   return (
     <>
       <Fold icon="hourglass" title={t('Disappearing messages')} hint={markWaiting(timerName(seconds), timerWaits)}>
-        {canEdit
+        {canEdit || chat.may_set_timer === true
           ? <Timer seconds={seconds} onChange={(next) => void change({ disappear_after_s: next })} />
-          : <p className="hint">{isGroup(chat) ? t('Only admins can change this.') : t('Only the other person can change this.')}</p>}
+          : <p className="hint">{t('Only admins can change this.')}</p>}
         {timerWaits && <Awaited chat={chat} />}
       </Fold>
       {(hasPostingRule(chat) || hasLargeFiles) && (

@@ -77,8 +77,9 @@ describe('the details of a chat', () => {
   })
 
   it('say nothing of admins or invites in a chat of two', () => {
-    show(chat({ untitled: true, title: 'alice', me: 'dev-bob', members: [member('alice', { role: 'founder' }), member('bob')] }), 'dev-bob')
-    expect(document.body.textContent).not.toMatch(/founder|admin|invite|Edit group|Add people/i)
+    show(chat({ untitled: true, may_set_timer: true, title: 'alice', me: 'dev-bob', members: [member('alice', { role: 'founder' }), member('bob')] }), 'dev-bob')
+    expect(document.body.textContent).not.toMatch(/founder|admin|invite|Edit group|Add people/iu)
+    expect(screen.getByRole('combobox', { name: 'Disappearing messages' })).toBeTruthy()
   })
 
   it('show the encryption and a code in groups of five', () => {

@@ -115,7 +115,6 @@ export const details = {
   'Shares only imports and the first messages': ['Teilt nur Importe und die ersten Nachrichten', 'فقط گفتگوهای واردشده و نخستین پیام‌ها را به اشتراک می‌گذارد'],
   'Chat settings': ['Chat-Einstellungen', 'تنظیمات گفتگو'],
   'Only admins can change this.': ['Nur Admins können das ändern.', 'فقط مدیران می‌توانند این را تغییر دهند.'],
-  'Only the other person can change this.': ['Nur die andere Person kann das ändern.', 'فقط طرف مقابل می‌تواند این را تغییر دهد.'],
   'Delivery': ['Zustellung', 'تحویل'],
   'By public mailbox': ['Per öffentlichem Briefkasten', 'با صندوق پستی عمومی'],
   'By your own server': ['Über euren eigenen Server', 'با سرور خودتان'],

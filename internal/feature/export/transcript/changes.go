@@ -30,9 +30,12 @@ var madeBy = map[demes.Kind][]demes.ChangeKind{
 }
 
 // Exported returns the changes that a transcript can carry. Members of all releases sign their hash, so it omits the
-// kinds that earlier ones do not derive.
+// kinds that earlier ones do not derive, and names the device that granted a timer request.
 func Exported(changes []demes.ChangeView) (out []demes.ChangeView) {
 	for _, c := range changes {
+		if c.Via != nil {
+			c.By, c.Via = c.Via, nil
+		}
 		if isKnown(c.Kind) {
 			out = append(out, c)
 		}
