@@ -2420,11 +2420,13 @@ export interface components {
             at: string;
             by?: components["schemas"]["ChangePerson"];
             /** Format: int64 */
+            copies?: number;
+            /** Format: int64 */
             disappear_after_s?: number;
             former_name?: string;
             id: string;
             /** @enum {string} */
-            kind: "joined" | "left" | "removed" | "device_added" | "device_removed" | "role" | "name" | "title" | "timer" | "keeper_added" | "keeper_removed" | "started" | "history" | "admins_post";
+            kind: "joined" | "left" | "removed" | "device_added" | "device_removed" | "role" | "name" | "title" | "timer" | "keeper_added" | "keeper_removed" | "started" | "history" | "admins_post" | "admins_invite" | "copies";
             member?: components["schemas"]["ChangePerson"];
             on?: boolean;
             /** @enum {string} */

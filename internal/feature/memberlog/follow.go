@@ -67,7 +67,9 @@ func (l *Snapshot) followEvent(entry *journal.Entry) {
 		}
 		l.giveRole(demes.AccountID(wire.HashOf(role.GetAccount())).String(), to)
 	case demes.KindSettings:
-		l.TimerMs = payload(e.Payload, &wire.Settings{}).GetDisappearAfterMs()
+		settings := payload(e.Payload, &wire.Settings{})
+		l.TimerMs = settings.GetDisappearAfterMs()
+		l.AdminsInvite, l.Copies = settings.GetAdminsInvite(), int(settings.GetCopies())
 	case demes.KindKeeper:
 		change := payload(e.Payload, &wire.KeeperChange{})
 		if body, d, is := joinerIn(change.GetAdd()); is {

@@ -27,6 +27,8 @@ type Snapshot struct {
 // Rules are what a snapshot knows of the chat as a whole.
 type Rules struct {
 	TimerMs      int64 `json:"timer_ms,omitempty"`
+	AdminsInvite bool  `json:"admins_invite,omitempty"`
+	Copies       int   `json:"copies,omitempty"`        // 0: the default
 	FirstRelease bool  `json:"first_release,omitempty"` // line 0 has the rules of the first release
 }
 
@@ -46,6 +48,7 @@ func Of(s *ledger.State) *Snapshot {
 		Devices: make(map[demes.DeviceID]Device, len(s.Members)),
 		Rules:   Rules{TimerMs: s.Settings.DisappearAfter, FirstRelease: s.FirstRelease()},
 	}
+	l.AdminsInvite, l.Copies = s.Settings.AdminsInvite, s.Settings.Copies
 	for d, m := range s.Members {
 		l.Devices[d] = Device{m.Account.String(), m.Name, m.Role, m.SinceIndex, m.SinceEpoch, m.Leaving}
 	}

@@ -115,11 +115,22 @@ func TestWhatEntriesChange(t *testing.T) {
 			renames(s, bo, "Bob")
 			renames(s, laptop, "Bob")
 		}, []string{"Bo added a device", "Bo is now called Bob"}},
-		"the timer, and no other setting": {func(s *script, ann, _, _ *author) {
+		"the timer, and the copies": {func(s *script, ann, _, _ *author) {
 			for _, to := range []*wire.Settings{{DisappearAfterMs: 7_200_000}, {DisappearAfterMs: 7_200_000, Copies: 5}, {}} {
 				s.ApplyEvent(ann, demes.KindSettings, wire.Marshal(to), "")
 			}
-		}, []string{"Ann set messages to disappear after 2 hours", "Ann turned off disappearing messages"}},
+		}, []string{
+			"Ann set messages to disappear after 2 hours", "Ann set the number of copies of large files to 5",
+			"Ann turned off disappearing messages", "Ann set the number of copies of large files to 3",
+		}},
+		"who may invite comes after the timer, whose id exports carry": {func(s *script, ann, _, _ *author) {
+			for _, to := range []*wire.Settings{{AdminsInvite: true, DisappearAfterMs: 7_200_000}, {DisappearAfterMs: 7_200_000}} {
+				s.ApplyEvent(ann, demes.KindSettings, wire.Marshal(to), "")
+			}
+		}, []string{"Ann set messages to disappear after 2 hours", "Ann let only admins invite people", "Ann let everyone invite people"}},
+		"naming the default number of copies": {func(s *script, ann, _, _ *author) {
+			s.ApplyEvent(ann, demes.KindSettings, wire.Marshal(&wire.Settings{Copies: 3}), "")
+		}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := ledgertest.NewScript(t, 2)

@@ -68,7 +68,7 @@ func hasMember(r *resident, is func(demes.MemberView) bool) bool {
 	return slices.ContainsFunc(r.view().Members, is)
 }
 
-// settingRow changes one setting. line is empty if that has none.
+// settingRow changes one setting, which must add a line of the given kind.
 func (h *hostless) settingRow(kind string, line demes.ChangeKind, change demes.SettingsChange) pendingRow {
 	shows := func(r *resident) bool {
 		next := r.view().PendingSettings
@@ -80,7 +80,7 @@ func (h *hostless) settingRow(kind string, line demes.ChangeKind, change demes.S
 				return false
 			}
 		}
-		return line == "" || hasPendingLine(line)(r)
+		return hasPendingLine(line)(r)
 	}
 	return pendingRow{kind, func() error { return h.ben.SetSettings(ctx, h.chat, change) }, shows}
 }
@@ -88,8 +88,8 @@ func (h *hostless) settingRow(kind string, line demes.ChangeKind, change demes.S
 func (h *hostless) settingRows() []pendingRow {
 	return []pendingRow{
 		h.settingRow("disappear_after_ms", demes.ChangeTimer, demes.SettingsChange{DisappearAfterS: new(int64(86_400))}),
-		h.settingRow("admins_invite", "", demes.SettingsChange{AdminsInvite: new(true)}),
-		h.settingRow("copies", "", demes.SettingsChange{Copies: new(7)}),
+		h.settingRow("admins_invite", demes.ChangeAdminsInvite, demes.SettingsChange{AdminsInvite: new(true)}),
+		h.settingRow("copies", demes.ChangeCopies, demes.SettingsChange{Copies: new(7)}),
 		h.settingRow("admins_post", demes.ChangeAdminsPost, demes.SettingsChange{AdminsPost: new(true)}),
 		h.settingRow("history", demes.ChangeHistory, demes.SettingsChange{History: new(true)}),
 	}

@@ -13,6 +13,7 @@ import { Mentioned } from './MessageText'
 const ICONS: Record<Change['kind'], IconName> = {
   joined: 'people', left: 'leave', removed: 'leave', device_added: 'system', device_removed: 'system', role: 'people', name: 'pen', title: 'pen',
   timer: 'hourglass', keeper_added: 'archive', keeper_removed: 'archive', started: 'people', history: 'settings', admins_post: 'settings',
+  admins_invite: 'settings', copies: 'settings',
 }
 
 /** The name that somebody had then. If it is still theirs, it keeps what tells it from a lookalike. */
@@ -53,6 +54,10 @@ function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
       return change.on === true ? tRich('{by} let new members see earlier messages', { by }) : tRich('{by} hid earlier messages from new members', { by })
     case 'admins_post':
       return change.on === true ? tRich('{by} let only admins post', { by }) : tRich('{by} let everyone post', { by })
+    case 'admins_invite':
+      return change.on === true ? tRich('{by} let only admins invite people', { by }) : tRich('{by} let everyone invite people', { by })
+    case 'copies':
+      return tRich('{by} set the number of copies of large files to {n}', { by, n: change.copies ?? 0 })
     case 'started':
       return t('The chat has started')
   }

@@ -22,6 +22,15 @@ it('shows a pending line without a time', () => {
   expect(document.body.textContent).toBe('bob let only admins post (waiting)')
 })
 
+it.each<[Partial<Change>, string]>([
+  [{ kind: 'admins_invite' }, 'bob let only admins invite people'],
+  [{ kind: 'admins_invite', on: false }, 'bob let everyone invite people'],
+  [{ kind: 'copies', copies: 5 }, 'bob set the number of copies of large files to 5'],
+])('words the line of %j', (setting, words) => {
+  draw(<PendingChanges chat={{ ...waiting, pending_changes: [{ ...change, ...setting }] }} names={new Map()} />)
+  expect(document.body.textContent).toBe(`${words} (waiting)`)
+})
+
 it('shows no pending line while a host is about to settle it', () => {
   draw(<PendingChanges chat={{ ...waiting, mode: 'settled' }} names={new Map()} />)
   expect(document.body.textContent).toBe('')

@@ -1,0 +1,21 @@
+package memberlog
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/ledger"
+)
+
+// settings returns the changes of who may invite, and of the number of copies. They must come last among an entry's
+// changes: exports omit them, and earlier releases sign the ids of the others, which are numbered in order.
+func (s step) settings() (out []demes.ChangeView) {
+	if s.before.AdminsInvite != s.after.AdminsInvite {
+		out = append(out, demes.ChangeView{Kind: demes.ChangeAdminsInvite, By: s.author(), On: s.after.AdminsInvite})
+	}
+	if s.before.fileCopies() != s.after.fileCopies() {
+		out = append(out, demes.ChangeView{Kind: demes.ChangeCopies, By: s.author(), Copies: s.after.fileCopies()})
+	}
+	return out
+}
+
+// fileCopies returns the number of copies in force, which is the default if none is set.
+func (r Rules) fileCopies() int { return ledger.Settings{Copies: r.Copies}.FileCopies() }
