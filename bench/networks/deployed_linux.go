@@ -182,7 +182,7 @@ func (s *stage) keeperStory(command []string, at *computer, address string, anns
 	id := run[slices.Index(run, "--name")+1]
 	keeper := s.container(at, "the keeper", id, run...)
 	joined := s.step("the keeper joins", containerStepTimeout, keeper.prints("joined", "logs", id)) &&
-		s.step("it says what it is", 0, keeper.prints("(a keeper", "exec", id, "demes", "status"))
+		s.step("it says what it is", 0, keeper.prints("(a server", "exec", id, "demes", "status"))
 	if !joined {
 		return
 	}

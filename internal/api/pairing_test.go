@@ -120,7 +120,7 @@ func TestPairingNeedsHTTPSAndAMember(t *testing.T) {
 	}
 	keeper := behindProxy(t, w.Add("Kim", func(c *node.Config) { c.Keeper = true }), push.Options{})
 	for _, a := range []ask{begin, {method: "PUT", path: "push/any", body: `{"endpoint":"","keys":{"p256dh":"","auth":""}}`}} {
-		if p := refused(t, keeper, 403, demes.CodeNotAllowed, a); !strings.Contains(p.Title, "keeper") {
+		if p := refused(t, keeper, 403, demes.CodeNotAllowed, a); !strings.Contains(p.Title, "server") {
 			t.Errorf("a keeper says: %s", p.Title)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 func (c *Chat) Leave(now demes.Now) error {
 	c.At(now)
 	if c.facts.IsKeeper() {
-		return demes.Problem(demes.CodeNotAllowed, "A keeper cannot leave by itself", "Ask the person who added it, the founder or an admin to remove it: in the page, under Members.")
+		return demes.Problem(demes.CodeNotAllowed, "A server cannot leave by itself", "Ask the person who added it, the founder or an admin to remove it: in the page, under Members.")
 	}
 	if c.facts.Gone() || c.facts.Phase() == demes.PhaseLeft || c.outbox.Left() {
 		return nil

@@ -109,12 +109,12 @@ func TestAKeeperHasFilesForSomebodyWhoIsAway(t *testing.T) {
 	link := strings.TrimSpace(h.must(append(ann, "invite", "--keeper")...))
 	h.start("--profile", "keeper", "--port", "0", "--keeper", "--join", link)
 	for _, person := range people {
-		h.eventually("the keeper is connected", func(out string) bool { return strings.Contains(out, "direct") && strings.Contains(out, "keeper") }, append(person, "members")...)
+		h.eventually("the keeper is connected", func(out string) bool { return strings.Contains(out, "direct") && strings.Contains(out, "server") }, append(person, "members")...)
 	}
 	nodes[1].stop(h, people[1]...)
 	path, content := h.file("duck.bin", 600_000)
 	h.must(append(ann, "send", "--file", path)...)
-	h.eventually("the keeper has the file", func(out string) bool { return strings.Contains(out, "1 of 2 + 1 keeper") }, append(ann, "files")...)
+	h.eventually("the keeper has the file", func(out string) bool { return strings.Contains(out, "1 of 2 + 1 server") }, append(ann, "files")...)
 	nodes[0].stop(h, people[0]...)
 	h.start(append(bo, "--port", "0")...)
 	h.eventually("Bo knows of the file", func(out string) bool { return strings.Contains(out, "duck.bin") }, append(bo, "files")...)

@@ -70,7 +70,7 @@ chat and why. In a pipe or with --verbose, standard error has logs.
 
 With --keeper, this node stores and relays the messages of its chats, so that
 they reach people who are never online at the same time. It is given no key
-to them. Use a profile of its own: it stays a keeper.
+to them. Use a profile of its own: it stays a server.
 
 If you have set a passphrase (demes node passphrase set), the node starts locked.
 Unlock it in the page or with demes node unlock. "--passphrase -" reads the
@@ -114,7 +114,7 @@ func addRunFlags(command *cobra.Command, flags *runFlags) {
 func (f *runFlags) check() error {
 	switch {
 	case f.keeper && f.openLobby:
-		return console.Usagef("a keeper has no lobby: use either --keeper or --open-lobby")
+		return console.Usagef("a server has no lobby: use either --keeper or --open-lobby")
 	case f.port != api.AnyPort && (f.port < 0 || f.port > 65535):
 		return console.Usagef("--port takes a number from 1 to 65535, not %d", f.port)
 	case f.p2pPort < 0 || f.p2pPort > 65535:

@@ -36,16 +36,16 @@ func serveCommand(p *program) *cobra.Command {
 	var member bool
 	command := &cobra.Command{
 		Use:   "serve [LINK]",
-		Short: "Run a keeper, on a computer that is always on",
+		Short: "Run a server, on a computer that is always on",
 		Long: `Run a node on a computer that is always on. The systemd service and the
 container image run this command.
 
-A new profile becomes a keeper: it stores and relays the messages of its chats,
+A new profile becomes a server: it stores and relays the messages of its chats,
 so that they reach people who are never online at the same time, and it has no
 key for them. With --member it becomes an ordinary member, which can read and
 host. A profile that exists stays what it is.
 
-With --web NAME, the keeper is also its chats' mailbox, and connects members who
+With --web NAME, the server is also its chats' mailbox, and connects members who
 use a browser. NAME must lead to this computer, with TCP port 443 open. DeMes
 gets the certificate from Let's Encrypt, whose terms you accept with that. With
 --site it also serves the browser app. Whoever controls it could then take the
@@ -56,7 +56,7 @@ LINK is from demes invite --keeper. The node tries it until a member is online,
 and goes on running if it does not work. It does no harm at the next start. For
 more chats, use demes join.
 
-Without --profile or --data, a keeper uses the profile "keeper", so that it stays
+Without --profile or --data, a server uses the profile "keeper", so that it stays
 apart from your own chats.`,
 		Args: cmdline.OrPasted(cmdline.AtMostOne("link")),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -70,13 +70,13 @@ apart from your own chats.`,
 		},
 	}
 	web.add(command.Flags())
-	command.Flags().BoolVar(&member, "member", false, "make a new profile a member, which can read and host, and not a keeper")
+	command.Flags().BoolVar(&member, "member", false, "make a new profile a member, which can read and host, and not a server")
 	addRunFlags(command, &flags)
 	f := command.Flags()
 	f.Lookup("name").Usage = "its `NAME`, as members see it (default: that of its profile, or server)"
 	f.Lookup("port").Usage = fmt.Sprintf("the `PORT` of the page, on this machine only (default: %d, or a free one)", servePort)
 	f.Lookup("p2p-port").Usage = fmt.Sprintf("the `PORT` that members connect to (default: %d, or a free one)", serveP2PPort)
-	f.Lookup("keeper").Usage = "make a keeper in spite of --member, also of a profile that exists and has no chats"
+	f.Lookup("keeper").Usage = "make a server in spite of --member, also of a profile that exists and has no chats"
 	f.Lookup("no-browser").Hidden = true // it opens none
 	return command
 }
@@ -85,10 +85,10 @@ apart from your own chats.`,
 func (p *program) placeKeeper() error {
 	if _, err := os.Lstat(p.Service); err == nil { // a second keeper would use up the link
 		return demes.Problem(demes.CodeProfileInUse, "This computer has DeMes as a service",
-			"Give it the link: sudo demes join LINK. For a second keeper, add --profile NAME.")
+			"Give it the link: sudo demes join LINK. For a second server, add --profile NAME.")
 	}
 	p.Name = keeperProfile
-	p.Warn("This keeper has a profile of its own", "To talk to it, add --profile "+keeperProfile+" to a command.")
+	p.Warn("This server has a profile of its own", "To talk to it, add --profile "+keeperProfile+" to a command.")
 	return nil
 }
 

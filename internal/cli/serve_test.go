@@ -98,10 +98,10 @@ func TestServeRunsOnWithABrokenLinkAndTakenPorts(t *testing.T) {
 	dir := t.TempDir()
 	second := startServer(t, dir, "serve", "no link")
 	second.says(t, "This node goes on running")
-	if said := command1(t, dir, []string{"status"}, ""); !strings.HasPrefix(said, "server (a keeper") || first.self.Device == second.self.Device {
+	if said := command1(t, dir, []string{"status"}, ""); !strings.HasPrefix(said, "server (a server:") || first.self.Device == second.self.Device {
 		t.Errorf("status says %q", said)
 	}
-	if said := command1(t, dir, []string{"doctor"}, ""); !strings.Contains(said, "A keeper has no key") || strings.Contains(said, "passphrase") {
+	if said := command1(t, dir, []string{"doctor"}, ""); !strings.Contains(said, "A server has no key") || strings.Contains(said, "passphrase") {
 		t.Errorf("doctor says %q", said)
 	}
 }
@@ -174,10 +174,10 @@ func TestCommandsFindTheServiceOfAUserWithoutANode(t *testing.T) {
 	expect("stopped", status(""), "systemctl enable --now demes")
 	expect("stopped and named", status("", "--data", service), "systemctl enable --now demes")
 	startServer(t, service, "serve")
-	expect("running", status(""), "a keeper")
+	expect("running", status(""), "(a server:")
 	expect("with --profile", status("", "--profile", "other"), "No node of the profile other")
 	expect("with DEMES_DATA", status(home), "No node is running in "+home)
-	expect("with DEMES_DATA and --data", status(home, "--data", service), "a keeper")
+	expect("with DEMES_DATA and --data", status(home, "--data", service), "(a server:")
 	if err := os.MkdirAll(filepath.Join(home, "demes", task.DefaultProfile, "files"), 0o700); err != nil {
 		t.Fatal(err)
 	}

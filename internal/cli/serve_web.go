@@ -88,7 +88,7 @@ func (w webFlags) check(origin *url.URL, cfg *daemon.Config) error {
 	isLocal := cfg.Loopback || origin.Hostname() == "localhost"
 	switch {
 	case !cfg.IfNew.Keeper:
-		return console.Usagef("a server is a keeper, and has no keys: leave out --member and --open-lobby, or add --keeper")
+		return console.Usagef("a server has no keys: leave out --member and --open-lobby, or add --keeper")
 	case page.Hostname() == origin.Hostname(): // cookies ignore the port
 		return console.Usagef("--ui-origin needs another name than --web, because that one is open to everybody")
 	case w.listen != "" && !isHostPort(w.listen) && !isHostPort("localhost"+w.listen):

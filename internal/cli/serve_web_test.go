@@ -42,7 +42,7 @@ func TestWrongFlagsOfAServerStartNoNode(t *testing.T) {
 		"--web a.example:99999":     "takes a name",
 		"--web http://a.example":    "takes a name",
 		"--web a.example":           "Let's Encrypt cannot reach",
-		"--web a.example --member":  "a server is a keeper",
+		"--web a.example --member":  "a server has no keys",
 
 		"--web a.example --web-listen 8080":                                      "takes HOST:PORT",
 		"--web a.example --acme-directory ca.example":                            "begins with https://",
@@ -93,7 +93,7 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	containsAll(t, run("chat server dismiss"), "no longer asks")
 	containsAll(t, run("invite"), "demes chat server on")
 	containsAll(t, run("chat mailbox on"), "demes chat server on")
-	awaitOutput(t, dir, "chat server", "This node is a keeper")
+	awaitOutput(t, dir, "chat server", "This node is a server")
 	awaitOutput(t, dir, "serve --web "+origin, "demes join --data")
 	containsAll(t, run("chat server on other.example"), "Name one of this chat's servers", "exit 1")
 	awaitOutput(t, ann, "chat server on", "The chat uses "+origin)
@@ -103,13 +103,13 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	if list := run("member list"); !strings.Contains(list, "could take the keys") || strings.Contains(list, "has no key") {
 		t.Errorf("of a server that has the chat's browser app, the list says:\n%s", list)
 	}
-	containsAll(t, run("chat server off"), "It stays a keeper")
+	containsAll(t, run("chat server off"), "It still stores messages")
 	containsAll(t, run("chat server"), origin+": not in use")
 	awaitOutput(t, ann, "chat server on", "The chat uses "+origin)
 
 	// The server stops, and starts without --web.
 	lost.stop()
-	containsAll(t, command1(t, dir, []string{"node", "doctor"}, ""), "demes serve --data", "A keeper has no key")
+	containsAll(t, command1(t, dir, []string{"node", "doctor"}, ""), "demes serve --data", "A server has no key")
 	awaitOutput(t, ann, "node doctor", origin+" does not work")
 	plain := startServer(t, dir, "serve")
 	plain.says(t, "without --web its mailboxes are off")

@@ -32,8 +32,8 @@ func openWebServer(cfg Config) (webServer, error) {
 // warnOfStoppedServer warns if a keeper that has been a server runs without its web server.
 func warnOfStoppedServer(cfg Config) {
 	if cfg.Server.Origin == "" && server.HasRunIn(cfg.Dir) {
-		cfg.Log.Warn("this keeper was a server, and without --web its mailboxes are off and browsers cannot connect; "+
-			"start it with demes serve --web NAME, or delete this folder if it is to stay a plain keeper", "folder", filepath.Join(cfg.Dir, server.Folder))
+		cfg.Log.Warn("this server had a name, and without --web its mailboxes are off and browsers cannot connect; "+
+			"start it with demes serve --web NAME, or delete this folder if it is to stay without a name", "folder", filepath.Join(cfg.Dir, server.Folder))
 	}
 }
 

@@ -69,7 +69,7 @@ func (n *Node) EndBackupSchedule(context.Context) error { return n.backups.EndSc
 // checkBackup returns a user-facing error if this device cannot make a backup with the passphrase.
 func (n *Node) checkBackup(passphrase string) error {
 	if n.keeper {
-		return demes.Problem(demes.CodeNotAllowed, "A keeper has no messages to back up", "Make the backup on a member's device.")
+		return demes.Problem(demes.CodeNotAllowed, "A server has no messages to back up", "Make the backup on a member's device.")
 	}
 	if !n.me.HasWords() {
 		return demes.Problem(demes.CodeNoWords, "This device cannot make a backup", "Make the backup on the device that has your 24 words.")

@@ -157,7 +157,7 @@ func (cs *chats) checkCanAdd() error {
 	case len(cs.all) >= MaxChats:
 		return demes.Problem(demes.CodeTooMany, "This profile has too many chats", "Start another profile with --profile NAME.")
 	case cs.keeper && cs.server == nil && len(cs.all) >= maxKeeperChats:
-		return demes.Problem(demes.CodeTooMany, "This keeper has too many chats", "Start another keeper with --profile NAME.")
+		return demes.Problem(demes.CodeTooMany, "This server has too many chats", "Start another server with --profile NAME.")
 	}
 	return nil
 }

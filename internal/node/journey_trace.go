@@ -56,7 +56,7 @@ func (r *runner) planTrace(c *chat.Chat, id demes.EventID, wake bool) (journey.C
 	case v.Deleted:
 		err = demes.Problem(demes.CodeUnknownMessage, "This message is gone", "A message that was deleted or has disappeared has no journey.")
 	case c.Facts().IsKeeper() || c.Facts().Gone() || c.Facts().Phase() == demes.PhaseLeft:
-		err = demes.Problem(demes.CodeNotAllowed, "Only members can ask for a message’s journey", "This device is a keeper, or is not in the chat any more.")
+		err = demes.Problem(demes.CodeNotAllowed, "Only members can ask for a message’s journey", "This device is a server, or is not in the chat any more.")
 	case r.consent.IsRequest(r.id):
 		err = demes.Problem(demes.CodeNotAllowed, "Accept the chat to see a message’s journey", "Asking for it would tell the others that you have looked.")
 	}

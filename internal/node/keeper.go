@@ -49,7 +49,7 @@ func (n *Node) openKeeper(wanted bool) (bool, error) {
 		return len(marked) > 0, err
 	}
 	if len(n.runners()) > 0 {
-		return false, demes.Problem(demes.CodeNotAllowed, "This profile has chats already, as a member", "Give the keeper a profile of its own: demes run --keeper --profile keeper")
+		return false, demes.Problem(demes.CodeNotAllowed, "This profile has chats already, as a member", "Give the server a profile of its own: demes run --keeper --profile keeper")
 	}
 	return true, n.store.SetValue(valueKeeper, []byte{1})
 }

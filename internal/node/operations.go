@@ -92,7 +92,7 @@ func (cs *chats) found(ctx context.Context, title string, nonce [16]byte) (demes
 		return demes.ChatView{}, err
 	}
 	if cs.keeper {
-		return demes.ChatView{}, demes.Problem(demes.CodeNotAllowed, "A keeper cannot create chats", "Create the chat on your own computer, and invite the keeper.")
+		return demes.ChatView{}, demes.Problem(demes.CodeNotAllowed, "A server cannot create chats", "Create the chat on your own computer, and invite the server.")
 	}
 	c, err := chat.Create(cs.chatConfig(), cs.now(), title, cs.me.Name(), nonce, cs.addresses())
 	if err != nil {

@@ -24,7 +24,7 @@ type Server interface {
 	Check(context.Context) []demes.ServerCheck
 }
 
-var errServerNeedsKeeper = demes.Problem(demes.CodeNotAllowed, "Only a keeper can be a server, and this profile is a member",
+var errServerNeedsKeeper = demes.Problem(demes.CodeNotAllowed, "This profile is a member, and cannot be a server",
 	"Give the server a profile of its own: demes serve --profile server --web NAME")
 
 func (s *services) serverOffer() session.Server {

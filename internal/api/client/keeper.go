@@ -15,7 +15,7 @@ func MarkKeeper(dir string, isKeeper bool) error {
 	case isKeeper == IsKeeperFolder(dir):
 		return nil
 	case isKeeper:
-		return os.WriteFile(file, []byte("This profile is a keeper. Start it with demes serve.\n"), 0o600)
+		return os.WriteFile(file, []byte("This profile is a server. Start it with demes serve.\n"), 0o600)
 	}
 	return os.Remove(file)
 }

@@ -242,5 +242,5 @@ func Foreign() *Problem {
 
 // Keeper refuses what needs a node that can read messages.
 func Keeper() error {
-	return demes.Problem(demes.CodeNotAllowed, "A keeper has no messages to show on a phone", "Use a node that is a member of your chats.")
+	return demes.Problem(demes.CodeNotAllowed, "A server has no messages to show on a phone", "Use a node that is a member of your chats.")
 }

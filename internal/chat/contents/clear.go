@@ -73,7 +73,7 @@ func (c *Contents) DeleteHere(id demes.EventID) error {
 	return nil
 }
 
-var errKeeper = demes.Problem(demes.CodeNotAllowed, "This device is a keeper of the chat, not a member", "It holds only encrypted messages, and deletes them by itself.")
+var errKeeper = demes.Problem(demes.CodeNotAllowed, "This device is a server of the chat, not a member", "It holds only encrypted messages, and deletes them by itself.")
 
 // deleteLocally replaces the content of e with a tombstone on this device only. If e was not decrypted yet, its
 // message key is deleted too.

@@ -84,7 +84,7 @@ func (vs *Views) fillContent(v *demes.MessageView, e *demes.Event, index uint64)
 	amends := vs.relevantAmends(e.ID, content)
 	switch {
 	case vs.facts.IsKeeper():
-		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a keeper: it has no keys."}
+		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a server: it has no keys."}
 	case vs.contents.IsWithheld(e, index):
 		v.Deleted, v.Discarded = true, true
 	case plain == nil:

@@ -152,7 +152,7 @@ func (js *JoinServer) PublishKeeperAddresses() {
 // right.
 func (js *JoinServer) removeKeeper(keeper *ledger.Keeper) error {
 	if me := js.facts.State().Members[js.facts.Self()]; me != nil && !ledger.MayRemoveKeeper(me, keeper) {
-		return demes.Problem(demes.CodeNotAllowed, "You may not remove this keeper", "Ask the person who added it, the founder or an admin.")
+		return demes.Problem(demes.CodeNotAllowed, "You may not remove this server", "Ask the person who added it, the founder or an admin.")
 	}
 	_, err := js.submitKeeper(&wire.KeeperChange{Kind: &wire.KeeperChange_Remove{Remove: keeper.Device[:]}})
 	return err

@@ -66,7 +66,7 @@ func (o *Outbox) CheckWritable() error {
 		return session.RevokedProblem()
 	}
 	if o.facts.IsKeeper() {
-		return demes.Problem(demes.CodeNotAllowed, "This device is a keeper of the chat, not a member", "It only stores and relays messages. Write from a member's device.")
+		return demes.Problem(demes.CodeNotAllowed, "This device is a server of the chat, not a member", "It only stores and relays messages. Write from a member's device.")
 	}
 	if why := o.facts.FatalError(); why != nil && why.Code == demes.CodeRestored {
 		return demes.Problem(why.Code, why.Title, why.Detail)

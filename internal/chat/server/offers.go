@@ -201,7 +201,7 @@ func (o *Offers) IsKnown(url string) bool {
 // CheckAnswer returns an error if the user cannot decide about a keeper's offer.
 func (o *Offers) CheckAnswer(keeper demes.DeviceID) error {
 	if o.Relay(keeper) == "" {
-		return demes.Problem(demes.CodeBadInput, "This chat has no such server", "Start its keeper with: demes serve --web NAME")
+		return demes.Problem(demes.CodeBadInput, "This chat has no such server", "Start the server with: demes serve --web NAME")
 	}
 	return o.mailbox.CheckSetRelays()
 }

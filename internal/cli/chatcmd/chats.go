@@ -268,10 +268,10 @@ same between the messages.`,
 		}
 		rows := [][]string{{"TIME", "AFTER MESSAGE", "CHANGE"}}
 		for _, c := range all.Changes {
-			rows = append(rows, []string{wording.Minute(c.At), fmt.Sprint(c.AfterPosition), c.Sentence()})
+			rows = append(rows, []string{wording.Minute(c.At), fmt.Sprint(c.AfterPosition), wording.Change(c)})
 		}
 		for _, c := range t.Chat.PendingChanges {
-			rows = append(rows, []string{"-", "-", c.Sentence() + " (" + wording.Waiting(t.Chat) + ")"})
+			rows = append(rows, []string{"-", "-", wording.Change(c) + " (" + wording.Waiting(t.Chat) + ")"})
 		}
 		t.PrintResultTable(all, rows)
 		return nil

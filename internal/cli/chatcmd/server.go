@@ -24,7 +24,7 @@ var serverVerbs = map[string]func(context.Context, *task.Task) error{
 
 var serverResults = map[string]string{
 	"on":      "The chat uses %s. Make new invite links, so that they name it.\n",
-	"off":     "The chat does not use %s. It stays a keeper.\n",
+	"off":     "The chat does not use %s. It still stores messages for installed members.\n",
 	"dismiss": "This device no longer asks about %s.\n",
 }
 
@@ -33,7 +33,7 @@ func Server(p *task.Program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "server [add [LINK] | cancel | on | off | dismiss | always | never] [NAME]",
 		Short: "Use your own server as a chat's mailbox",
-		Long: `List the servers of a chat: its keepers that run with demes serve --web.
+		Long: `List the servers of a chat that run with demes serve --web.
 
 "add" takes a server's setup link: the server joins, the chat uses it, and a lost
 server of the same name is removed. Without a link, it adds the server of your
@@ -44,7 +44,7 @@ It then sees who is in them, who writes when, and the size of files.
 
 With "on", the chat's mailbox moves there for all members, in place of public
 relays. If the server has the browser app, invite links then lead to it. "off"
-undoes both, and leaves it a keeper. "dismiss" only ends the reminder on this
+undoes both, and leaves it in the chat. "dismiss" only ends the reminder on this
 device. The founder and admins can do that. NAME chooses one of several servers.
 
 Nobody has to agree to public relays for this.`,
@@ -96,7 +96,7 @@ func serversOf(chat demes.ChatView) []demes.ServerView {
 // at a server that is not in the chat. Otherwise it returns nil.
 func explainAbsentServer(ctx context.Context, t *task.Task) (*demes.Error, error) {
 	if task.IsKeeper(ctx, t.Node) {
-		return demes.Problem(demes.CodeNotAllowed, "This node is a keeper, and only members see and choose a chat's server",
+		return demes.Problem(demes.CodeNotAllowed, "This node is a server, and only members see and choose a chat's server",
 			"An admin agrees on their own device: demes chat server on. For this node's name and state, use demes node doctor."), nil
 	}
 	if !t.Chat.OwnMailbox {

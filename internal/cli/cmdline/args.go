@@ -90,7 +90,7 @@ func NoCommand(cmd *cobra.Command, args []string) error {
 		return nil
 	}
 	if !cmd.HasParent() && console.HoldsLink(strings.Join(args, " ")) {
-		return console.Usagef("a link needs a command: demes open LINK, demes join LINK, or for a new keeper demes serve LINK")
+		return console.Usagef("a link needs a command: demes open LINK, demes join LINK, or for a new server demes serve LINK")
 	}
 	hint := "see"
 	if like := suggestions(cmd, args[0]); len(like) > 0 {

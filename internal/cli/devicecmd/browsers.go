@@ -57,7 +57,7 @@ to type instead. They work once, for 10 minutes. The QR code is drawn for
 terminals with a dark background.
 
 The node needs an https address (demes run --ui-origin), and must not be a
-keeper. This computer keeps the keys and the messages: the phone shows them only
+server. This computer keeps the keys and the messages: the phone shows them only
 while it can reach this computer, and can do all that you can do in the page.
 
 demes device browsers lists the paired phones, and signs them out.`,

@@ -59,9 +59,9 @@ func holdersText(f demes.SentFile, members int) string {
 	case 0:
 		return text
 	case 1:
-		return text + " + 1 keeper"
+		return text + " + 1 server"
 	}
-	return text + fmt.Sprintf(" + %d keepers", f.Keepers)
+	return text + fmt.Sprintf(" + %d servers", f.Keepers)
 }
 
 // fileList is what the node answers about the files of a chat.

@@ -44,7 +44,7 @@ func Invite(p *task.Program) *cobra.Command {
 only to people you trust. By default it works for 10 people and for 7 days.
 
 While you are offline, the other members let guests in. A link names up to four
-of them, and your keepers. Guests look for the rest in their local network and in
+of them, and your servers. Guests look for the rest in their local network and in
 the BitTorrent DHT. --again prints one of your links with today's members.
 
 The first time, a terminal asks whether DeMes may deliver messages while you are
@@ -79,7 +79,7 @@ func (f *inviteFlags) addTo(command *cobra.Command) {
 	command.Flags().BoolVar(&f.history, "history", false, "share everybody's earlier messages too")
 	command.Flags().BoolVar(&f.withoutPast, "without-past", false, "share neither imports nor what the founder wrote alone (not for the first guest)")
 	command.MarkFlagsMutuallyExclusive("history", "without-past")
-	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one keeper join, which stores encrypted messages")
+	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one server join, which stores encrypted messages")
 	command.Flags().BoolVar(&f.message, "message", false, "print the whole invitation, also into a pipe or a file")
 	command.Flags().StringVar(&f.again, "again", "", "print this open `LINK` again, with today's members; - reads it from standard input")
 	for _, other := range []string{"uses", "expires", "history", "without-past", "keeper"} {
@@ -306,7 +306,7 @@ func invitees(i demes.OpenInviteView) string {
 	case i.For != "":
 		return i.For
 	case i.Keeper:
-		return "1 keeper"
+		return "1 server"
 	case i.UsesLeft == 1:
 		return "1 person"
 	}

@@ -23,7 +23,7 @@ func explainRefusal(ctx context.Context, t *task.Task, link string, err error) e
 	if link == "" || !errors.Is(err, &demes.Error{Code: demes.CodeRefused}) || task.IsKeeper(ctx, t.Node) {
 		return err
 	}
-	return task.WithAdvice(err, "A link for a keeper does not work here either, because this node is a member.")
+	return task.WithAdvice(err, "A link for a server does not work here either, because this node is a member.")
 }
 
 // openInvite returns the invite of a link, if the node is in its chat and knows it as open.
@@ -45,7 +45,7 @@ func openInvite(ctx context.Context, t *task.Task, link string) (invite demes.Op
 // refuseKeepersLink stops a member who has pasted the keeper's command on their own computer.
 func refuseKeepersLink(ctx context.Context, t *task.Task, link string) error {
 	if invite, isOpen := openInvite(ctx, t, link); isOpen && invite.Keeper && !task.IsKeeper(ctx, t.Node) {
-		return demes.Problem(demes.CodeBadInput, "This link is for a keeper, and this node is a member of that chat", "Use it on the computer that is always on. It still works.")
+		return demes.Problem(demes.CodeBadInput, "This link is for a server, and this node is a member of that chat", "Use it on the server. It still works.")
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func refuseKeepersLink(ctx context.Context, t *task.Task, link string) error {
 func warnOfMembersLink(ctx context.Context, t *task.Task, link string) {
 	if invite, isOpen := openInvite(ctx, t, link); isOpen && !invite.Keeper && task.IsKeeper(ctx, t.Node) {
 		t.Warn("This link is for members: whoever finds it on this computer can join and read the chat",
-			"This node is a keeper all the same. Cancel the link on your own computer: demes chat invites cancel "+wording.Short(invite.ID))
+			"This node is a server all the same. Cancel the link on your own computer: demes chat invites cancel "+wording.Short(invite.ID))
 	}
 }
 
@@ -66,9 +66,9 @@ func WarnOfRole(ctx context.Context, t *task.Task, wantsKeeper bool) {
 		t.Warn("This profile is locked, so the node is offline", "Unlock it with demes node unlock. Without a passphrase it would start by itself.")
 	case err != nil || self.Keeper == wantsKeeper:
 	case self.Keeper:
-		t.Warn("This profile is a keeper, and stays one", "For a member, choose another profile or data folder.")
+		t.Warn("This profile is a server, and stays one", "For a member, choose another profile or data folder.")
 	default:
-		t.Warn("This profile is a member, which can read messages, and stays one", "For a keeper, choose another profile or data folder.")
+		t.Warn("This profile is a member, which can read messages, and stays one", "For a server, choose another profile or data folder.")
 	}
 }
 

@@ -25,8 +25,8 @@ func List(p *task.Program) *cobra.Command {
 		Short: "List the members of a chat",
 		Long: `List the members of a chat: how you are connected with them, up to which message
 they have received and read the chat, and the order in which they host it.
-Keepers store and relay encrypted messages. Below the list, each keeper that is
-a server is named, with what it can learn.`,
+Servers store and relay encrypted messages. Below the list stands each server
+that has a name, with what it can learn.`,
 	}, func(ctx context.Context, t *task.Task) error {
 		me := choose.OwnAccount(t.Chat)
 		rows := [][]string{{"DEVICE", "NAME", "ROLE", "ONLINE", "PATH", "RTT", "RECEIVED", "READ", "HOST ORDER"}}
@@ -41,7 +41,7 @@ a server is named, with what it can learn.`,
 				name += " (blocked)"
 			}
 			if m.Keeper {
-				rows = append(rows, []string{wording.Short(m.Device), name, "keeper", presence(m), pathTo(m), "-", "-", "-", "-"})
+				rows = append(rows, []string{wording.Short(m.Device), name, "server", presence(m), pathTo(m), "-", "-", "-", "-"})
 				continue
 			}
 			rows = append(rows, []string{wording.Short(m.Device), name, wording.Role(m), presence(m), pathTo(m),
@@ -328,7 +328,7 @@ func removeKeeper(ctx context.Context, t *task.Task, keeper demes.MemberView) er
 	if keeper.Server != nil && !isReplaced(t.Chat, keeper) && !t.JSON {
 		warnOfDependents(ctx, t)
 	}
-	sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove the keeper %s?", console.Plain(keeper.Name)))
+	sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove the server %s?", console.Plain(keeper.Name)))
 	if err != nil || !sure {
 		return err
 	}

@@ -39,7 +39,7 @@ func (t *tail) beginChanges(first demes.PageView) {
 // skipChanges leaves out all changes so far.
 func (t *tail) skipChanges() {
 	for _, c := range t.between.waiting {
-		t.shown[c.ID] = c.Sentence()
+		t.shown[c.ID] = wording.Change(c)
 	}
 }
 
@@ -47,7 +47,7 @@ func (t *tail) skipChanges() {
 func (t *tail) printChanges(before *uint64) {
 	for b := &t.between; len(b.waiting) > 0 && (before == nil || b.waiting[0].AfterPosition < *before); b.waiting = b.waiting[1:] {
 		c := b.waiting[0]
-		if text := c.Sentence(); t.shown[c.ID] != text && c.AfterPosition >= b.from && !c.At.Before(t.since) {
+		if text := wording.Change(c); t.shown[c.ID] != text && c.AfterPosition >= b.from && !c.At.Before(t.since) {
 			t.shown[c.ID] = text
 			t.printGapBefore(c)
 			t.Printf("%6s  %s  %s\n", "*", wording.Minute(c.At), console.Plain(text))
@@ -61,7 +61,7 @@ func (t *tail) printPendingChanges(chat demes.ChatView) {
 		return
 	}
 	for _, c := range chat.PendingChanges {
-		if text := c.Sentence(); t.shown[c.ID] != text {
+		if text := wording.Change(c); t.shown[c.ID] != text {
 			t.shown[c.ID] = text
 			t.Printf("%6s  %s\n", "*", console.Plain(text+" ("+wording.Waiting(chat)+")"))
 		}

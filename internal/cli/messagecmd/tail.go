@@ -54,7 +54,7 @@ were missed follow as "settled" events.`,
 	cmdline.PastFlag(command, &since, "since", "start with the messages since this `TIME`, such as 2h, 7d, yesterday or \"2026-12-24 18:00\"")
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
 		if task.IsKeeper(ctx, t.Node) {
-			_, _ = fmt.Fprintln(t.Stderr, "This node is a keeper: it holds only encrypted messages.")
+			_, _ = fmt.Fprintln(t.Stderr, "This node is a server: it holds only encrypted messages.")
 		}
 		tail := tail{Task: t, lines: lines, since: since, spoilers: spoilers, shown: map[string]string{}}
 		if once {

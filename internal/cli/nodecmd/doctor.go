@@ -33,7 +33,7 @@ const (
 )
 
 const (
-	mailboxOrServer = "A mailbox carries texts and small files without a connection (demes chat mailbox on). An always-on computer also carries calls and large files: see docs/server.md."
+	mailboxOrServer = "A mailbox carries texts and small files without a connection (demes chat mailbox on). Your own server also carries calls and large files: see docs/server.md."
 	strictRouter    = "Your router is strict: it takes a new port for each destination, as in many mobile networks"
 )
 
@@ -49,7 +49,7 @@ const (
 var forKeeper = strings.NewReplacer(
 	inviteToCheck, "Run demes node doctor again when a member in another network is online.",
 	routerNotAsked, "Not checked: your router is asked for a port once a member is away or in another network",
-	keyInFile, "A keeper has no key that opens messages",
+	keyInFile, "A server has no key that opens messages",
 	setPassphrase, "",
 )
 

@@ -200,7 +200,7 @@ func checkHistories(chat demes.ChatView) (bad []check) {
 func showStatus(t *task.Task, node demes.NodeView, list task.ChatList) {
 	role := ""
 	if node.Keeper {
-		role = " (a keeper: it holds only encrypted messages)"
+		role = " (a server: it holds only encrypted messages)"
 	}
 	t.Printf("%s%s, at http://localhost:%d/\n", console.Plain(node.Name), role, t.Node.Port)
 	warnIfRestored(t, node)

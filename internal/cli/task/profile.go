@@ -151,7 +151,7 @@ func (p *Profile) NodeOrService(cmd *cobra.Command) (*client.Client, error) {
 	if _, missing := os.Lstat(p.Service); missing != nil { // it has never run
 		needsService := err != nil && unnamed
 		if needsService && p.CanStartService != nil && p.CanStartService() {
-			err = demes.Problem(demes.CodeUnreachable, "No node is running", "For a keeper, start the service: "+startService+". To chat as root instead: demes run")
+			err = demes.Problem(demes.CodeUnreachable, "No node is running", "For a server, start the service: "+startService+". To chat as root instead: demes run")
 		}
 		return node, err
 	}

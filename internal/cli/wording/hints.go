@@ -7,7 +7,7 @@ const makeDeviceLink = "To make a link, run there: demes device add"
 var commandHints = map[string]string{
 	"No member of this chat can be reached":                                "To check your network: demes node doctor",
 	"A member is online, but your networks cannot connect":                 "To check your network: demes node doctor",
-	"A keeper joins only by an invite link":                                "They make it with: demes invite --keeper",
+	"A server joins only by an invite link":                                "They make it with: demes invite --keeper",
 	"These members lack things that you wrote before you deleted the chat": "If those are gone for good, first run: demes device renew",
 	"This is a device link, not an invite link":                            "Or run there: demes run --link LINK",
 	"This is an invite link, not a device link":                            makeDeviceLink,

@@ -10,7 +10,7 @@ import (
 const UnreachableState = "your networks cannot connect"
 
 // ConnectionAdvice says what helps a call or a large file to pass between networks that cannot connect.
-const ConnectionAdvice = "Calls and large files need another network, such as a home Wi-Fi, or an always-on computer (demes invite --keeper)."
+const ConnectionAdvice = "Calls and large files need another network, such as a home Wi-Fi, or your own server (demes invite --keeper)."
 
 const tryAnotherNetwork = "Try another network, such as a home Wi-Fi."
 
@@ -49,7 +49,7 @@ func Unreachable(chat demes.ChatView) string {
 //
 // Members learn of a new mailbox or keeper only over a connection, so neither helps before there has been one.
 func UnreachableAdvice(chat demes.ChatView, hasAgreed, mayChange bool) string {
-	const later = tryAnotherNetwork + " Once you have connected there, a mailbox or an always-on computer keeps you in touch. "
+	const later = tryAnotherNetwork + " Once you have connected there, a mailbox or your own server keeps you in touch. "
 	// A chat also counts as having a mailbox while the choice of one has reached nobody.
 	allRead := !slices.ContainsFunc(unreachableDevices(chat), func(m demes.MemberView) bool { return m.NoMailbox || !m.ByMail })
 	switch {

@@ -108,7 +108,7 @@ func LeftOut(chat demes.ChatView, size int64) (words string, isForGood bool) {
 	}
 	hasKeeper := slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Keeper && m.Online })
 	if len(others) > 0 && hasKeeper {
-		sentences = append(sentences, "It reaches "+someNames(others)+" through the keeper, once that has it.")
+		sentences = append(sentences, "It reaches "+someNames(others)+" through the server, once that has it.")
 	} else if len(others) > 0 {
 		sentences = append(sentences, "It reaches "+someNames(others)+" only when you can connect.")
 	}

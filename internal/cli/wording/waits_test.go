@@ -50,7 +50,7 @@ func TestWhoIsLeftOutOfALargeFileIsNamed(t *testing.T) {
 }
 
 func TestALargeFileGoesThroughAKeeperThatIsOnline(t *testing.T) {
-	for online, want := range map[bool]string{true: "It reaches Bo through the keeper, once that has it.", false: "It reaches Bo only when you can connect."} {
+	for online, want := range map[bool]string{true: "It reaches Bo through the server, once that has it.", false: "It reaches Bo only when you can connect."} {
 		chat := demes.ChatView{Members: []demes.MemberView{{Name: "Bo", MailLimit: 10}, {Keeper: true, Online: online}}}
 		if got, _ := LeftOut(chat, 11); got != want {
 			t.Errorf("got %q, want %q", got, want)

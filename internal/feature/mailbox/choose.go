@@ -184,7 +184,7 @@ func (o Operations) pickSuggested(ctx context.Context) (relays, spares []demes.R
 	rest = slices.DeleteFunc(rest, demes.IsServerRelay) // see checkOffered
 	if len(rest) == 0 {
 		return nil, nil, demes.Problem(demes.CodeBadInput, "A chat's own server cannot be a suggested relay",
-			"Suggest an address without /demes/mail/, or add the server as a keeper.")
+			"Suggest an address without /demes/mail/, or add that server to the chat.")
 	}
 	rand.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
 	var ready, down []demes.RelayView

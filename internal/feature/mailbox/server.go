@@ -111,7 +111,7 @@ func (o Operations) checkOffered(c *chat.Chat, typed []string) error {
 	for _, one := range typed {
 		url, _ := o.ms.client.NormalizeURL(one) // checkNamed reports that
 		if demes.IsServerRelay(url) && !c.Servers().IsKnown(url) {
-			return demes.Problem(demes.CodeBadInput, "This chat has no such server", "Add it as a keeper first, and then run: demes chat server on")
+			return demes.Problem(demes.CodeBadInput, "This chat has no such server", "Add it to the chat first, and then run: demes chat server on")
 		}
 	}
 	return nil
