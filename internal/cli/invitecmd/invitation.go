@@ -29,13 +29,13 @@ const invitation = `%s invites you to %s on DeMes, a private group chat %s.
 const (
 	downloadSteps = `1. Download DeMes for Windows, Mac, Linux or Android (a preview):
 %[1]s/releases/latest
-• There is no iPhone app. Please use a computer.
+• There is no iPhone app. Use a computer, or ask me for a link that opens in a browser.
 
 2. Install it and open it. This page says which file to take, and what to do if your system warns you:
 %[1]s/blob/main/docs/install.md`
 
 	askSteps = `1. Ask me for DeMes for Windows, Mac, Linux or Android (a preview). It has no download page yet.
-• There is no iPhone app. Please use a computer.
+• There is no iPhone app. Use a computer, or ask me for a link that opens in a browser.
 
 2. Install it and open it.`
 )

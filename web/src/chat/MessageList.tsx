@@ -79,6 +79,7 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
           tabIndex={0}
           data-region
           onScroll={scroll.moved}
+          onClickCapture={scroll.clicked}
           onPointerDown={messageTouch({ messages, rights, actions })}
           {...handlers}
         >

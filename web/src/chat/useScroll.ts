@@ -2,7 +2,7 @@
  * Controls scrolling, and which rows are in the DOM. The list stays at the row that it has jumped to until the user scrolls, at the
  * end when new messages arrive, and otherwise in place: also when rows come and go, or get their size late.
  */
-import { type RefObject, useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react'
+import { type MouseEvent, type RefObject, useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import { firstShown, ROWS_STEP, spanFrom, topAt } from '../state/span'
 import type { Row } from '../state/timeline'
 import { belowOf, firstVisible, lastVisible, type Measures, measure, whatMoved } from './places'
@@ -19,6 +19,8 @@ const EARLY_ROWS = 60
 const MARKED_MS = 2_500
 /** How much to show above the "New" line. It is still visible when the list then goes to the end because that is near. */
 const CONTEXT_PX = NEAR_PX
+/** How much to show above the heading of what the user has unfolded. */
+const HEADING_PX = 8
 /** The key of the "New" line. */
 const NEW_LINE = 'new'
 
@@ -66,6 +68,13 @@ function place(box: HTMLElement, { key, offset }: Target): HTMLElement | null {
   return row
 }
 
+/** Scrolls back to a heading that has left the list at its upper edge. */
+function keepInView(box: HTMLElement, heading: Element | null): void {
+  if (heading?.isConnected !== true) return
+  const hidden = box.getBoundingClientRect().top + HEADING_PX - heading.getBoundingClientRect().top
+  if (hidden > 0) box.scrollTop -= hidden
+}
+
 /** Marks a message for a moment, and gives it the focus, unless that is on a control for stepping on. */
 function point(message: HTMLElement): void {
   const focus = () => void (document.activeElement?.closest('[data-keeps-focus]') ?? message.focus({ preventScroll: true }))
@@ -86,6 +95,8 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
   const target = useRef<Target | null>(null)
   /** The row that the list has jumped to, until the user scrolls. */
   const held = useRef<Target | null>(null)
+  /** The heading of what the user has unfolded, until the user scrolls or a message arrives. */
+  const unfolded = useRef<Element | null>(null)
   const measures = useRef<Measures>(undefined)
   const seen = useRef<(Required<Place> & { atEnd: boolean }) | null>(null)
   const watcher = useRef<() => void>(undefined)
@@ -113,6 +124,7 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
     held.current = null
     if (now.current.following) box.scrollTop = box.scrollHeight
     else keep(box)
+    keepInView(box, unfolded.current)
   }, [keep])
 
   /** Scrolls to a row now, or when the rows change next. Returns whether it is in the DOM. */
@@ -140,6 +152,7 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
     if (now.current.following && rows.at(-1)?.key !== now.current.rows.at(-1)?.key && now.current.loading === 0) {
       now.current.by = 'follow'
       held.current = null
+      unfolded.current = null
     }
     now.current.rows = rows
     if (loaded && !now.current.opened) {
@@ -161,6 +174,7 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
     if (cause === 'user') {
       now.current.by = 'scroll'
       held.current = null
+      unfolded.current = null
     }
     look(box)
     const up = box.scrollTop < EARLY_PX
@@ -187,6 +201,7 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
     if (to === 'end') {
       now.current.by = 'jump'
       target.current = held.current = null
+      unfolded.current = null
       follow(true)
       setTop(null)
       box.scrollTop = box.scrollHeight
@@ -207,7 +222,11 @@ export function useScroll({ list, rows, loaded, first, hasNewer, onOlder, onNewe
   const watch = useCallback((listener: (() => void) | undefined) => void (watcher.current = listener), [])
   /** Returns where the list was when it last had messages. That is also known while it leaves the page. */
   const lastSeen = useCallback(() => seen.current, [])
-  return { atEnd, span, moved, go, view, watch, lastSeen }
+  /** Handles a click in the list, in the capture phase: a fold that it opens is still closed then. */
+  const clicked = useCallback(({ target: pressed }: MouseEvent) => {
+    unfolded.current = pressed instanceof Element ? pressed.closest('.fold-button[aria-expanded="false"]') : null
+  }, [])
+  return { atEnd, span, moved, clicked, go, view, watch, lastSeen }
 }
 
 export type Scroll = ReturnType<typeof useScroll>

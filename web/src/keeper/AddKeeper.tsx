@@ -10,13 +10,15 @@ interface AddKeeperProps {
   chat: Chat
   names: Map<string, string>
   me: string
+  /** Whether the text above already says what the server is for. */
+  isExplained?: boolean
 }
 
-function Offer(about: AddKeeperProps) {
+function Offer({ isExplained = false, ...about }: AddKeeperProps) {
   const [guiding, setGuiding] = useState(false)
   return (
-    <div className="details-part">
-      <p className="hint">{t('A server can hold messages and files for members who are offline.')}</p>
+    <div className={isExplained ? undefined : 'details-part'}>
+      {!isExplained && <p className="hint">{t('A server can hold messages and files for members who are offline.')}</p>}
       <OpenLinks {...useOpenLinks(about.chat)} />
       <Button icon="plus" onClick={() => setGuiding(true)}>{t('Add your own server')}</Button>
       <KeeperGuide {...about} open={guiding} onClose={() => setGuiding(false)} />

@@ -11,8 +11,8 @@ export function ServerSteps({ chat }: { chat: Chat }) {
   const names = useNames(chat)
   return (
     <>
-      {server === undefined && <p className="hint">{t('They can join in a browser, once this chat has a server of its own.')}</p>}
-      {server === undefined ? <AddKeeper chat={chat} names={names} me={chat.me} /> : <ExistingServer server={server} />}
+      {server === undefined && <p className="hint">{t('There is no iPhone app. Your friend can use a computer, or a link that opens in a browser. For that link, this chat needs a server of its own.')}</p>}
+      {server === undefined ? <AddKeeper chat={chat} names={names} me={chat.me} isExplained /> : <ExistingServer server={server} />}
       {server !== undefined && <p className="hint">{t('With --site it provides the browser app. Whoever controls it could then take the keys of members who use a browser, and so read the chat.')}</p>}
     </>
   )

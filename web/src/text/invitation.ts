@@ -22,7 +22,7 @@ export function invitation(name: string, title: string, link: string, byMail = f
       : t('{name} invites you to “{title}” on DeMes, a private group chat without a server.', { name, title }),
     '',
     ...(at === null ? [t('1. Ask me for DeMes for Windows, Mac, Linux or Android (a preview). It has no download page yet.')] : [t('1. Download DeMes for Windows, Mac, Linux or Android (a preview):'), downloadsAt(at)]),
-    t('• There is no iPhone app. Please use a computer.'),
+    t('• There is no iPhone app. Use a computer, or ask me for a link that opens in a browser.'),
     '',
     ...(at === null
       ? [t('2. Install it and open it.')]

@@ -82,9 +82,9 @@ export const installed = {
   'Allow them for DeMes in the settings of your browser or phone.': ['Erlaube sie für DeMes in den Einstellungen deines Browsers oder Handys.', 'در تنظیمات مرورگر یا گوشی، آن‌ها را برای DeMes مجاز کنید.'],
   'This browser doesn’t stay signed in': ['Dieser Browser bleibt nicht angemeldet', 'این مرورگر واردشده نمی‌ماند'],
   'Allow it to store data for this page.': ['Erlaube ihm, Daten für diese Seite zu speichern.', 'به آن اجازه دهید داده‌های این صفحه را ذخیره کند.'],
-  '• There is no iPhone app. Please use a computer.': [
-    '• Es gibt keine iPhone-App. Bitte nimm einen Computer.',
-    '• برای آیفون برنامه‌ای نیست. لطفاً از رایانه استفاده کنید.',
+  '• There is no iPhone app. Use a computer, or ask me for a link that opens in a browser.': [
+    '• Es gibt keine iPhone-App. Nimm einen Computer, oder bitte mich um einen Link für den Browser.',
+    '• برای آیفون برنامه‌ای نیست. از رایانه استفاده کنید، یا از من لینکی بخواهید که در مرورگر باز شود.',
   ],
   'Paste this into DeMes:': ['Füge das in DeMes ein:', 'این را در DeMes بچسبانید:'],
   'Your guest scans it, and pastes the text under “Join a chat” in DeMes, on a computer or Android. Anyone who sees the code can join.': [
