@@ -95,7 +95,7 @@ func TestTheShellJoinsAndWritesByMail(t *testing.T) {
 		s.wantShown("doctor", relayURL+" takes and returns messages")
 
 		relay.SetDown(true)
-		s.wantShown("send hello?", "Not sent yet: no server of the mailbox works")
+		s.wantShown("send hello?", "Not sent yet. Keep DeMes open", "No server of the mailbox works")
 		s.wantShown("chat mailbox", "unreachable", "Not sent yet. Keep DeMes open.")
 		s.wantShown("doctor", relayURL+" does not work", "exit 1")
 	})

@@ -133,7 +133,7 @@ func checkUnsent(ctx context.Context, node *client.Client, chat demes.ChatView, 
 	page, _ := client.Get[demes.PageView](ctx, node, client.Path("chats", chat.ID, "messages")) // only for the progress of files
 	advice := "To see whether the mailbox works: demes chat mailbox -c " + wording.Short(chat.ID)
 	if !task.MayUseMailbox(settings, chat) {
-		advice = "This chat has a mailbox, which this device does not use. To agree: demes node network --mailboxes on"
+		advice = wording.ConsentAdvice
 	}
 	return []check{{Name: "unsent", Detail: console.InQuotes(chat.Title) + ": " + wording.Status(chat, page.Messages...), Advice: advice}}
 }

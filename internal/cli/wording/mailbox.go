@@ -13,6 +13,9 @@ const maxNames = 3
 // RemovalSign takes the place of any promise of delivery while the user's own removal waits.
 const RemovalSign = "You are being removed from this chat. What you write may reach nobody"
 
+// ConsentAdvice is for a device that does not use its chat's mailbox.
+const ConsentAdvice = "This chat has a mailbox, which this device does not use. To agree: demes node network --mailboxes on"
+
 // What a mailbox lacks, or may still get.
 const (
 	UnpostedSign   = "Not sent to everybody yet. Keep DeMes open"
@@ -43,9 +46,6 @@ func RelayState(relay demes.RelayView) string {
 func IsUnsent(m demes.MessageView) bool {
 	return !m.Mailed && (m.State == demes.StatePending || m.OnlyHere)
 }
-
-// AwaitsInvited reports whether this device is alone in a chat, and a relay has the invitations of the others.
-func AwaitsInvited(chat demes.ChatView) bool { return chat.InvitedByMail && len(chat.Members) == 1 }
 
 // mailedSign says who gets a message that a relay has. It promises nothing for people who may never read the mailbox.
 func mailedSign(chat demes.ChatView) string {

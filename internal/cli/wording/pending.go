@@ -28,11 +28,6 @@ func PendingChanges(chat demes.ChatView) string {
 	return console.Plain(strings.Join(parts, ", "))
 }
 
-// IsBeingRemoved reports whether the user's own removal from a chat waits.
-func IsBeingRemoved(chat demes.ChatView) bool {
-	return slices.ContainsFunc(chat.Removing, func(p demes.PersonView) bool { return isUser(chat, p.Account) })
-}
-
 // IsMember reports whether a person has a device in a chat.
 func IsMember(chat demes.ChatView, p demes.PersonView) bool {
 	return slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Account == p.Account })

@@ -54,7 +54,7 @@ func UnreachableAdvice(chat demes.ChatView, hasAgreed, mayChange bool) string {
 	allRead := !slices.ContainsFunc(unreachableDevices(chat), func(m demes.MemberView) bool { return m.NoMailbox || !m.ByMail })
 	switch {
 	case chat.Mailbox && !hasAgreed:
-		return tryAnotherNetwork + " This chat has a mailbox, which this device does not use. To agree: demes node network --mailboxes on"
+		return tryAnotherNetwork + " " + ConsentAdvice
 	case chat.Mailbox && allRead:
 		return "Texts and small files arrive by mailbox. " + ConnectionAdvice
 	case chat.Mailbox:
