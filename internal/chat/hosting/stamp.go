@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -42,24 +41,27 @@ func (sq *Sequencer) clockStamp() int64 {
 }
 
 // holdForGuests lowers a stamp to the expiry of an invite whose guest was accepted in time. Timers run from the log
-// time, so it does not if that would take more than half of one (spec/members.md#joining-by-mail).
+// time, so it does not while a message with a timer is pending (spec/members.md#joining-by-mail).
 func (sq *Sequencer) holdForGuests(stamp int64) int64 {
-	hold, state := sq.facts.Mail().HoldMs, sq.facts.State()
-	if hold < max(state.LogMs, 1) || hold >= stamp {
-		return stamp
-	}
-	shortest := session.Earlier(2*wire.InviteBoxMs, state.Settings.DisappearAfter)
-	for _, log := range sq.facts.Pending().Logs {
-		for _, e := range log {
-			if after := timerOf(e); after > 0 {
-				shortest = min(shortest, after)
-			}
-		}
-	}
-	if stamp-hold > shortest/2 {
+	hold := sq.facts.Mail().HoldMs
+	isInRange := hold >= max(sq.facts.State().LogMs, 1) && hold < stamp
+	if !isInRange || stamp-hold > wire.InviteBoxMs || sq.hasTimedMessage() {
 		return stamp
 	}
 	return hold
+}
+
+// hasTimedMessage reports whether a pending message may get a timer when it settles: its own, the chat's, or one that
+// a pending change of settings sets.
+func (sq *Sequencer) hasTimedMessage() bool {
+	hasMessage, hasTimer := false, sq.facts.State().Settings.DisappearAfter > 0
+	for _, log := range sq.facts.Pending().Logs {
+		for _, e := range log {
+			hasMessage = hasMessage || e.Kind == demes.KindMessage
+			hasTimer = hasTimer || timerOf(e) > 0
+		}
+	}
+	return hasMessage && hasTimer
 }
 
 // timerOf returns the timer that a message names or that a change of settings sets, in ms, or 0.

@@ -9,18 +9,46 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A message that is ordered after the setting gets its timer, although it names none.
-func TestAPendingTimerEndsTheHoldForAGuest(t *testing.T) {
-	s := sessiontest.Chat(t, 2)
-	d, h := host(s)
-	hold := max(d.Facts.Now().Wall, d.Facts.State().LogMs)
-	d.Status.SetMail(session.Mail{HoldMs: hold})
-	d.Wait(3_600_000)
-	if got := h.Sequencer().Stamp(); got != hold {
-		t.Fatalf("without a timer the stamp is %d, want %d", got, hold)
-	}
-	d.Hold(s.Write(s.A[0], s.Draft(s.A[0], demes.KindSettings, wire.Marshal(&wire.Settings{DisappearAfterMs: 60_000}))))
-	if age := d.Facts.Now().Wall - h.Sequencer().Stamp(); age != 0 {
-		t.Errorf("a timer of a minute would begin %d ms ago", age)
+func TestAStampThatIsHeldForAGuestStartsNoTimer(t *testing.T) {
+	const hour, week = 3_600_000, wire.WeekMs
+	timer := wire.Marshal(&wire.Settings{DisappearAfterMs: week})
+	for name, c := range map[string]struct {
+		settledTimer, pendingTimer bool
+		message                    *wire.MessageContent
+		waitMs                     int64
+		isHeld                     bool
+	}{
+		"a message without a timer":      {message: &wire.MessageContent{}, waitMs: hour, isHeld: true},
+		"a timer without a message":      {settledTimer: true, waitMs: 2 * week, isHeld: true},
+		"a message that names a timer":   {message: &wire.MessageContent{DisappearAfterMs: new(int64(week))}, waitMs: hour},
+		"a message under a timer":        {settledTimer: true, message: &wire.MessageContent{}, waitMs: hour},
+		"a message behind a pending one": {pendingTimer: true, message: &wire.MessageContent{}, waitMs: hour},
+		"more than three weeks":          {waitMs: wire.InviteBoxMs + hour},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := sessiontest.Chat(t, 2)
+			if c.settledTimer {
+				s.ApplyEvent(s.A[0], demes.KindSettings, timer, "")
+			}
+			d, h := host(s)
+			hold := max(d.Facts.Now().Wall, d.Facts.State().LogMs)
+			d.Status.SetMail(session.Mail{HoldMs: hold})
+			d.Wait(c.waitMs)
+			if c.pendingTimer {
+				d.Hold(s.Write(s.A[0], s.Draft(s.A[0], demes.KindSettings, timer)))
+			}
+			if c.message != nil {
+				e := s.ContentEvent(s.A[1], demes.KindMessage, c.message)
+				e.Plain, _ = wire.PutContent([16]byte{1}, c.message)
+				d.Hold(e)
+			}
+			want := d.Facts.Now().Wall
+			if c.isHeld {
+				want = hold
+			}
+			if got := h.Sequencer().Stamp(); got != want {
+				t.Errorf("the stamp is %d ms after the hold, want %d", got-hold, want-hold)
+			}
+		})
 	}
 }
