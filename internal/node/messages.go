@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"math"
 	"slices"
 	"time"
 
@@ -173,10 +172,6 @@ func (r *runner) findChangeable(c *chat.Chat, target demes.EventID) (demes.Messa
 // those from before the user cleared the history.
 func (cs *chats) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeView, error) {
 	return readChat(ctx, cs, id, func(r *runner, c *chat.Chat) ([]demes.ChangeView, error) {
-		var out []demes.ChangeView
-		for _, changes := range c.Changes().Between(c.Contents().ClearedIndex(), math.MaxUint64) {
-			out = append(out, c.Roster().MaskBlockedNames(changes)...)
-		}
-		return out, nil
+		return c.Changes().Shown(c.Contents().ClearedIndex()), nil
 	})
 }

@@ -45,7 +45,34 @@ type Changes struct {
 type record struct {
 	index   uint64
 	Changes []demes.ChangeView `json:"changes,omitempty"`
-	Undo    *memberlog.Undo    `json:"undo,omitempty"` // restores the snapshot before the entry
+	Undo    *memberlog.Undo    `json:"undo,omitempty"`     // restores the snapshot before the entry
+	ShownMs int64              `json:"shown_ms,omitempty"` // Unix ms to show in place of the log time; 0: none
+}
+
+// newRecord returns the record of an entry. Its log time may have been held back for a guest, so a later time of
+// sending is shown, as far as that is plausible.
+func (c *Changes) newRecord(entry *journal.Entry, changes []demes.ChangeView, undo *memberlog.Undo) record {
+	r := record{index: entry.Index, Changes: changes, Undo: undo}
+	if entry.Event == nil {
+		return r
+	}
+	sent := min(entry.Event.SentAt, c.facts.Now().Wall, entry.LogMs+wire.InviteBoxMs)
+	if sent > entry.LogMs {
+		r.ShownMs = sent
+	}
+	return r
+}
+
+// shown returns the changes with the time that users see.
+func (r record) shown() []demes.ChangeView {
+	if r.ShownMs == 0 {
+		return r.Changes
+	}
+	changes := slices.Clone(r.Changes)
+	for i := range changes {
+		changes[i].At = demes.ChangeTime(r.ShownMs)
+	}
+	return changes
 }
 
 // isTitle reports whether the record is a change of the chat's title.
@@ -135,6 +162,7 @@ func (c *Changes) Inherit(values journal.Values, upTo uint64) {
 }
 
 // Between iterates over the membership and settings changes in the log index range (after, last], in log order.
+// They have their log times, which are the same on every device.
 func (c *Changes) Between(after, last uint64) iter.Seq2[uint64, []demes.ChangeView] {
 	return func(yield func(uint64, []demes.ChangeView) bool) {
 		for _, r := range c.records[c.find(after+1):] {
@@ -143,6 +171,14 @@ func (c *Changes) Between(after, last uint64) iter.Seq2[uint64, []demes.ChangeVi
 			}
 		}
 	}
+}
+
+// Shown returns the changes above a log index as users see them, in log order.
+func (c *Changes) Shown(after uint64) (all []demes.ChangeView) {
+	for _, r := range c.records[c.find(after+1):] {
+		all = append(all, c.roster.MaskBlockedNames(r.shown())...)
+	}
+	return all
 }
 
 // PromotedAfter reports whether the user of device d became an admin only after the given log index. Index 0 means
@@ -223,9 +259,10 @@ func (c *Changes) Opened(entry *journal.Entry) {
 // passes the member list from before the entry, and the position of the last message at or before it.
 func (c *Changes) recordEntry(before *memberlog.Snapshot, entry *journal.Entry, position uint64) {
 	changes, undo := before.Apply(entry, position)
-	c.set(record{entry.Index, changes, undo})
+	r := c.newRecord(entry, changes, undo)
+	c.set(r)
 	if len(changes) > 0 {
-		c.out.Notify(session.Notice{Kind: session.NoticeChanges, Changes: changes})
+		c.out.Notify(session.Notice{Kind: session.NoticeChanges, Changes: r.shown()})
 	}
 }
 

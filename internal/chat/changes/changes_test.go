@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // settle passes the entries that a device lacks to its changes, and ends the turn.
@@ -101,4 +102,40 @@ func TestDamagedChangesAreRebuiltFromTheLog(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantLines(t, c, "joined after 0", "removed after 1")
+}
+
+func TestAChangeShowsNoStampThatWasHeldBack(t *testing.T) {
+	const hour = 3_600_000
+	for name, c := range map[string]struct{ sent, clock, want int64 }{ // in ms after the stamp
+		"sent before the stamp":     {-hour, hour, 0},
+		"sent after the stamp":      {hour, 2 * hour, hour},
+		"sent after the own clock":  {3 * hour, 2 * hour, 2 * hour},
+		"sent after any hold's end": {2 * wire.InviteBoxMs, 2 * wire.InviteBoxMs, wire.InviteBoxMs},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := sessiontest.Chat(t, 2)
+			d := sessiontest.As(s, s.A[1])
+			live := d.NewChanges()
+			draft := s.Draft(s.A[0], demes.KindSettings, wire.Marshal(&wire.Settings{DisappearAfterMs: hour}))
+			draft.SentAt = s.Now + c.sent
+			s.Apply(s.Write(s.A[0], draft), ledger.Consumed, "")
+			stamp, before := s.State.LogMs, s.State.Head.Index-1
+			d.Wait(stamp + c.clock - d.Facts.Now().Wall)
+			announced := settle(d, live).Notices[0].Changes
+
+			restarted := d.NewChanges()
+			restarted.Restore(d.Saved().Values)
+			want := demes.ChangeTime(stamp + c.want)
+			for _, got := range [][]demes.ChangeView{announced, live.Shown(before), restarted.Shown(before)} {
+				if len(got) != 1 || !got[0].At.Equal(want) {
+					t.Errorf("got %+v, want one change at %v", got, want)
+				}
+			}
+			for _, exported := range restarted.Between(before, before+1) {
+				if !exported[0].At.Equal(demes.ChangeTime(stamp)) {
+					t.Errorf("an export would have %v, want the log time", exported[0].At)
+				}
+			}
+		})
+	}
 }

@@ -45,7 +45,7 @@ func (c *Changes) Backfill(r *Reading, maxEntries int) (done bool, _ error) {
 		for i := range entries[:min(uint64(len(entries)), r.to-r.next+1)] {
 			entry := &entries[i]
 			changes, undo := r.snapshot.Apply(entry, r.position)
-			c.set(record{entry.Index, changes, undo})
+			c.set(c.newRecord(entry, changes, undo))
 			r.next, r.position = entry.Index+1, max(r.position, entry.Position)
 		}
 		maxEntries -= len(entries)

@@ -1,7 +1,6 @@
 package view
 
 import (
-	"math"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -40,10 +39,8 @@ func (m Messages) Preview(c *chat.Chat) (demes.PreviewView, error) {
 	}
 	founded, _, err := m.store.Event(m.chat, demes.EventID{Device: c.Facts().State().Founder, Seq: 1})
 	p.At = time.UnixMilli(founded.LogMs).UTC()
-	for _, changes := range c.Changes().Between(0, math.MaxUint64) {
-		for _, change := range c.Roster().MaskBlockedNames(changes) {
-			p.At = change.At
-		}
+	for _, change := range c.Changes().Shown(0) {
+		p.At = change.At
 	}
 	return p, err
 }
