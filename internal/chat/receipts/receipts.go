@@ -137,7 +137,8 @@ func (r *Receipts) PendingAudience(author demes.DeviceID) (all Audience) {
 	for _, p := range r.Audience(author) {
 		next := Recipient{Account: p.Account, Devices: p.Devices, HasLeft: p.HasLeft}
 		for _, one := range r.early.all {
-			if one.reader == p.Account && one.author == author {
+			isTheirs := one.reader == p.Account || r.facts.Config().Planted.Has(planted.Sweeping)
+			if isTheirs && one.author == author {
 				next.delivered, next.read = one.seqs, one.read
 			}
 		}

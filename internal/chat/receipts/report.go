@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -86,9 +87,14 @@ func (r *Reporter) Early() (all []Early) {
 	logs := r.facts.Pending().Logs
 	for _, author := range demes.SortedDevices(logs) {
 		seqs := newestOpened(logs[author])
-		if seqs.To != 0 && r.reportsTo(author) {
-			all = append(all, Early{author, seqs, min(r.outbox.ReadMarks().EarlyReceipt(author), seqs.To)})
+		if seqs.To == 0 || !r.reportsTo(author) {
+			continue
 		}
+		read := min(r.outbox.ReadMarks().EarlyReceipt(author), seqs.To)
+		if r.facts.Config().Planted.Has(planted.Presuming) {
+			read = seqs.To
+		}
+		all = append(all, Early{author, seqs, read})
 	}
 	return all
 }

@@ -63,6 +63,8 @@ var mailBugs = []struct {
 	setup   mailSetup
 	story   func(*mailWorld) error
 }{
+	{"T1", planted.Sweeping, neverMet, receiveWhileTheVoterIsAway},
+	{"T1", planted.Presuming, neverMet, receiveWhileTheVoterIsAway},
 	{"M1", planted.Untold, neverMet, removeDuringAbsence},
 	{"M2", planted.Premature, neverMet, closeAfterUnheardRefresh},
 	{"M3", planted.Discreet, metOnce, revokeWhileACommitWaits},

@@ -3,6 +3,7 @@ package modeltest
 import (
 	"fmt"
 	"slices"
+	"testing"
 
 	"github.com/demes-chat/demes"
 )
@@ -43,6 +44,33 @@ func (w *world) checkReceiptsNow() error {
 		}
 	}
 	return w.checkReceipts(running)
+}
+
+func TestMailShowsOnlyTrueReceiptsOfAPendingMessage(t *testing.T) {
+	mailScene(t, neverMet, func(w *mailWorld, _, _, _, _ *device) { w.must(receiveWhileTheVoterIsAway(w)) })
+}
+
+// receiveWhileTheVoterIsAway has Ana get a message of Cy, and not read it. Ben, the only voter, does not get it.
+func receiveWhileTheVoterIsAway(w *mailWorld) error {
+	cy := w.cy.devices[0]
+	var sent *message
+	w.during(cy, func() { sent = w.sayPadded(cy, 0) })
+	for _, d := range w.ana.devices {
+		w.visit(d)
+	}
+	w.visit(cy)
+	for _, d := range w.devices() {
+		w.restartOffline(d)
+	}
+	defer w.stopAll()
+	s, err := w.snapshotOf(cy)
+	w.must(err)
+	last := s.messages[len(s.messages)-1]
+	isPending := last.ID == sent.id && last.Position == nil
+	if !isPending || !isDelivered(s.receiptsOf(last)[w.ana]) {
+		w.fatalf("the scene needs Ana's receipt for a pending message")
+	}
+	return w.checkReceiptsNow()
 }
 
 // receiptsOf returns the receipts that a device shows for a message of the model; nil if it is gone.
@@ -91,8 +119,9 @@ func (p *person) mayHave(v demes.MessageView, state demes.ReceiptState) bool {
 		}
 		theirs, _ := d.FindMessage(ctx, d.world.chat, d.world.eventID(v)) // the zero value if it is unknown
 		has = has || hasWhole(theirs)
-		isBelowMark := theirs.Position == nil || d.view().Desk.Read >= *theirs.Position
-		hasRead = hasRead || isBelowMark || theirs.ReadAhead
+		isBelowMark := theirs.Position != nil && d.view().Desk.Read >= *theirs.Position
+		isUnknown := theirs.ID == ""
+		hasRead = hasRead || isUnknown || isBelowMark || theirs.ReadAhead
 	}
 	return has && (hasRead || state != demes.ReceiptRead)
 }
