@@ -458,7 +458,7 @@ func (m *Mailbox) acceptBox(from demes.DeviceID, info *wire.Mailbox, anyRelays b
 	isPossible := info.GetSeen() <= info.GetIndex() && info.GetIndex() <= m.facts.State().Head.Index
 	// The announcement cannot be verified against the log, so only a member who may choose relays can change them.
 	keepsRelays, mayChoose := slices.Equal(info.GetRelays(), m.Relays()), anyRelays || m.roster.MayChooseRelays(from, 0)
-	mayTell := m.stored.newest() == nil || keepsRelays || mayChoose
+	mayTell := m.stored.newest() == nil || keepsRelays || mayChoose || m.mayHaveMissedReopening(info)
 	if keepsRelays && (!mayChoose || len(info.GetSpares()) == 0) { // an earlier release passes on no spares
 		info = &wire.Mailbox{Relays: m.Relays(), Spares: m.Spares(), Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen()}
 	}
@@ -468,4 +468,10 @@ func (m *Mailbox) acceptBox(from demes.DeviceID, info *wire.Mailbox, anyRelays b
 	if m.contents.Standing(from).Allows(policy.Arrange) && !m.roster.IsOut(from) && !m.facts.IsKeeper() {
 		m.addBox(info)
 	}
+}
+
+// mayHaveMissedReopening reports whether a box may have turned the mailbox on before this device's log begins. The
+// member who welcomed it may not have read that amend, and this device can ask nobody while the mailbox is off.
+func (m *Mailbox) mayHaveMissedReopening(info *wire.Mailbox) bool {
+	return len(m.Relays()) == 0 && info.GetIndex() < m.facts.Log().First()
 }

@@ -205,7 +205,8 @@ func (w *world) checkCaughtUp(s, _ *snapshot) error {
 	lacksHost := w.mail == nil && s.chat.Mode != demes.ModeSettled
 	isLoading := s.chat.History != nil || s.chat.CatchingUp != nil || s.chat.AwaitsMember
 	if lacksHost || isLoading || s.chat.Keys.State != demes.KeysGood || s.chat.Problem != nil {
-		return fmt.Errorf("L2: %s has not caught up", s.name)
+		return fmt.Errorf("L2: %s has not caught up: history %v, log %v, awaits a member %v, keys %s, problem %v",
+			s.name, s.chat.History, s.chat.CatchingUp, s.chat.AwaitsMember, s.chat.Keys.State, s.chat.Problem)
 	}
 	return nil
 }

@@ -11,9 +11,6 @@ var knownFailures = map[string]string{
 	"TestHabitWorldsKeepThePromises/9410": "day 4: a removal settles with the vote of the removed device; by mail, a reader stays before it, and reads the next text late",
 	"TestHabitWorldsKeepThePromises/9412": "from day 210: a chat with a server posts more than the rule bytes allows",
 	"TestHabitWorldsKeepThePromises/9416": "breaks the rules close and fresh; the cause is unknown",
-
-	"TestMailSeedsThatHaveFoundAFault/a_member_has_missed_that_the_mailbox_is_off,_and_writes_on": "seed 17083, in about one run of nine: " +
-		"a guest of a chat that has continued has not caught up after ten daily visits",
 }
 
 // skipIfKnown skips a test that is known to fail, unless DEMES_KNOWN is set.
