@@ -41,7 +41,7 @@ that has a name, with what it can learn.`,
 				name += " (blocked)"
 			}
 			if m.Keeper {
-				rows = append(rows, []string{wording.Short(m.Device), name, "server", presence(m), pathTo(m), "-", "-", "-", "-"})
+				rows = append(rows, []string{wording.Short(m.Device), name, "keeper", presence(m), pathTo(m), "-", "-", "-", "-"})
 				continue
 			}
 			rows = append(rows, []string{wording.Short(m.Device), name, wording.Role(m), presence(m), pathTo(m),
