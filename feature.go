@@ -296,9 +296,18 @@ type ImportView struct {
 
 	LastMessage string `json:"last_message,omitempty" doc:"The id of its last message. The others have the same first part, and their numbers as the second. A message that another import had first is listed under that one's id, and both work."`
 
+	OverLimit *OverLimit `json:"over_limit,omitempty" doc:"Only in the answer to an import: the files that do not fit into it. Their messages are imported, and count as missing."`
+
 	Whole     *ImportExtent `json:"whole,omitempty" doc:"The whole export. The other fields describe what it has added to earlier imports. Missing if it cannot be read."`
 	Elsewhere int           `json:"elsewhere,omitempty" doc:"Only in the list: how many messages of the whole export other imports have too, with their files. They stay on this device if it is deleted."`
 	KeepsIDs  []string      `json:"keeps_ids,omitempty" doc:"The first parts of the ids that its messages have kept from earlier imports."`
+}
+
+// OverLimit describes the files of an export that do not fit into an import.
+type OverLimit struct {
+	Count int            `json:"count"`
+	Size  int64          `json:"size" doc:"Of all of them, in bytes."`
+	Files []ImportedFile `json:"files" doc:"The 1,000 largest, without their types."`
 }
 
 // ImportExtent describes all messages of an export.

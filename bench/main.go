@@ -91,6 +91,7 @@ var measurements = []measurement{
 	{"family", "a server with 300 chats and 60 linked browsers", "a guest ≤ 5 s; ≤ 400 MB", familyLoad},
 	{"past", fmt.Sprintf("processor time for an imported past of %d messages, against %d", longPast, shortPast), "≤ 12 times, < 250 MB", importedPast},
 	{"disk", fmt.Sprintf("disk per message, %d messages", diskMessages), "–", disk},
+	{"folder", "importing a folder of 5 GB", "< 250 MB", importedFolder},
 	{"size", "binary, stripped (-trimpath -ldflags='-s -w')", "≤ 54 MB", size},
 }
 

@@ -3143,6 +3143,8 @@ export interface components {
              * @description Messages whose file the export lacks.
              */
             missing: number;
+            /** @description Only in the answer to an import: the files that do not fit into it. Their messages are imported, and count as missing. */
+            over_limit?: components["schemas"]["OverLimit"];
             /** @description Only in the answer to an import: the chat has another import of the same people and days, so messages may show twice. */
             overlaps?: boolean;
             /** @description The names in the file, those with the most messages first. */
@@ -3885,6 +3887,17 @@ export interface components {
         OutboxKey: {
             /** @description 32 bytes for AES-GCM. They stay the same for as long as the device does. */
             key: string;
+        };
+        OverLimit: {
+            /** Format: int64 */
+            count: number;
+            /** @description The 1,000 largest, without their types. */
+            files: components["schemas"]["ImportedFile"][];
+            /**
+             * Format: int64
+             * @description Of all of them, in bytes.
+             */
+            size: number;
         };
         Page: {
             head: components["schemas"]["PageHead"];
@@ -6752,7 +6765,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        /** @description WhatsApp's text or ZIP, or Telegram's result.json, alone or with its folder in a ZIP. Up to 2 GB. */
+        /** @description WhatsApp's text or Telegram's result.json, alone or with its folder in a ZIP or tar archive. Up to 200 GB, of which 2 GB are imported: see over_limit. */
         requestBody: {
             content: {
                 "application/octet-stream": string;

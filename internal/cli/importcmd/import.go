@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -22,10 +21,11 @@ import (
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
-// maxShownPeople is how many names a summary lists.
-const maxShownPeople = 30
+// These are how many names a summary lists.
+const maxShownPeople, maxShownFiles = 30, 10
 
 var orders = map[demes.DateOrder]string{demes.DayFirst: "day, month, year", demes.MonthFirst: "month, day, year", demes.YearFirst: "year, month, day"}
 
@@ -43,8 +43,9 @@ func Import(p *task.Program) *cobra.Command {
 		Use:   "import-chat FILE",
 		Short: "Bring in the past of a WhatsApp or Telegram chat",
 		Long: `Show the messages of another messenger above the beginning of a chat, marked as
-imported by you. FILE is WhatsApp's export (a text, or a ZIP with media), or the
-result.json of Telegram Desktop. For Telegram's media, make a ZIP of its folder.
+imported by you. FILE is WhatsApp's export or the result.json of Telegram Desktop.
+With media, name the ZIP or the folder. An import holds 2 GB: of a larger export,
+DeMes takes all texts and the smallest files, and names the others.
 
 A terminal first shows what was found, and asks. Only this device has the import,
 unless you share it. A later export of the same chat adds what is new, and fills in
@@ -57,7 +58,7 @@ earlier export. To read or delete an import: demes chat imports.`,
 	}
 	command.Flags().StringVar(&f.dates, "dates", "", "read dates in this `ORDER`, if the file leaves that open: dmy, mdy or ymd")
 	command.Flags().StringVar(&f.from, "from", "", "take the chat with this `TITLE`, if the file has several")
-	command.Flags().BoolVar(&f.leftOut, "left-out", false, "list the lines that are not imported")
+	command.Flags().BoolVar(&f.leftOut, "left-out", false, "list the lines and files that are not imported")
 	command.Flags().StringArrayVar(&f.as, "as", nil, "take a name in the file for a member, as `NAME=MEMBER`; can be repeated")
 	command.Flags().BoolVar(&f.share, "share", false, "send it to the members too")
 	command.Flags().BoolVar(&f.dryRun, "dry-run", false, "only show what the file has")
@@ -69,18 +70,13 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 	if err != nil {
 		return err
 	}
-	file, err := os.Open(t.Args[0])
+	export, err := findSource(t.Args[0])
 	if err != nil {
-		return demes.Problem(demes.CodeBadInput, "The file cannot be read", err.Error())
-	}
-	defer func() { _ = file.Close() }()
-	info, err := file.Stat()
-	if err != nil || !info.Mode().IsRegular() {
-		return demes.Problem(demes.CodeBadInput, console.InQuotes(t.Args[0])+" is not a file", "Name the export's text, JSON or ZIP. Of a folder with media, make a ZIP.")
+		return err
 	}
 	send := func(dryRun bool) (demes.ImportView, error) {
 		query.Set("dry_run", fmt.Sprint(dryRun))
-		return t.Node.Import(ctx, t.Chat.ID, query, info.Size(), t.Progress(io.NewSectionReader(file, 0, info.Size()), 0, info.Size()))
+		return upload(ctx, t, export, query)
 	}
 	asks := t.IsInteractive() && !t.JSON && !f.dryRun
 	found, err := send(f.dryRun || asks)
@@ -121,7 +117,28 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 		t.PrintResult(found, "%sImported as %s. %s.\n", summary(found, f.leftOut), wording.Short(found.ID), whoHas(t.Chat, found))
 	}
 	warnOfPlace(t, found)
+	warnOfFilesBeside(t, export, found)
 	return nil
+}
+
+// upload sends an export to the node, and shows the progress on a terminal.
+func upload(ctx context.Context, t *task.Task, export *source, query url.Values) (demes.ImportView, error) {
+	content, err := export.open()
+	if err != nil {
+		return demes.ImportView{}, err
+	}
+	defer func() { _ = content.Close() }()
+	body, done := t.ProgressThenWait(io.LimitReader(content, export.size), export.size, "The node reads it")
+	defer done()
+	return t.Node.Import(ctx, t.Chat.ID, query, export.size, body)
+}
+
+// warnOfFilesBeside advises to name the folder, if a chat's text was imported without the files that may lie beside it.
+func warnOfFilesBeside(t *task.Task, export *source, found demes.ImportView) {
+	isText := slices.Contains([]string{"_chat.txt", "result.json"}, filepath.Base(export.path))
+	if isText && found.Missing > 0 && found.Files == 0 && !t.JSON {
+		t.Warn("Only the chat's text was read", "If its photos and other files lie beside it, import the folder.")
+	}
 }
 
 // warnOfSize says who does not get a shared import by mail.
@@ -227,8 +244,16 @@ func summary(v demes.ImportView, withLines bool) string {
 	} else if v.Known > 0 {
 		line("Known", "%d more are in an earlier import", v.Known)
 	}
-	if v.Missing > 0 {
-		line("Missing", "files that the export lacks: %d", v.Missing)
+	over := *cmp.Or(v.OverLimit, &demes.OverLimit{})
+	if v.Missing > over.Count {
+		line("Missing", "files that the export lacks: %d", v.Missing-over.Count)
+	}
+	if over.Count > 0 {
+		line("Too large", "an import holds 2 GB, so these files stay out: %d (%s)", over.Count, humanparse.SizeText(over.Size))
+		for _, f := range namedFiles(over, withLines) {
+			line("", "%s (%s)", console.Plain(f.Name), humanparse.SizeText(f.Size))
+		}
+		line("", "to add them later, import a folder with the chat's text and up to 2 GB of them")
 	}
 	for _, l := range v.LeftOut {
 		line("Left out", "%s: %d", cmp.Or(reasons[l.Reason], string(l.Reason)), l.Count)
@@ -238,13 +263,22 @@ func summary(v demes.ImportView, withLines bool) string {
 			}
 		}
 	}
-	if len(v.LeftOut) > 0 && !withLines {
+	isAbridged := len(v.LeftOut) > 0 || over.Count > maxShownFiles
+	if isAbridged && !withLines {
 		line("", "to see them, add --dry-run --left-out")
 	}
 	if v.Overlaps {
 		line("Twice?", "another import has these people and days, with other texts or dates. Messages that differ are both shown")
 	}
 	return out.String()
+}
+
+// namedFiles returns the largest files that do not fit, or all that the node has named.
+func namedFiles(over demes.OverLimit, all bool) []demes.ImportedFile {
+	if all {
+		return over.Files
+	}
+	return over.Files[:min(len(over.Files), maxShownFiles)]
 }
 
 func messenger(v demes.ImportView) string {

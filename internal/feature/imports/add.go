@@ -13,6 +13,8 @@ import (
 	"github.com/demes-chat/demes/internal/files/blob"
 )
 
+var errDoesNotFit = demes.Problem(demes.CodeFileTooLarge, "This export is too large", "Export the chat without media.")
+
 // storeExport saves an export unless the chat's imports have all of it, and returns the summary of what it adds. If
 // how.Share is set, it also sends the export's messages to the members. If how.DryRun is set, it saves and sends nothing.
 func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *parse.Export, how demes.NewImport) (v demes.ImportView, err error) {
@@ -45,7 +47,7 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 	if how.DryRun {
 		v.Whole = new(export.Extent())
 	}
-	v.Existing, v.Overlaps = isKnown, add.overlaps
+	v.Existing, v.Overlaps, v.OverLimit = isKnown, add.overlaps, export.Summary.OverLimit
 	return v, err
 }
 
@@ -87,7 +89,7 @@ func (im *Imports) storeAddition(ctx context.Context, chat demes.ChatID, add add
 	kept, err := im.local.add(from, parse.MaxSize)
 	_ = from.Close()
 	if errors.Is(err, blob.ErrTooLarge) {
-		return v, parse.ErrTooLarge
+		return v, errDoesNotFit
 	} else if err != nil {
 		return v, err
 	}

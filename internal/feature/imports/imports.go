@@ -25,6 +25,9 @@ const MaxImports = 20
 
 var errTooMany = demes.Problem(demes.CodeTooMany, "This chat has as many imports as it can have", "Delete one of them first.")
 
+var errNoRoom = demes.Problem(demes.CodeStorageFull, "There is not enough space for this export",
+	"While DeMes reads it, it needs as much free space as the export takes, and up to 2 GB more.")
+
 // Node is the part of a node that imports use.
 type Node interface {
 	Describe() demes.NodeView
@@ -89,7 +92,7 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 	if err := im.validate(ctx, chat, how, size); err != nil {
 		return v, err
 	}
-	upload, err := im.local.add(body, parse.MaxSize) // an archive has its directory at the end
+	upload, err := im.local.add(body, parse.MaxExport) // an archive has its directory at the end
 	if errors.Is(err, blob.ErrTooLarge) {
 		return v, parse.ErrTooLarge
 	} else if known := (*demes.Error)(nil); err != nil && !errors.As(err, &known) {
@@ -109,7 +112,8 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 		return v, err
 	}
 	defer func() { _ = content.Close() }()
-	export, err := parse.Read(content, upload.Size, parse.Reading{Dates: how.Dates, From: how.From, Now: time.UnixMilli(im.now().Wall)})
+	reading := parse.Reading{Dates: how.Dates, From: how.From, Now: time.UnixMilli(im.now().Wall), Spool: im.local.spool(ctx)}
+	export, err := parse.Read(content, upload.Size, reading)
 	switch {
 	case err != nil:
 		return v, err
@@ -133,8 +137,10 @@ func (im *Imports) validate(ctx context.Context, chat demes.ChatID, how demes.Ne
 		return err
 	case im.local == nil || im.node.Describe().Keeper:
 		return demes.Problem(demes.CodeNotAllowed, "This node cannot import chats", "Use the node of a member, with a data folder.")
-	case size > parse.MaxSize:
+	case size > parse.MaxExport:
 		return parse.ErrTooLarge
+	case !im.local.hasRoomFor(size + min(size, parse.MaxSize)): // the export, and the import that is made of it
+		return errNoRoom
 	}
 	for _, account := range how.Members {
 		if !slices.ContainsFunc(view.Members, func(m demes.MemberView) bool { return m.Account == account.String() && !m.Keeper }) {

@@ -152,8 +152,9 @@ func (b *layoutBuilder) build() *layout {
 		l.origins[l.devices[i]] = int32(i)
 	}
 	positions := b.list.Positions()
-	for i, entry := range b.list.Entries {
-		l.rows[positions[i]] = row{number: entry.Number, source: entry.Source, shift: entry.Shift}
+	for position, index := range b.list.Order {
+		entry := b.list.Entries[index]
+		l.rows[position] = row{number: entry.Number, source: entry.Source, shift: entry.Shift}
 		if entry.IsUnique {
 			l.unique[entry.Source]++
 		}

@@ -15,7 +15,7 @@ func TestAnImportCannotTakeTheIDOfAnotherMessage(t *testing.T) {
 		sources = append(sources, item{ImportView: demes.ImportView{By: &demes.Peer{Account: account}}})
 	}
 	outlineOf := func(text string, was parse.Ref) parse.Outline {
-		one := merge.FingerprintOf(demes.ImportedMessage{Number: 1, Text: text, SentAt: time.Unix(0, 0)}, false)
+		one := merge.FingerprintOf(demes.ImportedMessage{Number: 1, Text: text, SentAt: time.Unix(0, 0)}, 0)
 		return parse.Outline{Fingerprints: []merge.Fingerprint{one}, Was: []parse.Ref{was}, Origins: []parse.Origin{sources[1].origin()}}
 	}
 	b := newLayoutBuilder(sources)

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/imports/parse"
 	"github.com/demes-chat/demes/internal/files/blob"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -41,6 +42,7 @@ type file struct {
 type localStore struct {
 	values Values
 	blobs  *blob.Sub
+	free   func() (int64, error) // bytes on its disk
 
 	mu    sync.Mutex
 	files []file
@@ -55,7 +57,7 @@ func openLocalStore(values Values, files *blob.Store) (*localStore, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &localStore{values: values, blobs: blobs}
+	s := &localStore{values: values, blobs: blobs, free: files.Free}
 	raw, err := values.Value(listValue)
 	if err == nil && len(raw) > 0 {
 		err = json.Unmarshal(raw, &s.files)
@@ -76,6 +78,31 @@ func (s *localStore) add(from io.Reader, maxSize int64) (f file, err error) {
 	_, _ = rand.Read(f.Key[:]) // never fails
 	f.ID, f.Size, err = s.blobs.Add(from, f.Key, maxSize)
 	return f, err
+}
+
+// hasRoomFor reports whether so many bytes fit on the disk. If that is unknown, a write will fail instead.
+func (s *localStore) hasRoomFor(size int64) bool {
+	free, err := s.free()
+	return err != nil || size <= free
+}
+
+// spool returns a parse.Spool that writes encrypted temporary files.
+func (s *localStore) spool(ctx context.Context) parse.Spool {
+	return func(from io.Reader) (io.ReaderAt, func(), error) {
+		f, err := s.add(from, parse.MaxSize)
+		if err != nil {
+			return nil, nil, err
+		}
+		content, err := s.open(ctx, f)
+		if err != nil {
+			s.removeUnregistered(f)
+			return nil, nil, err
+		}
+		return content, func() {
+			_ = content.Close() // it was only read
+			s.removeUnregistered(f)
+		}, nil
+	}
 }
 
 // removeUnregistered deletes f from disk unless it is in the persisted list of imported chat histories.

@@ -62,7 +62,7 @@ func (im *Imports) outlineOf(ctx context.Context, chat demes.ChatID, one item) (
 	if one.own == nil && b.TextSize() > max(one.textBudget(), minTextBudget) {
 		return parse.Outline{}, errIndexLimit
 	}
-	return b.Outline(progress)
+	return b.Outline(one.isHere, progress)
 }
 
 // layoutOf returns the layout of a chat's readable imports, from the cache if they have not changed.

@@ -2,7 +2,9 @@ package imports
 
 import (
 	"context"
+	"encoding/binary"
 	"encoding/json"
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -12,7 +14,7 @@ import (
 )
 
 // People delete an import to replace it by a later export. Its tombstone gives that export the same ids, so that stars
-// and replies find their messages again. Like those ids, it has only a hash of the whole.
+// and replies find their messages again. Like those ids, it has no text: only a hash of the whole.
 
 // maxTombstoneRuns limits the size of a tombstone. The ids beyond it are not kept.
 const maxTombstoneRuns = 200
@@ -21,6 +23,8 @@ type tombstone struct {
 	Messages int
 	Digest   demes.Hash
 	IDs      []idRun // in the order of the export
+	// FileTags has two bytes for each message that has or lacks a file: see appendFileTag. Earlier releases stored none.
+	FileTags []byte `json:",omitempty"`
 }
 
 // idRun is a series of consecutive ids.
@@ -56,9 +60,38 @@ func (im *Imports) addTombstone(ctx context.Context, chat demes.ChatID, one item
 			added.appendID(one.origin(), outline.Fingerprints[i].Number)
 		}
 	}
+	for _, one := range outline.Fingerprints {
+		added.FileTags = appendFileTag(added.FileTags, one)
+	}
 	all := append(im.tombstones(chat), added)
 	raw, _ := json.Marshal(all[max(0, len(all)-MaxImports):]) // never fails
 	return im.store.SetValue(tombstonesValue.Of(chat), raw)
+}
+
+// appendFileTag appends 16 bits of the sum of a message's file, or 0 if it is missing. That tells two files apart, and
+// does not identify one.
+func appendFileTag(tags []byte, f merge.Fingerprint) []byte {
+	switch {
+	case f.IsText():
+		return tags
+	case f.File == 0:
+		return binary.BigEndian.AppendUint16(tags, 0)
+	}
+	return binary.BigEndian.AppendUint16(tags, uint16(f.File%math.MaxUint16)+1)
+}
+
+// changedFiles reports for each message of an export whether the deleted import had another file in its place.
+func (t *tombstone) changedFiles(export []merge.Fingerprint) []bool {
+	isChanged, old := make([]bool, len(export)), t.FileTags
+	for i, one := range export {
+		if one.IsText() || len(old) < 2 {
+			continue
+		}
+		was, is := binary.BigEndian.Uint16(old), binary.BigEndian.Uint16(appendFileTag(nil, one))
+		isChanged[i] = was != 0 && is != 0 && was != is
+		old = old[2:]
+	}
+	return isChanged
 }
 
 func (t *tombstone) appendID(origin parse.Origin, number int32) {
@@ -77,10 +110,12 @@ func (im *Imports) reviveIDs(chat demes.ChatID, ids *keptIDs) {
 		if t.Messages > len(export) || merge.Digest(export[:t.Messages]) != t.Digest {
 			continue
 		}
-		i := 0
+		i, isChanged := 0, t.changedFiles(export)
 		for _, run := range t.IDs {
 			for n := range run.Count {
-				ids.set(i, run.Origin, run.First+n)
+				if !isChanged[i] {
+					ids.set(i, run.Origin, run.First+n)
+				}
 				i++
 			}
 		}

@@ -11,6 +11,7 @@ import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { messengerOf, period, placeHint, wholeOf } from './describe'
+import { OverLimit } from './OverLimit'
 import { TimerWarning } from './TimerWarning'
 import { useImports } from './useImports'
 
@@ -25,7 +26,8 @@ const REASONS = {
 
 /** Says what else an export has, and shows what is left out. */
 function Details({ found }: { found: Import }) {
-  const { files, missing, known = 0, left_out: leftOut = [] } = found
+  const { files, known = 0, left_out: leftOut = [] } = found
+  const missing = found.missing - (found.over_limit?.count ?? 0)
   return (
     <ul className="import-counts">
       {files > 0 && <li className="hint">{placeHint()}</li>}
@@ -109,6 +111,7 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
         {found.dates === undefined && <li>{period(found)}</li>}
       </ul>
       {found.existing === true && <p><strong>{t('All of this is imported already.')}</strong></p>}
+      <OverLimit found={found} />
       {found.overlaps === true && <p><strong>{t('Another import has the same days, so messages may show twice.')}</strong></p>}
       {found.dates !== undefined && (
         <fieldset className="import-part">

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from 'react'
 import type { Import, NewImport } from '../api/imports'
 import { problemOf } from '../api/request'
 import type { Chat, Problem } from '../api/types'
-import { LARGEST, sizeText } from '../files/size'
+import { sizeText } from '../files/size'
 import { useSession } from '../state/context'
 import { setAskBeforeLeaving } from '../ui/leaving'
 import { harmlessFileName, harmlessName } from '../text/harmless'
@@ -15,8 +15,12 @@ import { Icon } from '../ui/Icon'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { placeWarning } from './describe'
+import { droppedExport, packChosen } from './folder'
 import { Found } from './Found'
 import { importsChanged } from './useImports'
+
+/** The node rejects a larger export. */
+const LARGEST_EXPORT = 200e9
 
 /** Sends an export to the node. That ends with `stop`, or with the dialog. */
 function useSending(chat: string) {
@@ -28,7 +32,7 @@ function useSending(chat: string) {
   useEffect(() => () => sending.current?.abort(), [])
   const send = async (file: File, how: NewImport): Promise<Import | null> => {
     // The node would refuse it, but a browser that is still sending reports only a broken connection.
-    const tooLarge = file.size > LARGEST
+    const tooLarge = file.size > LARGEST_EXPORT
     setProblem(tooLarge ? { code: 'bad-input', title: 'This export is too large', detail: 'Export the chat without media.' } : null)
     if (tooLarge) return null
     const { signal } = (sending.current = new AbortController())
@@ -47,14 +51,24 @@ function useSending(chat: string) {
 }
 
 function Choose({ onChoose }: { onChoose: (file: File) => void }) {
+  const session = useSession()
   const input = useRef<HTMLInputElement>(null)
+  const folderInput = useRef<HTMLInputElement>(null)
+  useEffect(() => { if (folderInput.current !== null) folderInput.current.webkitdirectory = true }, [])
+  const takeDropped = async (data: DataTransfer) => {
+    const file = await droppedExport(data).catch(() => session.report({ code: 'bad-input', title: t('This folder can’t be read'), detail: '' }))
+    if (file instanceof File) onChoose(file)
+  }
+  const takeFolder = (target: HTMLInputElement) => {
+    if (target.files !== null && target.files.length > 0) onChoose(packChosen(target.files))
+    target.value = ''
+  }
   useEffect(() => {
     const stop = new AbortController()
     const take = (event: DragEvent) => {
       event.preventDefault()
       event.stopImmediatePropagation() // the chat behind the dialog would attach it
-      const file = event.type === 'drop' ? event.dataTransfer?.files[0] : undefined
-      if (file !== undefined) onChoose(file)
+      if (event.type === 'drop' && event.dataTransfer !== null) void takeDropped(event.dataTransfer)
     }
     for (const type of ['dragover', 'drop'] as const) addEventListener(type, take, { capture: true, signal: stop.signal })
     return () => stop.abort()
@@ -64,8 +78,10 @@ function Choose({ onChoose }: { onChoose: (file: File) => void }) {
       <p>{t('Bring in the messages of a chat from WhatsApp or Telegram.')}</p>
       <input ref={input} type="file" hidden onChange={({ target }) => { if (target.files?.[0] !== undefined) onChoose(target.files[0]); target.value = '' }} />
       <Button look="primary" icon="file" onClick={() => input.current?.click()}>{t('Choose the export')}</Button>
+      <input ref={folderInput} type="file" hidden onChange={({ target }) => takeFolder(target)} />
+      <Button onClick={() => folderInput.current?.click()}>{t('Choose a folder')}</Button>
       <Fold title={t('How to export a chat')}>
-        <p className="hint">{t('In WhatsApp, choose “Export chat”, with or without media. In Telegram Desktop, choose “Export chat history”, as JSON. For its media, make a ZIP of the folder.')}</p>
+        <p className="hint">{t('In WhatsApp, choose “Export chat”, with or without media. In Telegram Desktop, choose “Export chat history”, as JSON. For its media, choose the whole folder.')}</p>
       </Fold>
     </>
   )

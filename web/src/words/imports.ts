@@ -5,9 +5,20 @@ export const imports = {
   'Import a chat': ['Chat importieren', 'وارد کردن گفتگو'],
   'Import from WhatsApp or Telegram': ['Aus WhatsApp oder Telegram importieren', 'وارد کردن از واتس‌اپ یا تلگرام'],
   'Import': ['Importieren', 'وارد کردن'],
-  'In WhatsApp, choose “Export chat”, with or without media. In Telegram Desktop, choose “Export chat history”, as JSON. For its media, make a ZIP of the folder.': [
-    'Wähle in WhatsApp „Chat exportieren“, mit oder ohne Medien. Wähle in Telegram Desktop „Chatverlauf exportieren“, als JSON. Für dessen Medien packe den Ordner in ein ZIP.',
-    'در واتس‌اپ «صدور گفتگو» را با رسانه یا بدون آن انتخاب کنید. در تلگرام دسکتاپ از تاریخچهٔ گفتگو با قالب JSON خروجی بگیرید. برای رسانه‌های آن، پوشه را ZIP کنید.',
+  'In WhatsApp, choose “Export chat”, with or without media. In Telegram Desktop, choose “Export chat history”, as JSON. For its media, choose the whole folder.': [
+    'Wähle in WhatsApp „Chat exportieren“, mit oder ohne Medien. Wähle in Telegram Desktop „Chatverlauf exportieren“, als JSON. Für dessen Medien wähle den ganzen Ordner.',
+    'در واتس‌اپ «صدور گفتگو» را با رسانه یا بدون آن انتخاب کنید. در تلگرام دسکتاپ از تاریخچهٔ گفتگو با قالب JSON خروجی بگیرید. برای رسانه‌های آن، کل پوشه را انتخاب کنید.',
+  ],
+  'Choose a folder': ['Ordner wählen', 'انتخاب پوشه'],
+  'This folder can’t be read': ['Dieser Ordner lässt sich nicht lesen', 'این پوشه خوانده نمی‌شود'],
+  'An import holds 2 GB. All texts come in, but the largest files don’t.': [
+    'Ein Import fasst 2 GB. Alle Texte kommen mit, die größten Dateien aber nicht.',
+    'هر درون‌ریزی ۲ گیگابایت جا دارد. همهٔ متن‌ها وارد می‌شوند، اما بزرگ‌ترین فایل‌ها نه.',
+  ],
+  'Files that don’t fit: {n} ({size})': ['Dateien, die nicht hineinpassen: {n} ({size})', 'فایل‌هایی که جا نمی‌شوند: {n} ({size})'],
+  'To add them later, import a folder with the chat’s text and up to 2 GB of these files.': [
+    'Um sie später zu ergänzen, importiere einen Ordner mit dem Text des Chats und bis zu 2 GB dieser Dateien.',
+    'برای افزودن آن‌ها در آینده، پوشه‌ای شامل متن گفتگو و حداکثر ۲ گیگابایت از این فایل‌ها را وارد کنید.',
   ],
   'Choose the export': ['Export auswählen', 'انتخاب فایل خروجی'],
   'Bring in the messages of a chat from WhatsApp or Telegram.': ['Hol die Nachrichten eines Chats aus WhatsApp oder Telegram hierher.', 'پیام‌های یک گفتگو را از واتس‌اپ یا تلگرام بیاورید.'],

@@ -1,41 +1,63 @@
 package merge
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 
 	"github.com/demes-chat/demes"
 )
 
-// kind says what a message has besides its text. Of two copies of a message, the higher kind is the more complete.
+// kind says what a message has besides its text.
 type kind uint8
 
 const (
 	onlyText    kind = iota
-	placeholder      // an export without media lacks the file, and often its caption
-	onlyCaption
+	missingFile      // as in an export without media
 	withFile
 )
+
+// label says what the text of a message with a file is. An export may lack the caption.
+type label uint8
+
+const (
+	noLabel label = iota
+	fileName
+	caption
+)
+
+// FileSum identifies a file by its content without metadata. The zero value stands for no file.
+type FileSum uint64
 
 // Fingerprint is what recognises a message in another export. Exports have no ids.
 type Fingerprint struct {
 	At         int64 // Unix seconds
 	text, name uint64
+	literal    uint64 // text, before a place is normalised: persisted digests have this one
+	File       FileSum
 	Number     int32 // in its import
 	kind       kind
+	label      label
+	ordinal    uint8 // how many files directly precede it in its minute; see numberAlbums
 }
 
-// fileNames matches the first lines of a caption if they name a file. An import shows the name of one that is missing.
-var fileNames = regexp.MustCompile(`^(?:.+\.\w{1,8}(?:\n|$))+`)
+// fileNames matches the first lines of a caption if they name a file. An import shows the name of one that is missing,
+// and an iPhone adds a document's number of pages.
+var fileNames = regexp.MustCompile(`^(?:[^\n/]+\.\w{1,8}\p{Cf}*(?: • [^\n]{1,30})?(?:\n|$))+`)
 
 // These change between two exports: a mention has a number or a contact's name, and a poll gets more votes.
 var (
 	mention = regexp.MustCompile(`@(?:\d{6,}|\x{2068}[^\x{2069}\n]{0,100}\x{2069}+)`)
 	votes   = regexp.MustCompile(`(?m)(\n(?:-|\S+:) .*) \(\d+(?: \pL+)?\)$`)
 )
+
+// place matches WhatsApp's text for a place, whose first word and number of decimals depend on the phone.
+var place = regexp.MustCompile(`^[^\n:]{1,30}: ?https://maps\.google\.com/\?q=(-?\d+\.\d+),(-?\d+\.\d+)$`)
 
 func stableText(text string) string {
 	if strings.Contains(text, "@") {
@@ -47,20 +69,44 @@ func stableText(text string) string {
 	return text
 }
 
-// FingerprintOf returns the fingerprint of a message.
-func FingerprintOf(m demes.ImportedMessage, hasFile bool) Fingerprint {
-	m.Text = stableText(m.Text)
-	f := Fingerprint{At: m.SentAt.Unix(), text: hashText(m.Text), name: hashText(m.Name), Number: int32(m.Number)}
-	if hasFile || m.Missing {
-		f.text = hashText(fileNames.ReplaceAllString(m.Text, ""))
+// placeIn returns the coordinates of a place to about 100 m, or "" if the text is no place.
+func placeIn(text string) string {
+	if !strings.Contains(text, "/?q=") {
+		return ""
 	}
+	parts := place.FindStringSubmatch(text)
+	if parts == nil {
+		return ""
+	}
+	latitude, _ := strconv.ParseFloat(parts[1], 64) // the pattern admits only numbers
+	longitude, _ := strconv.ParseFloat(parts[2], 64)
+	return fmt.Sprintf("geo:%.3f,%.3f", latitude, longitude)
+}
+
+// FingerprintOf returns the fingerprint of a message with the given file.
+func FingerprintOf(m demes.ImportedMessage, file FileSum) Fingerprint {
+	text := stableText(m.Text)
+	f := Fingerprint{At: m.SentAt.Unix(), name: hashText(m.Name), File: file, Number: int32(m.Number)}
 	switch {
-	case hasFile:
+	case file != 0:
 		f.kind = withFile
-	case m.Missing && m.Text == "":
-		f.kind = placeholder
 	case m.Missing:
-		f.kind = onlyCaption
+		f.kind = missingFile
+	default:
+		f.literal = hashText(text)
+		f.text = f.literal
+		if coordinates := placeIn(text); coordinates != "" {
+			f.text = hashText(coordinates)
+		}
+		return f
+	}
+	ownWords := fileNames.ReplaceAllString(text, "")
+	f.text = hashText(ownWords)
+	switch {
+	case ownWords != "":
+		f.label = caption
+	case text != "":
+		f.label = fileName
 	}
 	return f
 }
@@ -86,12 +132,35 @@ func (f Fingerprint) content() uint64 {
 	return 0
 }
 
+// IsText reports whether the message has no file, and lacks none.
+func (f Fingerprint) IsText() bool { return f.kind == onlyText }
+
+// compareCompleteness orders two copies of a message. The greater one has more of it.
+func (f Fingerprint) compareCompleteness(other Fingerprint) int {
+	return cmp.Or(cmp.Compare(f.kind, other.kind), cmp.Compare(f.label, other.label))
+}
+
+// continuesAlbum reports whether both messages are files that one person sent in one minute.
+func (f Fingerprint) continuesAlbum(previous Fingerprint) bool {
+	areFiles := !f.IsText() && !previous.IsText()
+	return areFiles && f.name == previous.name && f.minute() == previous.minute()
+}
+
+// numberAlbums sets the ordinals of an export's files.
+func numberAlbums(export []Fingerprint) {
+	for i := 1; i < len(export); i++ {
+		if export[i].continuesAlbum(export[i-1]) {
+			export[i].ordinal = export[i-1].ordinal + 1
+		}
+	}
+}
+
 // Digest is equal for exports that have the same messages, with or without media and under any names.
 func Digest(export []Fingerprint) demes.Hash {
 	all := make([]byte, 0, 16*len(export))
 	for _, f := range export {
 		all = binary.BigEndian.AppendUint64(all, uint64(f.minute()))
-		all = binary.BigEndian.AppendUint64(all, f.content())
+		all = binary.BigEndian.AppendUint64(all, f.literal)
 	}
 	return demes.Sum(all)
 }

@@ -11,21 +11,25 @@ const (
 	maxCandidates = 64
 	// sureMatches is how many minutes with a common text are no coincidence.
 	sureMatches = 20
+	// sureFiles is how many common files are none.
+	sureFiles = 2
 )
 
-// slot is a minute, with a message's content or author.
+// slot is a minute with a trait.
 type slot struct {
 	minute int64
-	hash   uint64
+	trait  trait
 }
 
 // matching pairs the messages of an export with entries. Equal messages count as often as they occur.
 type matching struct {
 	list    *List
 	export  []Fingerprint
-	free    map[slot][]int32 // the unmatched entries by content, in order
+	queues  map[slot][]int32 // the entries in order; those that are taken are dropped when a search meets them
+	isTaken []bool           // for each entry
 	entries []int32          // for each message: its entry, or unmatched
 	shifts  []int16          // for each message: minutes to add to its time
+	strays  map[int32]int32  // entries with only a caption, each with the entry that has its file
 	matched int
 }
 
@@ -40,57 +44,85 @@ func (l *List) match(export []Fingerprint, isWhole bool) *matching {
 	for _, one := range export {
 		names[one.name] = true
 	}
-	sameName := func(listed, one Fingerprint) bool { return listed.name == one.name }
 	// Contacts get renamed, and each phone has its own names for them.
 	samePerson := func(listed, one Fingerprint) bool { return sameName(listed, one) || !names[listed.name] }
 	before, after := l.shiftsOf(export)
 	copy(m.shifts, before)
-	for _, accepts := range []rule{sameName, samePerson} {
-		m.pass(before, accepts)
-		m.pass(after, accepts)
-	}
-	m.passWithin(before, 0, func(_, _ Fingerprint) bool { return true }) // the export may use a listed name for another person
-	renames := m.renames()
-	isRenamed := func(listed, one Fingerprint) bool { return samePerson(listed, one) || renames[one.name] == listed.name }
-	m.pass(before, isRenamed)
-	m.pass(after, isRenamed)
-	m.passWithin(before, -1, isRenamed) // two phones can stamp a message some seconds apart
-	m.passWithin(before, 1, isRenamed)
+	m.matchByLevels(func(by level) { m.matchAcrossPhones(by, before, after, samePerson) })
 
+	fillsInFile := func(listed, one Fingerprint) bool { return !one.IsText() && listed.compareCompleteness(one) != 0 }
 	switch {
 	case !isWhole && m.minutesWithCommonText() <= 1: // it goes on where another ends, perhaps with the same word
-		m = l.newMatching(export)
-		m.pass(m.shifts, func(listed, one Fingerprint) bool { return listed.kind != one.kind && samePerson(listed, one) })
+		return l.matchExactly(export, func(listed, one Fingerprint) bool { return fillsInFile(listed, one) && samePerson(listed, one) })
 	case m.matched > 0 && !m.isSameChat(names):
-		m = l.newMatching(export)
-		m.pass(m.shifts, sameName)
+		return l.matchExactly(export, sameName)
 	}
+	return m
+}
+
+// matchByLevels calls match for each level of evidence, the strongest first.
+func (m *matching) matchByLevels(match func(level)) {
+	match(byContent)
+	match(byFile)
+	m.takeStrayCaptions()
+	match(byCaption)
+	match(byOrdinal)
+	match(byGap)
+}
+
+// matchAcrossPhones matches what it can at one level of evidence, allowing for other names, zones and clocks.
+func (m *matching) matchAcrossPhones(by level, before, after []int16, samePerson rule) {
+	for _, accepts := range []rule{sameName, samePerson} {
+		m.pass(by, before, accepts)
+		m.pass(by, after, accepts)
+	}
+	m.passWithin(by, before, 0, func(_, _ Fingerprint) bool { return true }) // the export may use a listed name for another person
+	renames := m.renames()
+	isRenamed := func(listed, one Fingerprint) bool { return samePerson(listed, one) || renames[one.name] == listed.name }
+	m.pass(by, before, isRenamed)
+	m.pass(by, after, isRenamed)
+	m.passWithin(by, before, -1, isRenamed) // two phones can stamp a message some seconds apart
+	m.passWithin(by, before, 1, isRenamed)
+}
+
+// matchExactly matches only messages whose times agree.
+func (l *List) matchExactly(export []Fingerprint, accepts rule) *matching {
+	m := l.newMatching(export)
+	m.matchByLevels(func(by level) { m.pass(by, m.shifts, accepts) })
 	return m
 }
 
 func (l *List) newMatching(export []Fingerprint) *matching {
 	m := &matching{
-		list: l, export: export, free: make(map[slot][]int32, len(l.Order)),
-		entries: slices.Repeat([]int32{unmatched}, len(export)), shifts: make([]int16, len(export)),
+		list: l, export: export, queues: make(map[slot][]int32, len(l.Order)), isTaken: make([]bool, len(l.Entries)),
+		entries: slices.Repeat([]int32{unmatched}, len(export)), shifts: make([]int16, len(export)), strays: map[int32]int32{},
 	}
+	var traits []trait
 	for _, entry := range l.Order {
-		key := slot{l.Entries[entry].minute(), l.Entries[entry].content()}
-		m.free[key] = append(m.free[key], entry)
+		traits = appendTraits(traits[:0], l.Entries[entry].Fingerprint)
+		for _, t := range traits {
+			key := slot{l.Entries[entry].minute(), t}
+			m.queues[key] = append(m.queues[key], entry)
+		}
 	}
 	return m
 }
 
-// A rule reports whether an entry and a message of the same minute and content can be one message.
+// A rule reports whether an entry and a message of the same minute and trait can be one message.
 type rule func(listed, one Fingerprint) bool
 
+func sameName(listed, one Fingerprint) bool { return listed.name == one.name }
+
 // pass matches what it can of the remaining messages.
-func (m *matching) pass(shifts []int16, accepts rule) {
-	m.matchRange(0, len(m.export), shifts, 0, accepts)
+func (m *matching) pass(by level, shifts []int16, accepts rule) {
+	for i := range m.export {
+		m.matchOne(i, by, shifts[i], 0, accepts)
+	}
 }
 
-// passWithin is a pass for weak evidence, with a skew in minutes. It takes only messages between two that are matched:
-// at the end of an export, the same word a minute later or by another name is another message.
-func (m *matching) passWithin(shifts []int16, skew int64, accepts rule) {
+// passWithin is a pass for weak evidence, with a skew in minutes. It takes only identical files, and messages between
+// two that are matched: at the end of an export, the same word a minute later or by another name is another message.
+func (m *matching) passWithin(by level, shifts []int16, skew int64, accepts rule) {
 	from, to := 0, len(m.export)
 	for from < to && m.entries[from] == unmatched {
 		from++
@@ -98,36 +130,82 @@ func (m *matching) passWithin(shifts []int16, skew int64, accepts rule) {
 	for from < to && m.entries[to-1] == unmatched {
 		to--
 	}
-	m.matchRange(from, to, shifts, skew, accepts)
+	for i, one := range m.export {
+		class := by(one).class
+		isWithin := from <= i && i < to
+		if isWithin || class == sameFile || class == sameFileAndCaption {
+			m.matchOne(i, by, shifts[i], skew, accepts)
+		}
+	}
 }
 
-func (m *matching) matchRange(from, to int, shifts []int16, skew int64, accepts rule) {
-	for i := from; i < to; i++ {
-		if m.entries[i] != unmatched {
+// matchOne looks for the entry of a message, unless it has one.
+func (m *matching) matchOne(i int, by level, shift int16, skew int64, accepts rule) {
+	if m.entries[i] != unmatched {
+		return
+	}
+	one := m.export[i]
+	wanted := by(one)
+	if wanted.class == noClass {
+		return
+	}
+	m.entries[i] = m.take(slot{one.minute() + int64(shift) + skew, wanted}, one, accepts)
+	if m.entries[i] != unmatched {
+		m.shifts[i] = shift
+		m.matched++
+	}
+}
+
+// take marks the first free entry of a slot that can be a copy of the message, and returns it or unmatched.
+func (m *matching) take(key slot, one Fingerprint, accepts rule) int32 {
+	queue := m.queues[key]
+	if len(queue) == 0 {
+		return unmatched
+	}
+	found, refused := int32(unmatched), make([]int32, 0, maxCandidates)
+	seen := 0
+	for ; seen < len(queue) && found == unmatched && len(refused) < maxCandidates; seen++ {
+		switch entry := queue[seen]; {
+		case m.isTaken[entry]:
+		case accepts(m.list.Entries[entry].Fingerprint, one):
+			found = entry
+			m.isTaken[entry] = true
+		default:
+			refused = append(refused, entry)
+		}
+	}
+	queue = queue[seen-len(refused):]
+	copy(queue, refused)
+	m.queues[key] = queue
+	return found
+}
+
+// takeStrayCaptions joins a file and its caption that came in two exports, if this one has both.
+func (m *matching) takeStrayCaptions() {
+	for i, entry := range m.entries {
+		if entry == unmatched {
 			continue
 		}
-		one := m.export[i]
-		m.entries[i] = m.dequeue(slot{one.minute() + int64(shifts[i]) + skew, one.content()}, one, accepts)
-		if m.entries[i] != unmatched {
-			m.shifts[i] = shifts[i]
-			m.matched++
+		one, listed := m.export[i], m.list.Entries[entry].Fingerprint
+		bringsCaption := one.label == caption && listed.label != caption
+		if !bringsCaption {
+			continue
+		}
+		stray := m.take(slot{listed.minute(), trait{captionedMissing, one.text}}, listed, sameName)
+		if stray != unmatched {
+			m.strays[stray] = entry
 		}
 	}
 }
 
-// dequeue removes the first entry of a slot that can be a copy of the message, and returns it or unmatched.
-func (m *matching) dequeue(key slot, one Fingerprint, accepts rule) int32 {
-	queue := m.free[key]
-	for at, entry := range queue[:min(len(queue), maxCandidates)] {
-		listed := m.list.Entries[entry].Fingerprint
-		captionsAgree := listed.text == one.text || listed.kind == placeholder || one.kind == placeholder
-		if captionsAgree && accepts(listed, one) {
-			copy(queue[1:], queue[:at])
-			m.free[key] = queue[1:]
-			return entry
+// commonFiles returns how many files both sides have.
+func (m *matching) commonFiles() (count int) {
+	for i, one := range m.export {
+		if m.entries[i] != unmatched && one.kind == withFile && one.File == m.list.Entries[m.entries[i]].File {
+			count++
 		}
 	}
-	return unmatched
+	return count
 }
 
 func (m *matching) minutesWithCommonText() (count int) {
@@ -143,7 +221,7 @@ func (m *matching) minutesWithCommonText() (count int) {
 
 // isSameChat reports whether the matches are too many for a coincidence. names are those of the export.
 func (m *matching) isSameChat(names map[uint64]bool) bool {
-	if m.minutesWithCommonText() >= sureMatches {
+	if m.minutesWithCommonText() >= sureMatches || m.commonFiles() >= sureFiles {
 		return true
 	}
 	var ours, theirs []int64
@@ -174,14 +252,18 @@ func countWithin(minutes, period []int64) (count int) {
 
 // hasConflict reports whether both sides have an unmatched message of one person in one minute.
 func (m *matching) hasConflict() bool {
-	left := map[slot]bool{}
-	for key, queue := range m.free {
-		for _, entry := range queue {
-			left[slot{key.minute, m.list.Entries[entry].name}] = true
+	type turn struct {
+		minute int64
+		name   uint64
+	}
+	left := map[turn]bool{}
+	for _, entry := range m.list.Order {
+		if listed := m.list.Entries[entry]; !m.isTaken[entry] {
+			left[turn{listed.minute(), listed.name}] = true
 		}
 	}
 	for i, one := range m.export {
-		if m.entries[i] == unmatched && left[slot{m.minuteOf(i), one.name}] {
+		if m.entries[i] == unmatched && left[turn{m.minuteOf(i), one.name}] {
 			return true
 		}
 	}

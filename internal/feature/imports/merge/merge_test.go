@@ -1,6 +1,7 @@
 package merge
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -12,7 +13,7 @@ import (
 )
 
 // merged joins exports whose messages are written as "MINUTE NAME TEXT". A text that begins with ? lacks its file, and
-// one with ! has it. An export that begins with + is not known to be whole.
+// one with ! has it; a number in front of that names the file. An export that begins with + is not known to be whole.
 func merged(exports ...string) string {
 	var list List
 	texts := make([][]string, len(exports))
@@ -23,8 +24,12 @@ func merged(exports ...string) string {
 			var minute int64
 			var name, text string
 			_, _ = fmt.Sscan(line, &minute, &name, &text)
-			m := demes.ImportedMessage{Number: number, Name: name, SentAt: time.Unix(1_700_000_040+60*minute, 0), Text: strings.TrimLeft(text, "?!"), Missing: text[0] == '?'}
-			prints = append(prints, FingerprintOf(m, text[0] == '!'))
+			m := demes.ImportedMessage{Number: number, Name: name, SentAt: time.Unix(1_700_000_040+60*minute, 0), Text: strings.TrimLeft(text, "?"), Missing: text[0] == '?'}
+			var file FileSum
+			if name, caption, hasFile := strings.Cut(text, "!"); hasFile {
+				file, m.Text = FileSum(hashText(cmp.Or(name, caption))), caption
+			}
+			prints = append(prints, FingerprintOf(m, file))
 			texts[source] = append(texts[source], text)
 		}
 		list.Add(source, prints, !isAddition)
@@ -41,6 +46,10 @@ func TestTwoExportsGiveOneListInEitherOrder(t *testing.T) {
 		"media fill in":           {"0 A look, 1 A ?, 2 B hat", "0 A look, 1 A !, 2 B hat", "look ! hat"},
 		"an album has a caption":  {"1 A ?, 1 A ?", "1 A !cat, 1 A !", "!cat !"},
 		"a missing document":      {"1 A ?plan.pdf", "1 A !", "!"},
+		"a part of an album":      {"0 A a, 1 A 3!, 5 B b", "0 A a, 1 A 1!, 1 A 2!, 1 A 3!, 5 B b", "a 1! 2! 3! b"},
+		"one has the caption":     {"0 A a, 1 A 1!", "0 A a, 1 A 1!cat", "a 1!cat"},
+		"a photo a minute later":  {"0 A a, 1 A 1!", "0 A a, 2 A 1!", "a 1!"},
+		"photos show the zone":    {"0 A 1!, 5 A 2!, 9 A 3!", "60 B 1!, 69 B 3!, 70 B a", "1! 2! 3! a"},
 		"other captions":          {"1 A !cat, 1 A !dog", "1 A !dog", "!cat !dog"},
 		"equal messages count":    {"0 A ok, 0 A ok", "0 A ok, 0 A ok, 0 A ok", "ok ok ok"},
 		"a gap within a minute":   {"0 A a, 0 A c", "0 A a, 0 B b, 0 A c", "a b c"},
@@ -59,6 +68,23 @@ func TestTwoExportsGiveOneListInEitherOrder(t *testing.T) {
 	} {
 		if ab, ba := merged(c.a, c.b), merged(c.b, c.a); ab != c.want || ba != c.want {
 			t.Errorf("%s: %q and %q, want %q", name, ab, ba, c.want)
+		}
+	}
+}
+
+func TestLaterExportsMendAnAlbum(t *testing.T) {
+	for name, c := range map[string]struct {
+		exports []string
+		want    string
+	}{
+		"two parts":            {[]string{"1 A 3!", "1 A 1!"}, "3! 1!"},
+		"and the whole":        {[]string{"1 A 3!", "1 A 1!", "1 A 1!, 1 A 2!, 1 A 3!"}, "1! 2! 3!"},
+		"a part without it":    {[]string{"1 A ?, 1 A ?, 1 A ?", "1 A 3!", "1 A 1!, 1 A 2!, 1 A 3!"}, "1! 2! 3!"},
+		"and a gap beside it":  {[]string{"0 A a, 1 A ?cat", "0 A a, 1 A 1!", "0 A a, 1 A 1!cat, 1 A ?"}, "a 1!cat ?"},
+		"a caption on its own": {[]string{"0 A a, 1 A ?cat", "0 A a, 1 A 1!", "0 A a, 1 A 1!cat"}, "a 1!cat"},
+	} {
+		if got := merged(c.exports...); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
 }
@@ -98,14 +124,16 @@ func TestOverlappingExportsGiveTheirUnion(t *testing.T) {
 }
 
 func TestMentionsAndVotesMayChange(t *testing.T) {
-	of := func(text string) Fingerprint { return FingerprintOf(demes.ImportedMessage{Text: text}, false) }
+	of := func(text string) Fingerprint { return FingerprintOf(demes.ImportedMessage{Text: text}, 0) }
 	for texts, want := range map[[2]string]bool{
-		{"hi @4915100000 !", "hi @\u2068Ben Ek\u2069 !"}:                                                                    true,
-		{"POLL:\nWhen?\nOPTION: a (1 vote)\nOPTION: b (0 votes)", "POLL:\nWhen?\nOPTION: a (2 votes)\nOPTION: b (3 votes)"}: true,
+		{"hi @4915100000 !", "hi @\u2068Ben Ek\u2069 !"}:                                                                          true,
+		{"POLL:\nWhen?\nOPTION: a (1 vote)\nOPTION: b (0 votes)", "POLL:\nWhen?\nOPTION: a (2 votes)\nOPTION: b (3 votes)"}:       true,
+		{"location: https://maps.google.com/?q=52.5200066,13.404954", "Location: https://maps.google.com/?q=52.520007,13.404954"}: true,
+		{"location: https://maps.google.com/?q=52.52,13.40", "location: https://maps.google.com/?q=52.53,13.40"}:                  false,
 		{"eggs (6)", "eggs (12)"}: false,
 		{"meet @5", "meet @6"}:    false,
 	} {
-		if (of(texts[0]) == of(texts[1])) != want {
+		if (of(texts[0]).text == of(texts[1]).text) != want {
 			t.Errorf("%q are equal: want %v", texts, want)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"strconv"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/imports/merge"
 	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/text/filename"
 )
@@ -46,16 +47,17 @@ type Manifest struct {
 // stored is a message in a page.
 type stored struct {
 	demes.ImportedMessage
-	Entry int `json:"entry,omitempty"` // its file is files/ENTRY
-	Place int `json:"place,omitempty"` // in the export, from 1; 0: its number
-	Was   Ref `json:"was,omitzero"`    // the id that it keeps
+	Entry int           `json:"entry,omitempty"`      // its file is files/ENTRY
+	Sum   merge.FileSum `json:"sum,omitempty,string"` // of that file
+	Place int           `json:"place,omitempty"`      // in the export, from 1; 0: its number
+	Was   Ref           `json:"was,omitzero"`         // the id that it keeps
 }
 
 // Write writes the export as a bundle, which is a ZIP archive.
 func (e *Export) Write(to io.Writer) error {
-	w := &writer{Writer: zip.NewWriter(to), files: map[*zip.File]stored{}}
+	w := &writer{Writer: zip.NewWriter(to), files: map[*member]stored{}}
 	summary := e.Summary
-	summary.LeftOut, summary.Known = nil, 0 // they are for the importer alone
+	summary.LeftOut, summary.Known, summary.OverLimit = nil, 0, nil // they are for the importer alone
 	err := e.writeMessages(w, true)
 	m := Manifest{Format: format, Digest: e.Digest, Summary: summary, Pages: w.pages, IsWhole: true, Later: Later{Origins: e.origins}}
 	if err == nil && e.Summary.Known > 0 {
@@ -70,7 +72,7 @@ func (e *Export) Write(to io.Writer) error {
 
 type writer struct {
 	*zip.Writer
-	files map[*zip.File]stored // a sticker may be sent many times
+	files map[*member]stored // a sticker may be sent many times
 	page  []stored
 	size  int
 	pages []int
@@ -78,7 +80,7 @@ type writer struct {
 }
 
 // add writes a message under the next number. m.Number is its place in the export.
-func (w *writer) add(m stored, file *zip.File) error {
+func (w *writer) add(m stored, file *member) error {
 	if _, has := w.files[file]; file != nil && !has {
 		if err := w.putFile(file); err != nil {
 			return err
@@ -88,7 +90,7 @@ func (w *writer) add(m stored, file *zip.File) error {
 	if m.Number != w.count {
 		m.Place, m.Number = m.Number, w.count
 	}
-	m.SentAt, m.File, m.Entry = m.SentAt.UTC(), w.files[file].File, w.files[file].Entry
+	m.SentAt, m.File, m.Entry, m.Sum = m.SentAt.UTC(), w.files[file].File, w.files[file].Entry, w.files[file].Sum
 	w.page, w.size = append(w.page, m), w.size+len(m.Text)
 	if len(w.page) < pageMessages && w.size < pageBytes {
 		return nil
@@ -124,8 +126,8 @@ func (w *writer) createFile(entry int) (io.Writer, error) {
 	return w.CreateHeader(&zip.FileHeader{Name: fileName(entry), Method: zip.Store})
 }
 
-func (w *writer) putFile(file *zip.File) error {
-	content, err := file.Open()
+func (w *writer) putFile(file *member) error {
+	content, err := file.open()
 	if err != nil {
 		return err
 	}
@@ -140,9 +142,9 @@ func (w *writer) putFile(file *zip.File) error {
 		return err
 	}
 	size, err := io.Copy(part, io.MultiReader(bytes.NewReader(head), content))
-	name := filename.Line(withoutMarks(file.Name), demes.MaxFileName)
+	name := file.shownName()
 	media := filetype.Of(bytes.NewReader(head), int64(len(head)), cmp.Or(typeByEnding[path.Ext(fileKey(name))], "application/octet-stream"))
-	w.files[file] = stored{ImportedMessage: demes.ImportedMessage{File: &demes.ImportedFile{Name: name, Type: media, Size: size}}, Entry: number}
+	w.files[file] = stored{ImportedMessage: demes.ImportedMessage{File: &demes.ImportedFile{Name: name, Type: media, Size: size}}, Entry: number, Sum: file.sum}
 	return err
 }
 
@@ -156,6 +158,9 @@ type Bundle struct {
 	parts map[string]*zip.File
 	ends  []int            // Pages, and then Later.Repeats
 	cache map[int][]stored // some pages that were read for single messages
+
+	sums      map[int]merge.FileSum // by entry: those that were computed
+	sumBudget int64                 // bytes that may still be read for that
 }
 
 var errDamaged = demes.Problem(demes.CodeBadInput, "This import cannot be read", "It is damaged. Delete it, and import the chat again.")
@@ -179,7 +184,7 @@ func Open(file io.ReaderAt, size int64) (*Bundle, error) {
 	if err != nil {
 		return nil, damaged(err)
 	}
-	b := &Bundle{file: file, parts: map[string]*zip.File{}, cache: map[int][]stored{}}
+	b := &Bundle{file: file, parts: map[string]*zip.File{}, cache: map[int][]stored{}, sums: map[int]merge.FileSum{}, sumBudget: size}
 	for _, f := range archive.File {
 		b.parts[f.Name] = f
 	}

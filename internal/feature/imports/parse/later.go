@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"archive/zip"
 	"cmp"
 	"crypto/sha256"
 	"fmt"
@@ -57,15 +56,19 @@ type Outline struct {
 // Outline returns the outline of an export, without ids.
 func (e *Export) Outline() (Outline, error) {
 	o := Outline{Fingerprints: make([]merge.Fingerprint, 0, e.Summary.Messages), Was: make([]Ref, e.Summary.Messages)}
-	err := e.messages(func(m demes.ImportedMessage, file *zip.File) error {
-		o.Fingerprints = append(o.Fingerprints, merge.FingerprintOf(m, file != nil))
+	err := e.messages(func(m demes.ImportedMessage, file *member) error {
+		var sum merge.FileSum
+		if file != nil {
+			sum = file.sum
+		}
+		o.Fingerprints = append(o.Fingerprints, merge.FingerprintOf(m, sum))
 		return nil
 	}, func(entry) {})
 	return o, explain(err)
 }
 
-// Outline reads all pages of a bundle, and calls progress after each.
-func (b *Bundle) Outline(progress func()) (Outline, error) {
+// Outline reads all pages of a bundle, and calls progress after each. isHere says that its files can be read too.
+func (b *Bundle) Outline(isHere bool, progress func()) (Outline, error) {
 	count := b.Extent().Messages
 	o := Outline{Fingerprints: make([]merge.Fingerprint, count), Was: make([]Ref, count), Origins: b.Later.Origins}
 	for at := range b.ends {
@@ -81,7 +84,11 @@ func (b *Bundle) Outline(progress func()) (Outline, error) {
 			if !isFree || !hasValidID {
 				return Outline{}, errDamaged
 			}
-			o.Fingerprints[i], o.Was[i] = merge.FingerprintOf(m.ImportedMessage, m.File != nil), m.Was
+			sum, err := b.fileSum(m, isHere)
+			if err != nil {
+				return Outline{}, err
+			}
+			o.Fingerprints[i], o.Was[i] = merge.FingerprintOf(m.ImportedMessage, sum), m.Was
 		}
 		progress()
 	}
@@ -148,7 +155,7 @@ func (e *Export) InheritAccounts(from []demes.ImportAuthor) {
 
 // writeMessages writes the pages of the added messages, or of the repeats.
 func (e *Export) writeMessages(w *writer, added bool) error {
-	err := cmp.Or(e.whole, e).messages(func(m demes.ImportedMessage, file *zip.File) error {
+	err := cmp.Or(e.whole, e).messages(func(m demes.ImportedMessage, file *member) error {
 		one := stored{ImportedMessage: m}
 		if e.whole == nil {
 			return w.add(one, file)

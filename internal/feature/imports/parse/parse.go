@@ -4,7 +4,8 @@
 // Its one idea: an import is a file, not a part of the log. So it can never pass for something that its people have
 // signed, and sharing it is sending a file: deletion, expiry, blocking and who may post need no rules of their own.
 //
-//	parse.go     reads the user's file, and summarises it; archive.go finds the chat in a ZIP
+//	parse.go     reads the user's file, and summarises it; archive.go finds the chat in a ZIP or folder
+//	member.go    lists the files of those; files.go chooses the ones that fit, and computes their sums
 //	survey.go    where WhatsApp's records begin; stamp.go has their times, and dates.go the order of day and month
 //	whatsapp.go  its records; names.go has their authors, and body.go their texts
 //	dialect.go   how a file words WhatsApp's own parts; language.go has the phrases, and notices.go an iPhone's notices
@@ -17,10 +18,12 @@
 package parse
 
 import (
+	"archive/tar"
 	"archive/zip"
 	"bufio"
 	"bytes"
 	"cmp"
+	"compress/flate"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -39,9 +42,11 @@ import (
 
 // Limits of an export.
 const (
-	MaxSize     = 2_000_000_000 // bytes of the file, and of all that an archive unpacks to
-	MaxText     = 500_000_000   // bytes of the chat's text or JSON
-	MaxEntries  = 100_000       // files in an archive
+	MaxExport   = 200_000_000_000 // bytes of the file or folder
+	MaxListed   = 300_000         // files in it
+	MaxSize     = 2_000_000_000   // bytes of the import that is made of it
+	MaxText     = 500_000_000     // bytes of the chat's text or JSON
+	MaxEntries  = 100_000         // files in the import
 	MaxMessages = 1_000_000
 	MaxPeople   = 10_000
 	MaxMessage  = 256 << 10 // bytes of one message's text: WhatsApp allows 65,536 characters
@@ -71,12 +76,13 @@ type source interface {
 type Export struct {
 	// Summary has no id, and does not say who imports it.
 	Summary demes.ImportView
-	// Digest is the same for all files that have the same messages.
+	// Digest is the same for all files that have the same messages and attachments.
 	Digest string
 
-	source source
-	files  map[string]*zip.File // by fileKey
-	used   map[*zip.File]bool   // those that messages name
+	source   source
+	files    map[string]*member // by fileKey
+	used     map[*member]bool   // those that messages name
+	textSize int64              // about the bytes of its pages, before compression
 
 	// These are set by After.
 	whole      *Export
@@ -90,6 +96,9 @@ type Reading struct {
 	Dates demes.DateOrder // empty: as the file shows
 	From  string          // the title of one chat, if the file has several
 	Now   time.Time       // times without a zone are in this one's
+	Spool Spool
+
+	maxSize int64 // in place of MaxSize, for tests
 }
 
 func refuse(detail string, args ...any) error {
@@ -100,8 +109,8 @@ func tooLarge(detail string, args ...any) error {
 	return demes.Problem(demes.CodeFileTooLarge, "This export is too large", fmt.Sprintf(detail, args...))
 }
 
-// ErrTooLarge is for a file beyond MaxSize.
-var ErrTooLarge = tooLarge("An export can have up to 2 GB, also when it is unpacked. Export the chat without media.")
+// ErrTooLarge is for a file beyond MaxExport.
+var ErrTooLarge = tooLarge("An export can have up to 200 GB. Export the chat without media.")
 
 var errManyMessages = tooLarge("A chat can have up to 1,000,000 messages.")
 
@@ -109,18 +118,26 @@ var errManyMessages = tooLarge("A chat can have up to 1,000,000 messages.")
 // the first counts for the rest. If it has several chats and none is chosen, Summary has only Chats. Errors are for the
 // user.
 func Read(file io.ReaderAt, size int64, how Reading) (*Export, error) {
-	if head := make([]byte, 2); readFull(file, head) && string(head) == "PK" {
-		return readArchive(file, size, how)
+	if list := listerFor(file); list != nil {
+		all, err := list(file, size)
+		if err != nil {
+			return nil, err
+		}
+		e, err := readArchive(all, how)
+		if err != nil {
+			return nil, err
+		}
+		return e, e.takeFiles(how)
 	}
 	if kind, _, _ := strings.Cut(filetype.Of(file, size, ""), "/"); kind == "image" || kind == "video" {
 		return nil, errNoExport
 	}
 	open := func() (io.ReadCloser, error) { return io.NopCloser(io.NewSectionReader(file, 0, size)), nil }
-	return readText(text{open}, uint64(size), nil, how)
+	return readText(text{open}, size, nil, how)
 }
 
 // readText reads the text or JSON of a chat. files are those beside it.
-func readText(t text, size uint64, files map[string]*zip.File, how Reading) (*Export, error) {
+func readText(t text, size int64, files map[string]*member, how Reading) (*Export, error) {
 	if size > MaxText {
 		return nil, tooLarge("The text of a chat can have up to 500 MB.")
 	}
@@ -175,15 +192,11 @@ func chooseChat(chats []demes.ExportedChat, title string) (int, error) {
 	return at, nil
 }
 
-func readFull(file io.ReaderAt, into []byte) bool {
-	n, _ := file.ReadAt(into, 0)
-	return n == len(into)
-}
-
 // explain converts a read error into an error for the user.
 func explain(err error) error {
 	var known *demes.Error
-	badArchive := errors.Is(err, zip.ErrFormat) || errors.Is(err, zip.ErrChecksum)
+	_, isCorrupt := errors.AsType[flate.CorruptInputError](err)
+	badArchive := errors.Is(err, zip.ErrFormat) || errors.Is(err, zip.ErrChecksum) || errors.Is(err, tar.ErrHeader) || isCorrupt
 	truncated := errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, plaintext.ErrCutShort)
 	switch {
 	case err == nil || errors.As(err, &known):
@@ -245,10 +258,13 @@ func (e *Export) recognise(t text, how Reading) error {
 var errHTML = refuse("It is a web page. In Telegram Desktop, export the chat again, and choose the format JSON.")
 
 // messages calls do for each new message, with its file if the export has that. It passes all other entries to skip.
-func (e *Export) messages(do func(demes.ImportedMessage, *zip.File) error, skip func(entry)) error {
+func (e *Export) messages(do func(demes.ImportedMessage, *member) error, skip func(entry)) error {
 	number, place := 0, 0
 	return e.source.each(func(one entry) error {
 		m, file := one.ImportedMessage, e.files[fileKey(one.attached)]
+		if file != nil && file.isOverLimit {
+			one.document, file = file.shownName(), nil
+		}
 		m.Name, m.Missing = cleanName(m.Name), m.Missing || one.attached != "" && file == nil
 		if m.Missing && one.document != "" {
 			m.Text = trim(one.document + "\n" + m.Text)
@@ -303,14 +319,16 @@ func (e *Export) countSkipped(one entry) {
 
 // count fills in the summary anew.
 func (e *Export) count() error {
-	e.Summary, e.used = demes.ImportView{Source: e.Summary.Source, Dates: e.Summary.Dates}, map[*zip.File]bool{}
+	e.Summary, e.used = demes.ImportView{Source: e.Summary.Source, Dates: e.Summary.Dates, OverLimit: e.Summary.OverLimit}, map[*member]bool{}
+	e.textSize = 0
 	s, written, digest := &e.Summary, map[string]int{}, sha256.New()
-	err := e.messages(func(m demes.ImportedMessage, file *zip.File) error {
+	err := e.messages(func(m demes.ImportedMessage, file *member) error {
 		written[m.Name]++
 		if len(written) > MaxPeople {
 			return tooLarge("A chat can have up to 10,000 people.")
 		}
 		s.Messages++
+		e.textSize += int64(len(m.Name) + len(m.Text) + messageOverhead)
 		if s.First.IsZero() || m.SentAt.Before(s.First) {
 			s.First = m.SentAt.UTC()
 		}
@@ -320,6 +338,8 @@ func (e *Export) count() error {
 		if file != nil {
 			s.Files++
 			e.used[file] = true
+			e.textSize += int64(len(file.name))
+			_, _ = fmt.Fprintf(digest, "%x ", file.sum)
 		} else if m.Missing {
 			s.Missing++
 		}

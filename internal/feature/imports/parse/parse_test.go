@@ -69,7 +69,7 @@ func TestARefusalNamesTheCause(t *testing.T) {
 		"a message's date":    {`{"messages": [{"type": "message", "text": "a", "date": "today"}]}`, "number 1 has no date"},
 		"an archive cut":      {zipOf("_chat.txt", android)[:100], "cut short"},
 		"only photos":         {zipOf("a.png", png), "neither WhatsApp's text"},
-		"unpacking too far":   {claiming(MaxSize + 1), "up to 2 GB"},
+		"unpacking too far":   {claiming(1 << 62), "up to 500 MB"},
 		"too much text":       {claiming(MaxText + 1), "up to 500 MB"},
 		"a long message":      {line + strings.Repeat("a", MaxMessage+1), "256 KiB"},
 		"many long lines":     {line + strings.Repeat("a\n", MaxMessage), "256 KiB"},
@@ -99,14 +99,14 @@ func TestAnExportAtTheEdgeOfItsCounts(t *testing.T) {
 	refused(t, "one more person", chatOf(MaxPeople+1, MaxPeople+1), "10,000 people")
 	var archive strings.Builder
 	w := zip.NewWriter(&archive)
-	for i := range MaxEntries + 1 {
+	for i := range MaxListed + 1 {
 		_, _ = w.CreateRaw(&zip.FileHeader{Name: fmt.Sprint(i)})
 	}
 	_ = w.Close()
-	refused(t, "one more file", archive.String(), "100,000 files")
+	refused(t, "one more file", archive.String(), "300,000 files")
 	var e Export
 	e.source = repeated(MaxMessages + 1)
-	if err := e.messages(func(demes.ImportedMessage, *zip.File) error { return nil }, func(entry) {}); !errors.Is(err, &demes.Error{Code: demes.CodeFileTooLarge}) {
+	if err := e.messages(func(demes.ImportedMessage, *member) error { return nil }, func(entry) {}); !errors.Is(err, &demes.Error{Code: demes.CodeFileTooLarge}) {
 		t.Errorf("one more message: %v", err)
 	}
 }
