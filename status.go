@@ -6,6 +6,7 @@ type StatusView struct {
 	Action  StatusAction `json:"action,omitempty" enum:"delivery,continue" doc:"What helps: choosing a mailbox or server, or continuing without the missing devices."`
 	Warning bool         `json:"warning,omitempty" doc:"Messages do not get through, and waiting does not help."`
 	Lacking []PersonView `json:"lacking,omitempty" doc:"With partly_delivered: the people who have not confirmed the message."`
+	Expires bool         `json:"expires,omitempty" doc:"With unsent: the message's timer runs already, so it may disappear before anybody gets it."`
 }
 
 // StatusCause says what a chat waits for.

@@ -106,3 +106,24 @@ func TestAnEventGetsItsRealTimeWithoutAClockReport(t *testing.T) {
 		})
 	}
 }
+
+// The host leads for some seconds more, and an entry that it appends then would settle with that old stamp.
+func TestAMessageRightAfterTheOthersHaveGoneHasItsWholeTime(t *testing.T) {
+	r := newRoom(t, 3)
+	r.setsTimer(60)
+	host := r.host()
+	others := r.others(host)
+	for _, g := range others {
+		r.loses(g)
+	}
+	id := r.writes(host, "4711")
+	r.run(120_000)
+	host.chat.links.Connected(r.clock(), others[0].ID) // so that only the host's log can win
+	others[0].chat.links.Connected(r.clock(), host.ID)
+	r.run(10_000)
+	for _, g := range []*guest{host, others[0]} {
+		if v := g.shows(id); v.Text != "4711" || v.Position == nil {
+			t.Errorf("%s shows %q, deleted %v, at %v", g.Name, v.Text, v.Deleted, v.Position)
+		}
+	}
+}

@@ -4552,6 +4552,8 @@ export interface components {
              * @enum {string}
              */
             cause: "removed" | "stalled" | "no_keys" | "invited" | "awaits_member" | "posting" | "partly_posted" | "overdue" | "incompatible" | "unreachable" | "unsent" | "consent" | "files_later" | "files_tomorrow" | "behind" | "mailed" | "stored" | "change" | "knocks" | "invite" | "partly_delivered";
+            /** @description With unsent: the message's timer runs already, so it may disappear before anybody gets it. */
+            expires?: boolean;
             /** @description With partly_delivered: the people who have not confirmed the message. */
             lacking?: components["schemas"]["Person"][];
             /** @description Messages do not get through, and waiting does not help. */

@@ -107,12 +107,12 @@ func (sq *Sequencer) nextBatch() (events []*demes.Event, entries [][]byte, rest 
 		sq.hosts.ScheduleDuties(wait)
 		return nil, nil, sq.queue
 	}
-	size, stamp := 0, sq.Stamp()
+	size, stamp, holdsMessages := 0, sq.Stamp(), sq.wouldExpireEarly()
 	for i, e := range sq.queue {
 		if e.ID.Seq <= sq.proposedUpTo(e.ID.Device) {
 			continue
 		}
-		if !sq.isNext(e) {
+		if !sq.isNext(e) || holdsMessages && e.Kind == demes.KindMessage {
 			rest = append(rest, e)
 			continue
 		}

@@ -64,6 +64,12 @@ func (sq *Sequencer) hasTimedMessage() bool {
 	return hasMessage && hasTimer
 }
 
+// wouldExpireEarly reports whether the host has lost its majority while a message with a timer is pending. Its entry
+// would settle when the voters are back, with the stamp of now.
+func (sq *Sequencer) wouldExpireEarly() bool {
+	return !sq.hosting.voters.hasMajority(sq.hosts.Raft().Group().Voters()) && sq.hasTimedMessage()
+}
+
 // timerOf returns the timer that a message names or that a change of settings sets, in ms, or 0.
 func timerOf(e *demes.Event) (after int64) {
 	settings := &wire.Settings{}

@@ -104,6 +104,9 @@ phone.`,
 		} else if err := t.CallInOrder(ctx, "PATCH", t.InChat(), body); err != nil {
 			return err
 		}
+		if change.DisappearAfterS != nil {
+			warnOfTimerRequest(ctx, t)
+		}
 		if history != nil && !*history {
 			warnOfSharingLinks(ctx, t)
 		}
@@ -112,6 +115,16 @@ phone.`,
 		}
 		return nil
 	})
+}
+
+// warnOfTimerRequest says if a private chat's new timer waits for the other person, unless that was just said.
+func warnOfTimerRequest(ctx context.Context, t *task.Task) {
+	chat, _ := client.Get[demes.ChatView](ctx, t.Node, t.InChat()) // the timer is requested already
+	granter := wording.Granter(chat)
+	isWaiting := granter != "" && !t.IsAnybodyOnline()
+	if isWaiting && len(t.Chat.WaitingFor) == 0 && !t.JSON {
+		t.Warn("This waits for "+console.Plain(granter), "Until then, your messages get the shorter of the old and the new time.")
+	}
 }
 
 // warnOfSharingLinks says if an open invite link shares earlier messages.

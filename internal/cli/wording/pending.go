@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -39,10 +40,20 @@ func isUser(chat demes.ChatView, account string) bool {
 
 // Waiting marks a change that has not settled, and says for whom it waits if that is known.
 func Waiting(chat demes.ChatView) string {
-	if chat.WaitingText == "" {
-		return "waiting"
+	if who := cmp.Or(chat.WaitingText, Granter(chat)); who != "" {
+		return "waiting for " + who
 	}
-	return "waiting for " + chat.WaitingText
+	return "waiting"
+}
+
+// Granter names the admin whose device has yet to grant a requested timer. It is empty if none waits.
+func Granter(chat demes.ChatView) string {
+	for _, change := range chat.PendingChanges {
+		if change.Via != nil {
+			return change.Via.Name
+		}
+	}
+	return ""
 }
 
 // Role names a member's role, and the one that waits.

@@ -42,6 +42,9 @@ func Status(chat demes.ChatView, messages ...demes.MessageView) string {
 	case demes.StatusKnocks, demes.StatusInvite:
 		return "Guests have to wait for " + chat.WaitingText
 	}
+	if cause == demes.StatusUnsent && chat.Status.Expires {
+		return statusSigns[cause] + ", unless it has disappeared by then"
+	}
 	if cause == demes.StatusPosting && anyFileWaits(messages, demes.WaitsForPosting) {
 		return statusSigns[cause] + ": " + postingProgress(messages)
 	}

@@ -78,6 +78,7 @@ func (s situation) status() *demes.StatusView {
 		if rule.cause == demes.StatusPartlyDelivered {
 			status.Lacking = s.lacking
 		}
+		status.Expires = rule.cause == demes.StatusUnsent && s.isExpiring
 		return status
 	}
 	return nil

@@ -14,6 +14,7 @@ const maxTracked = 64
 // backlog says where this device's undelivered messages are. Events leave in order, so the newest stands for all.
 type backlog struct {
 	isUnsent    bool
+	isExpiring  bool // its timer runs
 	isMailed    bool
 	isAtKeeper  bool
 	isUploading bool               // a keeper is fetching a file
@@ -109,7 +110,7 @@ func (b *backlog) addMessage(c *chat.Chat, v *demes.ChatView, m demes.MessageVie
 		isKeeper := c.Facts().State().Keepers[d] != nil
 		b.isAtKeeper = b.isAtKeeper || isKeeper && peer.Holds()[id.Device] >= id.Seq
 	}
-	b.isMailed = m.Mailed
+	b.isMailed, b.isExpiring = m.Mailed, m.ExpiresAt != nil
 	b.isUnsent = !m.Mailed && (m.State == demes.StatePending || m.OnlyHere)
 	return true
 }

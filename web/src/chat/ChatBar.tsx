@@ -1,6 +1,6 @@
 import { useContext } from 'react'
 import type { Chat } from '../api/types'
-import { markWaiting, nextSettings, useSettingWaits } from '../details/pending'
+import { granterOf, markWaiting, nextSettings, useSettingWaits } from '../details/pending'
 import { CallButton } from '../calls/CallButton'
 import { Crown } from '../host/Crown'
 import { panelName } from '../members/panelName'
@@ -73,13 +73,15 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
 function Timer({ chat }: { chat: Chat }) {
   const waits = useSettingWaits(chat, 'disappear_after_s')
   const next = nextSettings(chat).disappear_after_s
-  const seconds = next > 0 ? next : chat.settings.disappear_after_s // a timer runs until its end has settled
+  const now = chat.settings.disappear_after_s
+  const isRequestLonger = granterOf(chat) !== undefined && now > 0 && next > now
+  const seconds = next > 0 && !isRequestLonger ? next : now // a timer runs until its end has settled
   if (seconds === 0) return null
-  const words = markWaiting(t('Messages disappear after {time}', { time: formatDuration(seconds) }), waits && next > 0)
+  const words = markWaiting(t('Messages disappear after {time}', { time: formatDuration(seconds) }), waits && seconds === next)
   return (
     <span className="bar-timer" title={words}>
       <Icon name="hourglass" />
-      <span aria-hidden="true">{formatDuration(seconds)}</span>
+      <span className="bar-timer-time" aria-hidden="true">{formatDuration(seconds)}</span>
       <span className="visually-hidden">{words}</span>
     </span>
   )

@@ -9,7 +9,7 @@ import { Fold } from '../ui/Fold'
 import { namesFromNode } from '../words/fromNode'
 import { inSentence, t } from '../words/words'
 import { CustomTimer } from './CustomTimer'
-import { markWaiting, useSettingWaits } from './pending'
+import { granterOf, markWaiting, useSettingWaits } from './pending'
 import { useSettings } from './useSettings'
 
 /** The choices in seconds. */
@@ -111,7 +111,7 @@ function ReadOnlyRules({ chat, settings }: Omit<RulesProps, 'onChange'>) {
 /** Names those for whom a change waits: the voters, or the admin whose device grants a requested timer. */
 function awaitedIn(chat: Chat): string | undefined {
   if (chat.waiting_for !== undefined && chat.waiting_text !== undefined) return namesFromNode(harmlessLine(chat.waiting_text))
-  const granter = chat.pending_changes?.findLast((change) => change.via !== undefined)?.via
+  const granter = granterOf(chat)
   return granter === undefined ? undefined : inSentence(harmlessName(granter.name))
 }
 

@@ -26,6 +26,9 @@ import { tRich, t } from '../words/words'
 import { useNames, useSession, useStore, useChatTitle } from '../state/context'
 import { useHasLinks, useIsConnected } from '../state/presence'
 
+/** The statuses in which the user's last message has yet to leave this device. */
+const UNSENT: ReadonlySet<string | undefined> = new Set(['unsent', 'posting', 'awaits_member', 'invited'])
+
 function usePresence(chat: Chat, me: string): string {
   const isConnected = useIsConnected()
   const canConnect = useHasLinks(chat)
@@ -111,6 +114,7 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
   const pinned = chat.desk.pinned === true
   const muted = isMuted(chat.desk)
   const hasCall = useCalls(({ views }) => views.goingOn(chat.id) !== undefined)
+  const isUnsent = UNSENT.has(chat.status?.cause)
   const [held, setHeld] = useState<Held | null>(null)
   const wasHeld = useLastValue(held) !== null
   const openMenu = (event: MouseEvent<HTMLElement>) => {
@@ -140,6 +144,7 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
           </span>
           <span className="list-line">
             <span className="list-preview"><Preview room={room} names={names} me={me} selected={selected} /></span>
+            {isUnsent && <Icon name="clock" className="list-sign" />}
             {chat.desk.scheduled !== undefined && <ScheduledSign chat={chat} />}
             {chat.request !== undefined && <span className="tag">{t('Request')}</span>}
             {chat.blocked === true && <span className="tag">{t('blocked')}</span>}
@@ -148,7 +153,7 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
             {unread === 0 && chat.desk.marked_unread === true && <span className={`badge badge-mark ${muted ? 'badge-quiet' : ''}`} role="img" aria-label={t('marked as unread')} />}
           </span>
           <span className="visually-hidden">
-            {here}{hasCall && `, ${t('Ongoing call')}`}{pinned && `, ${t('pinned')}`}{muted && `, ${t('muted')}`}
+            {here}{isUnsent && `, ${t('Not sent')}`}{hasCall && `, ${t('Ongoing call')}`}{pinned && `, ${t('pinned')}`}{muted && `, ${t('muted')}`}
           </span>
         </span>
       </button>

@@ -10,6 +10,7 @@ const di = [{ account: 'acc-di', name: 'di' }]
 it.each<[Status['cause'], Partial<Chat>, string]>([
   ['unsent', {}, 'online together with bob or cy.'],
   ['unsent', { members: [...members, away('box', { keeper: true })] }, 'the server can’t be reached'],
+  ['unsent', { status: { cause: 'unsent', expires: true } }, 'If it disappears before that, nobody gets it.'],
   ['mailed', { own_mailbox: true }, 'Sent to the server. Waiting for bob and cy. You can close DeMes.'],
   ['files_tomorrow', {}, 'A file goes out tomorrow'],
   ['awaits_member', {}, 'when another member has opened DeMes'],

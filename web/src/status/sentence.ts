@@ -36,7 +36,7 @@ export function sentenceOf(cause: Status['cause'], chat: Chat, names: Names): st
     overdue: () => [...aboutPeople(chat, names), t('A change has waited for three days or more.'), waitingFor],
     incompatible: () => [absences(missing)],
     unreachable: () => [unreachableTitle(chat, names), unreachableAdvice(chat)],
-    unsent: () => [unsentSentence(chat, names)],
+    unsent: () => [unsentSentence(chat, names), chat.status?.expires === true ? t('If it disappears before that, nobody gets it.') : null],
     consent: () => [t('This chat has a mailbox, which this device doesn’t use yet.')],
     files_later: () => [t('Files go out over the next days, when DeMes is open.')],
     files_tomorrow: () => [t('A file goes out tomorrow, when DeMes is open.')],

@@ -103,6 +103,7 @@ export const mailbox = {
   'Only admins can change that.': ['Nur Admins können das ändern.', 'فقط مدیران می‌توانند این را تغییر دهند.'],
   'Off: members must be online together, unless the chat has a server.': ['Aus: Mitglieder müssen gleichzeitig online sein, außer der Chat hat einen Server.', 'خاموش: اعضا باید هم‌زمان آنلاین باشند، مگر گفتگو سرور داشته باشد.'],
   'Not sent yet: the server can’t be reached. Keep DeMes open.': ['Noch nicht gesendet: Der Server ist nicht erreichbar. Lass DeMes geöffnet.', 'هنوز فرستاده نشده: سرور در دسترس نیست. DeMes را باز نگه دارید.'],
+  'If it disappears before that, nobody gets it.': ['Verschwindet es vorher, bekommt es niemand.', 'اگر پیش از آن ناپدید شود، به دست کسی نمی‌رسد.'],
   'Not sent yet. It goes out when you are online together with another member.': ['Noch nicht gesendet. Es geht raus, wenn du gleichzeitig mit einem anderen Mitglied online bist.', 'هنوز فرستاده نشده. وقتی هم‌زمان با عضو دیگری آنلاین باشید فرستاده می‌شود.'],
   'Not sent yet. It goes out when you are online together with {who}.': ['Noch nicht gesendet. Es geht raus, wenn du gleichzeitig mit {who} online bist.', 'هنوز فرستاده نشده. وقتی هم‌زمان با {who} آنلاین باشید فرستاده می‌شود.'],
   'This chat has a mailbox, which this device doesn’t use yet.': ['Dieser Chat hat einen Briefkasten, den dieses Gerät noch nicht nutzt.', 'این گفتگو صندوق پستی دارد، اما این دستگاه هنوز از آن استفاده نمی‌کند.'],
