@@ -34,6 +34,7 @@ func TestTheDoctorsAdvice(t *testing.T) {
 		"nobody invited":    {checkReach(demes.NetworkView{Reach: demes.ReachNear, Search: demes.SearchIdle}), true, "not checked", "demes invite"},
 		"a relay works":     {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayReady}})[0], true, "wss://a takes and returns", ""},
 		"a relay refuses":   {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayRefused, Detail: "pay"}})[0], false, "wss://a does not work. pay", "demes chat mailbox on"},
+		"a misspelt proxy":  {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayRefused, Detail: "The proxy's address is misspelt."}})[0], false, "misspelt", "# as %23"},
 		"no consent":        {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayOff}})[0], true, "Not checked", "--mailboxes on"},
 		"only a server":     {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayOff}, {State: demes.RelayReady}}, "wss://a")[0], true, "Not checked: wss://a", "--mailboxes on"},
 		"no search needed":  {checkSearch(demes.NetworkView{Search: demes.SearchIdle}), true, "Not checked", ""},

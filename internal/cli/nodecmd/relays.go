@@ -87,6 +87,9 @@ func checkRelays(relays []demes.RelayView, dispensable ...string) (checks []chec
 			if strings.HasPrefix(relay.Detail, "The proxy") {
 				c.Advice = "Check HTTPS_PROXY and ALL_PROXY where the node starts: http://HOST:PORT or socks5h://HOST:PORT."
 			}
+			if strings.HasPrefix(relay.Detail, "The proxy's address is misspelt") {
+				c.Advice += " In a password, write # as %23, / as %2F, ? as %3F and % as %25."
+			}
 			if slices.Contains(dispensable, relay.URL) {
 				c.OK, c.Advice = true, "Its chats use another relay meanwhile."
 			}

@@ -24,6 +24,9 @@ var (
 	proxySchemes = []string{"http", "https", "socks5", "socks5h"}
 )
 
+// ErrProxySpelling means that the setting is no valid address of a proxy. It never quotes the setting.
+var ErrProxySpelling = fmt.Errorf("%w: its address is misspelt", errProxy)
+
 // A Proxy is the user's choice of proxy servers. The zero value uses none.
 type Proxy struct {
 	secure, plain string // for URLs with and without TLS
@@ -51,7 +54,11 @@ func (p Proxy) serverFor(target *url.URL) (*url.URL, error) {
 	}
 	server, err := url.Parse(address)
 	if err != nil || server.Hostname() == "" || !slices.Contains(proxySchemes, server.Scheme) {
-		return nil, errProxy // err may quote a password
+		return nil, ErrProxySpelling // err may quote a password
+	}
+	// An unescaped "/", "?" or "#" in a password ends the authority early, so the credentials would pass for the host.
+	if strings.Contains(server.Path+server.RawQuery+server.Fragment, "@") {
+		return nil, ErrProxySpelling
 	}
 	return server, nil
 }

@@ -35,6 +35,23 @@ func TestTheEnvironmentNamesTheProxy(t *testing.T) {
 	}
 }
 
+func TestAMisspeltProxyIsReportedWithoutItsPassword(t *testing.T) {
+	for _, address := range []string{
+		"socks://ana:4711@127.0.0.1:1", "http://ana:x#4711@127.0.0.1:1", "http://localhost:4711#x@127.0.0.1:1", "localhost:4711/x@127.0.0.1:1",
+	} {
+		proxy := proxyOf("all_proxy=" + address)
+		guard := Dialer{Resolver: loopbackResolver(new(atomic.Bool))}
+		client := http.Client{Transport: proxy.Transport(&http.Transport{}, guard)}
+		_, err := client.Get("https://relay.example")
+		if !errors.Is(err, ErrProxySpelling) {
+			t.Fatalf("%s: got %v", address, err)
+		}
+		if shown := err.Error() + proxy.NameFor("https://relay.example"); strings.Contains(shown, "4711") {
+			t.Errorf("%s: the password shows in %q", address, shown)
+		}
+	}
+}
+
 func TestAProxyIsGuardedAndNeverBypassed(t *testing.T) {
 	var proxied, direct atomic.Bool
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

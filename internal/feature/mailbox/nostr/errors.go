@@ -72,6 +72,9 @@ func classifyError(err error) *relayError {
 		// A captive portal resolves all names to its own address for a while.
 		return &relayError{state: Refused, detail: "The relay's address is not one that this device may contact.", pause: rateLimitDelay}
 	}
+	if errors.Is(err, publicnet.ErrProxySpelling) {
+		return outage("The proxy's address is misspelt.")
+	}
 	if publicnet.IsProxyError(err) {
 		return outage("The proxy cannot be used, or does not connect to the relay.")
 	}
