@@ -18,6 +18,10 @@ Each text below follows the names of the parts that it applies to.
 The page reads HEIC with libheif and libde265 (copyright Dirk Farin and struktur AG), unchanged and
 under the GNU LGPL 3. Their source is at https://github.com/strukturag. To use another build,
 replace the package libheif-js in the folder web of DeMes's source, and build page and program.
+
+The page finishes voice recordings with Mediabunny (copyright Vanilagy and contributors), unchanged and
+under the Mozilla Public License 2.0. Its source is at https://github.com/Vanilagy/mediabunny, and in
+the npm package mediabunny of the version that is named below.
 `
 
 var (

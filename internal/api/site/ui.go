@@ -34,6 +34,12 @@ const (
 	decoderPolicy = "default-src 'none'; script-src 'wasm-unsafe-eval'"
 )
 
+// The worker that finishes recordings reads other people's files, so it can reach nobody either.
+const (
+	remuxWorker = "/assets/remux.js"
+	remuxPolicy = "default-src 'none'"
+)
+
 // UI serves the built user interface. Only names that the build holds exist: no path leads anywhere else.
 type UI struct {
 	files map[string]*uiFile // by request path
@@ -136,8 +142,11 @@ func (u *UI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, u.missing(r.URL.Path))
 		return
 	}
-	if r.URL.Path == decoderWorker {
+	switch r.URL.Path {
+	case decoderWorker:
 		w.Header().Set("Content-Security-Policy", decoderPolicy)
+	case remuxWorker:
+		w.Header().Set("Content-Security-Policy", remuxPolicy)
 	}
 	w.Header().Set("Content-Type", file.media)
 	w.Header().Set("Cache-Control", "no-cache")

@@ -30,6 +30,15 @@ func TestTheDecoderReachesNobodyAndIsLoadedOnDemand(t *testing.T) {
 	}
 }
 
+func TestTheRemuxerReachesNobody(t *testing.T) {
+	u := NewUI(fstest.MapFS{remuxWorker[1:]: {Data: []byte("code")}})
+	w := httptest.NewRecorder()
+	u.ServeHTTP(w, httptest.NewRequest("GET", remuxWorker, nil))
+	if got := w.Header().Get("Content-Security-Policy"); got != "default-src 'none'" {
+		t.Errorf("its policy is %q", got)
+	}
+}
+
 func TestThePageLearnsWhereItIsPublished(t *testing.T) {
 	page := withHome(NewUI(web.Dist()).content("/"), "https://github.com/a/b")
 	if want := `<meta name="home" content="https://github.com/a/b"`; !strings.Contains(string(page), want) {

@@ -69,6 +69,7 @@ export function VoiceButton(props: VoiceButtonProps) {
     try {
       own.stop = await record({
         onLevels: (levels, progress) => setShown({ progress, levels: levels.slice(-SHOWN_LEVELS).map(({ level }) => level) }),
+        isDiscarded: () => own.ending === 'discard',
         onEnd: (recorded) => {
           current.current = null
           setShown(null)

@@ -1,7 +1,7 @@
 import { type ReactNode, type SyntheticEvent, useEffect, useId, useMemo } from 'react'
 import { useSession } from '../state/context'
 import { selectedRoom } from '../state/state'
-import { IconButton } from '../ui/Button'
+import { Button, IconButton } from '../ui/Button'
 import { t } from '../words/words'
 import { Bars } from './Bars'
 import { fileLabel, lengthText, playingTime } from './kinds'
@@ -50,7 +50,15 @@ export function VoicePlayer({ sound, source, instead }: VoicePlayerProps) {
     playVoice(voice)
     if ((await source.load()) === null && playback.current() === voice) closeVoice()
   }
-  if (failed) return <><p className="voice-failed" role="status">{t('This browser can’t play this voice message.')}</p>{instead}</>
+  if (failed) {
+    return (
+      <>
+        <p className="voice-failed" role="status">{t('This browser can’t play this voice message.')}</p>
+        <Button look="quiet" onClick={() => void toggle()}>{t('Try again')}</Button>
+        {instead}
+      </>
+    )
+  }
   const name = fileLabel({ ...sound, voice: true, name: '', type: '' })
   const end = Math.max(1, Math.round(length))
   const total = length === 0 ? '' : lengthText(length * 1000)

@@ -1,6 +1,7 @@
 /** Plays one voice message at a time. The sound belongs to the page and not to a message's row, so it goes on in other chats. */
 import { useSyncExternalStore } from 'react'
 import type { Message } from '../api/types'
+import { finish } from '../remux/finish'
 import { onSilence, silence } from './soundOwner'
 import type { Sound } from './waveform'
 
@@ -23,6 +24,15 @@ interface Progress {
 
 const UNHEARD: Progress = { time: 0, measured: 0, failed: false }
 
+interface LoadedSound {
+  audio: HTMLAudioElement
+  sound: Blob | string
+  ownUrl: string | null
+  /** Aborted while the element has no source to follow: after closing, and before the second attempt. */
+  closed: AbortController
+  isSecondAttempt: boolean
+}
+
 const progress = new Map<string, Progress>()
 /** How many players show each voice message. */
 const players = new Map<string, number>()
@@ -32,7 +42,7 @@ let playing = false
 /** All voice messages have one speed. */
 let speed = 1
 /** The sound of the current one, once it is loaded. Only with an address of its own does it outlast its players. */
-let loaded: { audio: HTMLAudioElement; ownUrl: string | null; closed: AbortController } | null = null
+let loaded: LoadedSound | null = null
 
 /** The element for the sound that is on its way. Safari lets an element play later only if it was loaded during a tap. */
 let tapped: HTMLAudioElement | null = null
@@ -63,11 +73,14 @@ function note(key: string, change: Partial<Progress>): void {
 }
 
 function setPlaying(on: boolean): void {
-  const audio = loaded?.audio
   playing = on
-  if (on) audio?.play().catch(() => loaded?.audio === audio && audio.paused && setPlaying(false))
-  else if (audio?.paused === false) audio.pause()
+  if (on && loaded !== null) play(loaded)
+  else if (loaded?.audio.paused === false) loaded.audio.pause()
   changed()
+}
+
+function play({ audio, closed: { signal } }: LoadedSound): void {
+  if (!signal.aborted) audio.play().catch(() => !signal.aborted && audio.paused && setPlaying(false))
 }
 
 export const pauseVoice = () => setPlaying(false)
@@ -78,6 +91,7 @@ export function playVoice(voice: Voice): void {
   silence()
   if (current?.key !== voice.key) closeVoice()
   current = voice
+  if (playback.progress(voice.key).failed) note(voice.key, { failed: false })
   if (loaded === null) {
     tapped = document.createElement('audio')
     tapped.load()
@@ -90,9 +104,13 @@ export function supplyVoice(key: string, sound: Blob | string): void {
   if (current?.key !== key || loaded !== null) return
   const audio = document.body.appendChild(tapped ?? document.createElement('audio'))
   tapped = null
+  load(key, audio, sound, false)
+}
+
+function load(key: string, audio: HTMLAudioElement, sound: Blob | string, isSecondAttempt: boolean): void {
   const url = typeof sound === 'string' ? sound : URL.createObjectURL(sound)
-  loaded = { audio, ownUrl: url === sound ? null : url, closed: new AbortController() }
-  follow(key, audio, loaded.closed.signal)
+  loaded = { audio, sound, ownUrl: url === sound ? null : url, closed: new AbortController(), isSecondAttempt }
+  follow(key, loaded)
   audio.src = url
   audio.playbackRate = speed
   const { time } = playback.progress(key)
@@ -100,7 +118,18 @@ export function supplyVoice(key: string, sound: Blob | string): void {
   setPlaying(playing)
 }
 
-function follow(key: string, audio: HTMLAudioElement, signal: AbortSignal): void {
+/** Loads the sound again as a finished file, and goes on from its place. Earlier releases send recordings unfinished. */
+async function loadFinished(key: string, first: LoadedSound): Promise<void> {
+  first.closed.abort()
+  first.audio.pause()
+  const sound = typeof first.sound === 'string' ? first.sound : await finish(first.sound)
+  if (loaded !== first) return
+  load(key, first.audio, sound, true)
+  if (first.ownUrl !== null) URL.revokeObjectURL(first.ownUrl)
+}
+
+function follow(key: string, attempt: LoadedSound): void {
+  const { audio, closed: { signal }, isSecondAttempt } = attempt
   const on = (type: string, listener: () => unknown) => audio.addEventListener(type, listener, { signal })
   const end = (change: Partial<Progress>) => {
     closeVoice()
@@ -117,7 +146,12 @@ function follow(key: string, audio: HTMLAudioElement, signal: AbortSignal): void
     })
   }
   on('ended', () => end({ time: 0 }))
-  on('error', () => end({ failed: true }))
+  if (isSecondAttempt) {
+    on('error', () => end({ failed: true, time: 0 })) // a file in which seeking fails may still play from its start
+    return
+  }
+  on('error', () => loadFinished(key, attempt))
+  on('loadedmetadata', () => audio.duration === Infinity && loadFinished(key, attempt))
 }
 
 /** Ends the playback. The voice message keeps its place. */

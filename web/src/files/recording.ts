@@ -1,6 +1,7 @@
 /** Records from the microphone, and measures the length and the loudness meanwhile. */
 import { inApp } from '../android/port'
 import type { Problem } from '../api/types'
+import { finish } from '../remux/finish'
 import { t } from '../words/words'
 import { releaseMicrophone, takeMicrophone } from './soundOwner'
 import { type Level, type Sound, waveformOf } from './waveform'
@@ -44,6 +45,8 @@ export interface Recorded {
 
 interface Listener {
   onLevels: (levels: readonly Level[], progress: Progress) => void
+  /** A recording that is discarded need not be finished. */
+  isDiscarded: () => boolean
   /** Also called if the microphone goes away. null: nothing was recorded. */
   onEnd: (recorded: Recorded | null) => void
 }
@@ -53,6 +56,12 @@ function voiceFile(parts: Blob[], recorderType: string): File {
   const known = parts.find(({ type }) => type !== '')?.type ?? recorderType
   const format = /^\w+\/(\w+)/u.exec(known)?.[1] ?? 'webm'
   return new File(parts, `${t('Voice message')}.${format === 'mp4' ? 'm4a' : format}`, { type: `audio/${format}` })
+}
+
+/** Returns a recording as a finished file, unless that would be too large. The reader's page then finishes it. */
+async function finishedFile(recording: File, maxBytes: number): Promise<File> {
+  const finished = await finish(recording)
+  return finished.size > maxBytes ? recording : new File([finished], recording.name, { type: recording.type })
 }
 
 /** Firefox would choose Ogg, which Apple plays only from iOS 18.4 on. An empty text leaves it to the browser. */
@@ -80,7 +89,7 @@ class InCall extends Error {}
  * Starts to record, and returns the function that stops it; undefined if a call began while the browser asked. A later call stops it,
  * and so does coming near `maxBytes`. Its size is measured only if `isMeasured`.
  */
-export async function record({ onLevels, onEnd }: Listener, maxBytes = Infinity, isMeasured = maxBytes < Infinity): Promise<(() => void) | undefined> {
+export async function record({ onLevels, isDiscarded, onEnd }: Listener, maxBytes = Infinity, isMeasured = maxBytes < Infinity): Promise<(() => void) | undefined> {
   let [isOusted, stream] = [false, null as MediaStream | null]
   const user = { giveWay: () => void (isOusted = true) }
   const release = () => {
@@ -111,13 +120,15 @@ export async function record({ onLevels, onEnd }: Listener, maxBytes = Infinity,
       measured = { bytes: measured.bytes + data.size, measuredMs: performance.now() - begin }
       if (measured.bytes > maxBytes - LAST_PART_BYTES) stop()
     })
-    recorder.addEventListener('stop', () => {
+    recorder.addEventListener('stop', async () => {
       const length = Math.min(LONGEST_MS, Math.max(1, Math.round(performance.now() - begin)))
       clearInterval(timer)
       release()
       loudness.close()
       const sound = { voice: true, duration_ms: length, waveform: waveformOf(levels, length) }
-      onEnd(parts.some(({ size }) => size > 0) ? { file: voiceFile(parts, recorder.mimeType), sound } : null)
+      const recording = voiceFile(parts, recorder.mimeType)
+      if (recording.size === 0 || isDiscarded()) return onEnd(null)
+      onEnd({ file: await finishedFile(recording, maxBytes), sound })
     })
     user.giveWay = stop
     return stop

@@ -76,6 +76,20 @@ it('plays a voice message on in another chat, where it can be paused', async () 
   expect(screen.queryByRole('region', { name: 'Voice message' })).toBeNull() // a paused one does not follow
 })
 
+it('loads a voice message again after an error, and offers another try after the second', async () => {
+  await show(voice(1))
+  await play()
+  const [audio = document.body] = heard()
+  fireEvent.error(audio)
+  await waitFor(() => expect(heard()).toHaveLength(1))
+  expect(screen.getByRole<HTMLInputElement>('slider').value).toBe('4')
+  fireEvent.error(audio)
+  expect(screen.getByText('This browser can’t play this voice message.')).toBeTruthy()
+  await click('Try again')
+  await waitFor(() => expect(heard()).toHaveLength(1))
+  expect(screen.getByRole<HTMLInputElement>('slider').value).toBe('0')
+})
+
 it('plays one voice message at a time, and each keeps its place', async () => {
   await show(voice(1), voice(2))
   await play()

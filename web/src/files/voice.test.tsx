@@ -49,6 +49,7 @@ it.each([
   const { allow, release, onSend, attached } = press(browser, ofRecorder, ofPart)
   await allow()
   fireEvent.click(screen.getByRole('button', { name: 'Stop recording' }))
+  await waitFor(() => expect(attached()).not.toBe(''))
   expect([attached(), release.mock.calls.length, onSend.mock.calls.length]).toEqual([`${name} true`, 1, 0])
   expect(screen.getByRole('button', { name: /^Play .?Voice message \(0:0\d\)/u })).toBeTruthy()
 })
@@ -64,6 +65,7 @@ it('keeps a recording, unsent, when another chat is opened', async () => {
   const { allow, leave, release, onSend, attached } = press('left')
   await allow()
   leave()
+  await waitFor(() => expect(attached()).not.toBe(''))
   expect([attached(), release.mock.calls.length, onSend.mock.calls.length]).toEqual(['Voice message.webm true', 1, 0])
 })
 
