@@ -272,7 +272,7 @@ type NewImport struct {
 // ImportView is a chat from another messenger. Nothing in it is signed by the people whom it names.
 type ImportView struct {
 	ID       string         `json:"id" doc:"Empty after a dry run."`
-	Source   string         `json:"source" enum:"whatsapp,telegram," doc:"Empty if the import is not on this device yet."`
+	Source   string         `json:"source" enum:"whatsapp,telegram,demes," doc:"Empty if the import is not on this device yet."`
 	Messages int            `json:"messages"`
 	People   []string       `json:"people" doc:"The names in the file, those with the most messages first."`
 	Authors  []ImportAuthor `json:"authors" doc:"More about the same people."`
@@ -342,7 +342,7 @@ type LeftOut struct {
 
 // LeftOutLine is a line or message of an export that is not imported.
 type LeftOutLine struct {
-	Number int    `json:"number" doc:"Of the line in WhatsApp's text, or of the message in Telegram's chat, from 1."`
+	Number int    `json:"number" doc:"Of the line in WhatsApp's text, or of the message in Telegram's or a saved chat, from 1."`
 	Text   string `json:"text" doc:"Its first 300 characters."`
 }
 
@@ -379,9 +379,10 @@ type ImportedMessage struct {
 
 // ImportedFile is the file of an imported message.
 type ImportedFile struct {
-	Name string `json:"name"`
-	Type string `json:"type"`
-	Size int64  `json:"size"`
+	Name  string `json:"name"`
+	Type  string `json:"type"`
+	Size  int64  `json:"size"`
+	Voice bool   `json:"voice,omitempty" doc:"A saved chat marks it as a voice message. Any audio/ogg counts as one too."`
 }
 
 // ImportedPage is a part of an import.
@@ -394,7 +395,7 @@ type ImportedPage struct {
 type ImportMark struct {
 	Import  string `json:"import" doc:"The id of the import."`
 	Number  int    `json:"number" doc:"Its place in the import, from 1."`
-	Source  string `json:"source" enum:"whatsapp,telegram"`
+	Source  string `json:"source" enum:"whatsapp,telegram,demes"`
 	By      Peer   `json:"by" doc:"Who imported it."`
 	Account string `json:"account,omitempty" doc:"The member whom the importer takes its author for."`
 	Edited  bool   `json:"edited,omitempty"`

@@ -697,7 +697,7 @@ export interface paths {
         /** The imports of a chat: this device's, and those that members have shared */
         get: operations["list-imports"];
         put?: never;
-        /** Import the export of a WhatsApp or Telegram chat, for this device. The call returns when that is done. It adds only the messages that the user's earlier imports lack */
+        /** Import the export of a WhatsApp or Telegram chat, or a chat that DeMes has saved, for this device. The call returns when that is done. It adds only the messages that the user's earlier imports lack */
         post: operations["import-chat"];
         delete?: never;
         options?: never;
@@ -3167,7 +3167,7 @@ export interface components {
              * @description Empty if the import is not on this device yet.
              * @enum {string}
              */
-            source: "whatsapp" | "telegram" | "";
+            source: "whatsapp" | "telegram" | "demes" | "";
             /** @description The whole export. The other fields describe what it has added to earlier imports. Missing if it cannot be read. */
             whole?: components["schemas"]["ImportExtent"];
         };
@@ -3205,13 +3205,15 @@ export interface components {
              */
             number: number;
             /** @enum {string} */
-            source: "whatsapp" | "telegram";
+            source: "whatsapp" | "telegram" | "demes";
         };
         ImportedFile: {
             name: string;
             /** Format: int64 */
             size: number;
             type: string;
+            /** @description A saved chat marks it as a voice message. Any audio/ogg counts as one too. */
+            voice?: boolean;
         };
         ImportedHit: {
             chat: string;
@@ -3425,7 +3427,7 @@ export interface components {
         LeftOutLine: {
             /**
              * Format: int64
-             * @description Of the line in WhatsApp's text, or of the message in Telegram's chat, from 1.
+             * @description Of the line in WhatsApp's text, or of the message in Telegram's or a saved chat, from 1.
              */
             number: number;
             /** @description Its first 300 characters. */
@@ -6428,8 +6430,8 @@ export interface operations {
     "export-chat": {
         parameters: {
             query?: {
-                /** @description A page for people, JSON Lines, or a ZIP with that page and the chat's files. */
-                format?: "html" | "jsonl" | "zip";
+                /** @description A page for people, JSON Lines, or a ZIP with that page and the chat's files. pages is a ZIP that reads like the chat: by month, with formatting and local times. */
+                format?: "html" | "jsonl" | "zip" | "pages";
                 /** @description The position of the first message. */
                 from?: number;
                 /** @description The position of the last message. */
@@ -6438,6 +6440,10 @@ export interface operations {
                 hide?: number[];
                 /** @description Ask the members who are online to sign that nothing is missing or changed. That takes up to 10 seconds. */
                 signed?: boolean;
+                /** @description For pages: an IANA time zone, such as Europe/Berlin. Without it, that of the node. */
+                zone?: string;
+                /** @description For pages: their language. */
+                language?: "en" | "de" | "fa";
             };
             header?: never;
             path: {
@@ -6767,7 +6773,7 @@ export interface operations {
             };
             cookie?: never;
         };
-        /** @description WhatsApp's text or Telegram's result.json, alone or with its folder in a ZIP or tar archive. Up to 200 GB, of which 2 GB are imported: see over_limit. */
+        /** @description WhatsApp's text, Telegram's result.json or a saved chat, alone or with its folder in a ZIP or tar archive. Up to 200 GB, of which 2 GB are imported: see over_limit. */
         requestBody: {
             content: {
                 "application/octet-stream": string;

@@ -7,7 +7,9 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"strconv"
 	"time"
+	_ "time/tzdata" // Windows and browsers have no zone files
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -37,11 +39,14 @@ func registerExport(r *route.Registry) {
 
 type transcriptInput struct {
 	route.ChatPath
-	Format string   `query:"format" enum:"html,jsonl,zip" default:"html" doc:"A page for people, JSON Lines, or a ZIP with that page and the chat's files."`
+	Format string   `query:"format" enum:"html,jsonl,zip,pages" default:"html" doc:"A page for people, JSON Lines, or a ZIP with that page and the chat's files. pages is a ZIP that reads like the chat: by month, with formatting and local times."`
 	From   uint64   `query:"from" doc:"The position of the first message."`
 	To     uint64   `query:"to" doc:"The position of the last message."`
 	Hide   []uint64 `query:"hide" maxItems:"1000" doc:"Positions of messages to black out."`
 	Signed bool     `query:"signed" doc:"Ask the members who are online to sign that nothing is missing or changed. That takes up to 10 seconds."`
+
+	Zone     string `query:"zone" maxLength:"64" doc:"For pages: an IANA time zone, such as Europe/Berlin. Without it, that of the node."`
+	Language string `query:"language" enum:"en,de,fa" default:"en" doc:"For pages: their language."`
 }
 
 // file is a response that the browser saves as a download.
@@ -58,6 +63,9 @@ func (e exporter) exportChat(ctx context.Context, n *node.Node, in *transcriptIn
 	part := transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed}
 	if in.Format == "zip" {
 		return e.exportArchive(ctx, n, in.ChatID(), part)
+	}
+	if in.Format == "pages" {
+		return e.exportPages(ctx, n, in, part)
 	}
 	m, err := n.Transcript(ctx, in.ChatID(), part)
 	if err != nil {
@@ -83,6 +91,19 @@ func (e exporter) exportArchive(ctx context.Context, n *node.Node, chat demes.Ch
 	return &file{Type: "application/zip", Disposition: route.Disposition("attachment", draft.Title()+".zip", "chat.zip"), Body: body}, nil
 }
 
+func (e exporter) exportPages(ctx context.Context, n *node.Node, in *transcriptInput, part transcript.Part) (*file, error) {
+	zone, err := time.LoadLocation(cmp.Or(in.Zone, "Local"))
+	if err != nil {
+		return nil, demes.Problem(demes.CodeBadInput, "There is no such time zone", "Name one like Europe/Berlin.")
+	}
+	draft, err := n.DraftExport(ctx, in.ChatID(), part)
+	if err != nil {
+		return nil, err
+	}
+	body := e.stream(func(to io.Writer) error { return draft.WritePages(ctx, to, in.Language, zone) })
+	return &file{Type: "application/zip", Disposition: route.Disposition("attachment", draft.Title()+".zip", "chat.zip"), Body: body}, nil
+}
+
 // stream returns a response body that write produces.
 func (e exporter) stream(write func(io.Writer) error) func(huma.Context) {
 	return func(ctx huma.Context) {
@@ -94,11 +115,15 @@ func (e exporter) stream(write func(io.Writer) error) func(huma.Context) {
 	}
 }
 
-type verifyInput struct{ body io.Reader }
+type verifyInput struct {
+	body io.Reader
+	size int64 // as declared; 0: unknown
+}
 
 // Resolve implements huma.Resolver: the body is not read into memory.
 func (in *verifyInput) Resolve(ctx huma.Context) []error {
 	in.body = ctx.BodyReader()
+	in.size, _ = strconv.ParseInt(ctx.Header("Content-Length"), 10, 64)
 	return nil
 }
 
@@ -132,7 +157,7 @@ type witness struct {
 }
 
 func verifyExport(_ context.Context, in *verifyInput) (*route.Answer[verifiedExport], error) {
-	m, err := transcript.Verify(in.body)
+	m, err := transcript.VerifyStream(in.body, in.size)
 	if err != nil {
 		return nil, transcript.Problem(err)
 	}

@@ -17,8 +17,8 @@ import (
 func registerImports(r *route.Registry) {
 	bytes := map[string]*huma.MediaType{"application/octet-stream": route.RawBytes()}
 	add := route.Operation("import-chat", http.MethodPost, "/chats/{chat}/imports", http.StatusOK,
-		"Import the export of a WhatsApp or Telegram chat, for this device. The call returns when that is done. It adds only the messages that the user's earlier imports lack")
-	add.RequestBody = &huma.RequestBody{Required: true, Description: "WhatsApp's text or Telegram's result.json, alone or with its folder in a ZIP or tar archive. Up to 200 GB, of which 2 GB are imported: see over_limit.", Content: bytes}
+		"Import the export of a WhatsApp or Telegram chat, or a chat that DeMes has saved, for this device. The call returns when that is done. It adds only the messages that the user's earlier imports lack")
+	add.RequestBody = &huma.RequestBody{Required: true, Description: "WhatsApp's text, Telegram's result.json or a saved chat, alone or with its folder in a ZIP or tar archive. Up to 200 GB, of which 2 GB are imported: see over_limit.", Content: bytes}
 	add.BodyReadTimeout = -1 // a large file takes minutes
 	route.RegisterLong(r, add, importChat)
 	route.Register(r, route.Operation("list-imports", http.MethodGet, "/chats/{chat}/imports", http.StatusOK, "The imports of a chat: this device's, and those that members have shared"),

@@ -30,6 +30,8 @@ type part struct {
 	hide     []uint
 	signed   bool
 	files    bool
+
+	format, zone, language string
 }
 
 // Export makes "demes chat export". Its hidden flag --account is the earlier spelling of "demes account export".
@@ -44,12 +46,13 @@ read, FILE.jsonl is for programs. Anybody can check with demes chat verify that
 no message in it was changed or left out, and needs no account for that. With
 --signed, the devices of all members who are online sign that, too.
 
-FILE.zip has the page with the chat's photos and other files. Imported messages,
-also those that you have not shared, and others that cannot be proven are marked.
---from 1 leaves out the imported ones.`,
-		Example: `  demes chat export minutes.html --from 41 --to 57 --hide 44,45 --signed
-  demes chat verify minutes.html
-  demes chat export family.zip --files`,
+FILE.zip has the chat's photos and other files too. With --format pages it reads
+like the chat: by month, with formatting, local times, and in your language.
+Imported messages, also those that you have not shared, and others that cannot
+be proven are marked. --from 1 leaves out the imported ones.`,
+		Example: `  demes chat export family.zip --format pages --language de
+  demes chat export minutes.html --from 41 --to 57 --hide 44,45 --signed
+  demes chat verify minutes.html`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if account == "" {
 				return cmdline.Needs("a file")(cmd, args)
@@ -66,6 +69,9 @@ also those that you have not shared, and others that cannot be proven are marked
 	flags.UintSliceVar(&part.hide, "hide", nil, "black out the messages with these `NUMBERS`")
 	flags.BoolVar(&part.signed, "signed", false, "have it signed by the members who are online")
 	flags.BoolVar(&part.files, "files", false, "save photos and other files too; FILE.zip implies it")
+	flags.StringVar(&part.format, "format", "", "the `FORMAT` pages makes a ZIP to read and keep; without it, the name of the file decides")
+	flags.StringVar(&part.zone, "zone", "", "the time `ZONE` of the pages, such as Europe/Berlin; without it, that of the node")
+	flags.StringVar(&part.language, "language", "", "the `LANGUAGE` of the pages: en, de or fa; without it, that of your shell, or English")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
 		if account != "" {
 			return exportAccount(ctx, t, account)
@@ -98,6 +104,9 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 	if part.files && kind != "zip" {
 		return console.Usagef("--files needs a name that ends with .zip")
 	}
+	if err := part.checkFormat(kind); err != nil {
+		return err
+	}
 	if kind == "" {
 		return demes.Problem(demes.CodeBadInput, "What kind of file do you want?", "Choose a name that ends with .zip, .html or .jsonl.")
 	}
@@ -117,6 +126,9 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 	query := url.Values{"format": {kind}, "from": {fmt.Sprint(part.from)}, "to": {fmt.Sprint(part.to)}}
 	if len(part.hide) > 0 {
 		query.Set("hide", strings.ReplaceAll(strings.Trim(fmt.Sprint(part.hide), "[]"), " ", ","))
+	}
+	if part.format == pagesFormat {
+		part.askForPages(query)
 	}
 	if part.signed {
 		query.Set("signed", "true")

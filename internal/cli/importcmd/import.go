@@ -41,9 +41,10 @@ func Import(p *task.Program) *cobra.Command {
 	var f flags
 	command := &cobra.Command{
 		Use:   "import-chat FILE",
-		Short: "Bring in the past of a WhatsApp or Telegram chat",
+		Short: "Bring in the past of a WhatsApp, Telegram or saved chat",
 		Long: `Show the messages of another messenger above the beginning of a chat, marked as
-imported by you. FILE is WhatsApp's export or the result.json of Telegram Desktop.
+imported by you. FILE is WhatsApp's export, the result.json of Telegram Desktop,
+or what demes chat export has saved.
 With media, name the ZIP or the folder. An import holds 2 GB: of a larger export,
 DeMes takes all texts and the smallest files, and names the others.
 
@@ -282,7 +283,7 @@ func namedFiles(over demes.OverLimit, all bool) []demes.ImportedFile {
 }
 
 func messenger(v demes.ImportView) string {
-	return map[string]string{"whatsapp": "WhatsApp", "telegram": "Telegram"}[v.Source]
+	return map[string]string{"whatsapp": "WhatsApp", "telegram": "Telegram", "demes": "DeMes"}[v.Source]
 }
 
 func whoHas(chat demes.ChatView, v demes.ImportView) string {

@@ -76,6 +76,16 @@ func (d *Draft) WriteArchive(ctx context.Context, to io.Writer) error {
 	return archive.Finish(d.transcript, time.UnixMilli(d.cfg.Now().Wall))
 }
 
+// WritePages streams the export as a ZIP with pages by month, in one of transcript.Languages.
+func (d *Draft) WritePages(ctx context.Context, to io.Writer, language string, zone *time.Location) error {
+	archive := transcript.NewPagedArchive(to, d.transcript)
+	d.files = &fileSaver{cfg: d.cfg, chat: d.chat, archive: archive, isForPages: true}
+	if err := d.complete(ctx); err != nil {
+		return err
+	}
+	return archive.FinishPages(d.transcript, language, zone, time.UnixMilli(d.cfg.Now().Wall))
+}
+
 // complete adds all statements to the transcript.
 func (d *Draft) complete(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{d.addPast, d.addFiles, d.addUnproven, d.addQuotes} {

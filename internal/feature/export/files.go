@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/files/geotag"
 )
 
 const (
@@ -23,6 +24,8 @@ type fileSaver struct {
 	chat    demes.ChatID
 	archive *transcript.Archive
 	stalls  int
+	// isForPages marks voice messages, and removes the place from imported files, as sharing them does.
+	isForPages bool
 }
 
 func (s *fileSaver) saveImported(v demes.MessageView, open func() (*io.SectionReader, error)) (transcript.File, error) {
@@ -31,7 +34,16 @@ func (s *fileSaver) saveImported(v demes.MessageView, open func() (*io.SectionRe
 	if err != nil {
 		return transcript.File{Name: f.Name, Missing: true}, nil
 	}
-	return s.archive.Add(f.Name, f.Type, v.SentAt, content)
+	if !s.isForPages {
+		return s.archive.Add(f.Name, f.Type, v.SentAt, content)
+	}
+	plan, err := geotag.Examine(content, content.Size(), f.Name, f.Type)
+	if err != nil {
+		return transcript.File{Name: f.Name, Missing: true}, nil
+	}
+	saved, err := s.archive.Add(f.Name, f.Type, v.SentAt, plan.Reader())
+	saved.Voice = f.Voice
+	return saved, err
 }
 
 // saveAll saves the files of a message, and records the outcomes in files, which has their names.
@@ -72,6 +84,7 @@ func (s *fileSaver) save(ctx context.Context, f demes.FileView, sent time.Time) 
 	defer func() { _ = content.Close() }()
 	saved, err := s.archive.Add(f.Name, f.Type, sent, content)
 	saved.Reduced = !isHere
+	saved.Voice = f.Voice && s.isForPages
 	return saved, err
 }
 

@@ -194,6 +194,16 @@ func TestEveryTextAndFileComesOutOnce(t *testing.T) {
 				time.Sleep(30 * time.Second)
 				w.wantEachOnce(w.ann, w.chat, wentIn)
 				w.wantEachOnce(w.bo, w.chat, wentIn)
+
+				photo := drawPhoto(r, 1000)
+				w.Settle(w.chat, w.bo.Share(w.chat, demes.NewFile{Name: "né.jpg", Type: "image/jpeg", Caption: "**new**"}, []byte(photo)), w.ann, w.bo)
+				wentIn.add("**new**", photo)
+				saved := w.saved(w.ann, seed%4 != 3)
+				if seed%2 == 1 {
+					saved = zippedAgain(unzipped(w.t, saved))
+				}
+				cy, elsewhere := w.importsElsewhere(saved)
+				w.wantEachOnce(cy, elsewhere, wentIn)
 			})
 		})
 	}

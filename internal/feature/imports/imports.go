@@ -169,7 +169,7 @@ func (im *Imports) ShareImport(ctx context.Context, chat demes.ChatID, id string
 		return one.ImportView, err
 	}
 	defer func() { _ = content.Close() }()
-	messenger := map[string]string{"whatsapp": "WhatsApp", "telegram": "Telegram"}[one.Source]
+	messenger := map[string]string{"whatsapp": "WhatsApp", "telegram": "Telegram", "demes": "DeMes"}[one.Source]
 	sent, err := im.node.SendFile(ctx, chat, demes.NewFile{
 		Name: "Imported from " + messenger + ".zip", Type: demes.ImportType,
 		Caption: fmt.Sprintf("I have imported a chat from %s. Recent versions of DeMes show it above the first message.", messenger),

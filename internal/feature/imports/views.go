@@ -63,5 +63,6 @@ func (p *past) view(at row, m demes.ImportedMessage) demes.MessageView {
 // fileView returns the view of an imported file, without an id.
 func fileView(f demes.ImportedFile) demes.FileView {
 	isVoice := strings.HasPrefix(f.Type, "audio/ogg") // both messengers record in this format
+	isVoice = isVoice || f.Voice && strings.HasPrefix(f.Type, "audio/")
 	return demes.FileView{Name: f.Name, Type: f.Type, Size: f.Size, Here: true, Copies: 1, Voice: isVoice}
 }

@@ -1,10 +1,11 @@
 // Alice brings an old chat and shares it, sends a message later and a place, and sorts her chats. Bob gets what he should.
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { archiveOf } from '../fixtures/archive.mjs'
 import { axe } from '../fixtures/axe.mjs'
 import { member, until } from '../fixtures/member.mjs'
 import { chatIn, composer, log, row } from '../fixtures/page.mjs'
-import { saveChat } from '../fixtures/savedChat.mjs'
+import { saveChat, savedPages } from '../fixtures/savedChat.mjs'
 import { test } from '../fixtures/test.ts'
 
 const PICTURE = Buffer.from('R0lGODlhAQABAIAAAAuAWAAAACwAAAAAAQABAAACAkQBADs=', 'base64')
@@ -84,7 +85,11 @@ test('movingIn', async ({ browser, nodes, watch, step }) => {
   const file = await saveChat(other)
   const saved = await other.context().newPage()
   await saved.goto(`file://${file}`)
-  await saved.getByText(/^In reply to a message that is not proven, Mum: .*flowerpot/).scrollIntoViewIfNeeded()
+  await saved.getByRole('link').last().click()
+  await saved.getByText(/^Not proven Mum .*flowerpot/).scrollIntoViewIfNeeded()
+  const withPhoto = savedPages(file).find((path) => readFileSync(path, 'utf8').includes('<img '))
+  await saved.goto(`file://${withPhoto}`)
+  await saved.locator('.unproven img').scrollIntoViewIfNeeded()
   await saved.locator('.unproven img').evaluate((photo) => photo.decode())
   if (process.env.SHOTS) await saved.screenshot({ path: `${process.env.SHOTS}/saved-past.png` })
   await saved.close()

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { axe } from '../fixtures/axe.mjs'
 import { member, until } from '../fixtures/member.mjs'
 import { catchUp, log, row } from '../fixtures/page.mjs'
-import { saveChat } from '../fixtures/savedChat.mjs'
+import { saveChat, savedPages } from '../fixtures/savedChat.mjs'
 import { test } from '../fixtures/test.ts'
 
 const SOON_MS = 60_000
@@ -93,8 +93,11 @@ async function saving({ alice, step }) {
   const file = await saveChat(alice)
   const page = await alice.context().newPage()
   await page.setContent(await readFile(file, 'utf8'))
+  assert.deepEqual(await axe(page, 'index of a saved chat'), [])
+  const pages = await Promise.all(savedPages(file).map((path) => readFile(path, 'utf8')))
+  await page.setContent(pages.findLast((text) => text.includes('8:15')) ?? '')
   await page.locator('p', { hasText: '<b>8:15</b>' }).waitFor()
-  await page.getByText(/^In reply to .*<b>8:15<\/b>/).waitFor()
+  await page.locator('a.reply', { hasText: '<b>8:15</b>' }).waitFor()
   assert.deepEqual(await axe(page, 'saved chat'), [])
   if (process.env.SHOTS) await page.screenshot({ path: `${process.env.SHOTS}/saved.png` })
   await page.close()

@@ -75,7 +75,7 @@ function Choose({ onChoose }: { onChoose: (file: File) => void }) {
   })
   return (
     <>
-      <p>{t('Bring in the messages of a chat from WhatsApp or Telegram.')}</p>
+      <p>{t('Bring in the messages of a chat from WhatsApp or Telegram, or of one that DeMes has saved.')}</p>
       <input ref={input} type="file" hidden onChange={({ target }) => { if (target.files?.[0] !== undefined) onChoose(target.files[0]); target.value = '' }} />
       <Button look="primary" icon="file" onClick={() => input.current?.click()}>{t('Choose the export')}</Button>
       <input ref={folderInput} type="file" hidden onChange={({ target }) => takeFolder(target)} />

@@ -11,7 +11,9 @@ export const placeHint = () => t('DeMes removes where photos and videos were tak
 export const placeWarning = ({ place }: Import): Problem | null =>
   mayTellPlace(place) ? { code: 'bad-input', title: t('Some files may tell where they were taken'), detail: t('To take them back, delete the imported chat for everyone.') } : null
 
-export const messengerOf = ({ source }: Pick<Import, 'source'>) => (source === 'telegram' ? 'Telegram' : 'WhatsApp')
+const MESSENGERS: Partial<Record<Import['source'], string>> = { telegram: 'Telegram', demes: 'DeMes' }
+
+export const messengerOf = ({ source }: Pick<Import, 'source'>) => MESSENGERS[source] ?? 'WhatsApp'
 
 /** Says from when to when a chat went. */
 export const period = ({ first = '', last = '' }: Pick<Import, 'first' | 'last'>) => t('{first} to {last}', { first: formatDate(first), last: formatDate(last) })

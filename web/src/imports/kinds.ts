@@ -1,4 +1,4 @@
-/** Recognises the exports of other messengers, and the message in which an import is shared. */
+/** Recognises the exports of other messengers and of DeMes, and the message in which an import is shared. */
 import type { Message } from '../api/types'
 
 const IMPORT_TYPE = 'application/vnd.demes.import+zip'
@@ -13,16 +13,19 @@ export const isOnlyImport = (message: Pick<Message, 'files' | 'text'>) => carrie
 const NAME = /whats ?app.*\.(?:txt|zip)$|^(?:_chat.*\.txt|result.*\.json|chatexport.*\.zip)$/iu
 /** A date, a time, and what WhatsApp puts before the name. */
 const FIRST_LINE = /^\P{Nd}{0,4}\p{Nd}{1,4}(?:[./-]\P{Nd}?\p{Nd}{1,4}){2}.{1,14}[:.]\p{Nd}{2}\P{Nd}{0,12}(?:\] | [-–] ).+/u
-const IN_ARCHIVE = /_chat\.txt|WhatsApp.{0,200}\.txt|result\.json/u
+const IN_ARCHIVE = /_chat\.txt|WhatsApp.{0,200}\.txt|result\.json|chat\.html/u
+/** The header of a saved chat's JSON Lines, or the policy at the top of its page. */
+const SAVED_CHAT = /^\{"demes_minutes":|^<!doctype html>\s+<html lang="en">\s+<meta charset="utf-8">\s+<meta [^>]+"default-src 'none'; style-src 'unsafe-inline'/u
 /** So much of the end of an archive is searched. The names of its files are there. */
 const DIRECTORY_BYTES = 256 * 1024
 
 /** Whether a file is worth a look with `looksLikeExport`. */
-export const mayBeExport = ({ name }: File) => /\.(?:txt|zip|json)$/iu.test(name)
+export const mayBeExport = ({ name }: File) => /\.(?:txt|zip|jsonl?|html)$/iu.test(name)
 
 /** Only decides whether to offer an import. The node reads the file. */
 export async function looksLikeExport(file: File): Promise<boolean> {
   if (NAME.test(file.name)) return true
   if (/\.zip$/iu.test(file.name)) return IN_ARCHIVE.test(await file.slice(-DIRECTORY_BYTES).text())
-  return FIRST_LINE.test(await file.slice(0, 256).text())
+  const start = await file.slice(0, 256).text()
+  return FIRST_LINE.test(start) || SAVED_CHAT.test(start)
 }

@@ -21,7 +21,7 @@ export const imports = {
     'برای افزودن آن‌ها در آینده، پوشه‌ای شامل متن گفتگو و حداکثر ۲ گیگابایت از این فایل‌ها را وارد کنید.',
   ],
   'Choose the export': ['Export auswählen', 'انتخاب فایل خروجی'],
-  'Bring in the messages of a chat from WhatsApp or Telegram.': ['Hol die Nachrichten eines Chats aus WhatsApp oder Telegram hierher.', 'پیام‌های یک گفتگو را از واتس‌اپ یا تلگرام بیاورید.'],
+  'Bring in the messages of a chat from WhatsApp or Telegram, or of one that DeMes has saved.': ['Hol die Nachrichten eines Chats aus WhatsApp oder Telegram hierher, oder die eines Chats, den DeMes gespeichert hat.', 'پیام‌های یک گفتگو را از واتس‌اپ، تلگرام یا فایلی که DeMes ذخیره کرده بیاورید.'],
   'How to export a chat': ['So exportierst du einen Chat', 'روش صدور گفتگو'],
   'This looks like a chat from another messenger.': ['Das sieht nach einem Chat aus einem anderen Messenger aus.', 'به نظر می‌رسد این گفتگویی از پیام‌رسان دیگری است.'],
   'Which chat do you want to import?': ['Welchen Chat willst du importieren?', 'کدام گفتگو را می‌خواهید وارد کنید؟'],

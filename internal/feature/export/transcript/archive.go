@@ -50,14 +50,16 @@ type File struct {
 	SHA256  string `json:"sha256,omitempty"`  // it reveals damage, but nobody has signed it
 	Reduced bool   `json:"reduced,omitempty"` // the archive has a smaller copy
 	Missing bool   `json:"missing,omitempty"` // it was out of reach; with a path, only its end
+	Voice   bool   `json:"voice,omitempty"`   // a voice message; only in formatPages
 }
 
 func (f File) normalPath() string { return norm.NFC.String(f.Path) }
 
 // Archive writes a ZIP as a stream: first the files, then the page, which can therefore name those that failed.
 type Archive struct {
-	zip   *zip.Writer
-	files int
+	zip            *zip.Writer
+	files          int
+	keepsTarEnding bool
 }
 
 // NewArchive begins an archive.
@@ -66,7 +68,7 @@ func NewArchive(to io.Writer) *Archive { return &Archive{zip: zip.NewWriter(to)}
 // Add stores a file. It fails only if writing does: a file that cannot be read to its end is marked as missing.
 func (a *Archive) Add(name, mediaType string, sent time.Time, content io.Reader) (File, error) {
 	a.files++
-	f := File{Name: name, Path: pathFor(a.files, name, mediaType)}
+	f := File{Name: name, Path: a.pathFor(name, mediaType)}
 	to, err := a.zip.CreateHeader(&zip.FileHeader{Name: f.Path, Method: zip.Store, Modified: sent})
 	if err != nil {
 		return f, err
@@ -90,15 +92,19 @@ func (a *Archive) Finish(m *Transcript, now time.Time) error {
 }
 
 // pathFor returns a path that is legal on every system, and stays in the archive's folder.
-func pathFor(number int, name, mediaType string) string {
+func (a *Archive) pathFor(name, mediaType string) string {
 	clean := func(part string, maxBytes int) string {
 		part = strings.Trim(unsafeRunes.ReplaceAllString(norm.NFC.String(part), "_"), "_")
 		return strings.ToValidUTF8(part[:min(len(part), maxBytes)], "")
 	}
 	mediaType, _, _ = strings.Cut(mediaType, ";")
-	stem := clean(strings.TrimSuffix(name, path.Ext(name)), maxStem)
+	base := strings.TrimSuffix(name, path.Ext(name))
+	stem := clean(base, maxStem)
+	if packed, isTar := strings.CutSuffix(base, ".tar"); isTar && a.keepsTarEnding {
+		stem = clean(packed, maxStem) + ".tar"
+	}
 	extension := cmp.Or(extensions[mediaType], clean(path.Ext(name), maxExtension))
-	return strings.TrimSuffix(fmt.Sprintf("files/%04d-%s.%s", number, stem, extension), ".")
+	return strings.TrimSuffix(fmt.Sprintf("files/%04d-%s.%s", a.files, stem, extension), ".")
 }
 
 // openArchive opens the ZIP in file, of which buffered has read the beginning.
@@ -114,7 +120,7 @@ func openArchive(file io.Reader, buffered *bufio.Reader) (*zip.Reader, error) {
 	const nameOffset = 30 // in the header of the first file
 	name := make([]byte, len(PageName))
 	_, _ = content.ReadAt(name, nameOffset) // a shorter file is no export
-	if string(name) == PageName || bytes.HasPrefix(name, []byte("files/")) {
+	if string(name) == PageName || bytes.HasPrefix(name, []byte("files/")) || bytes.HasPrefix(name, []byte(pagesFolder)) {
 		return nil, ErrCutOff
 	}
 	return nil, ErrNoExport
@@ -142,46 +148,55 @@ func randomAccess(file, buffered io.Reader) (io.ReaderAt, int64, error) {
 	return bytes.NewReader(data), int64(len(data)), nil
 }
 
-// verifyArchive verifies an archive's page, and that it has exactly the files that the page names.
+// verifyArchive verifies an archive's proof and pages, and that it has exactly the files that those name.
 func verifyArchive(archive *zip.Reader, keep bool) (*Transcript, error) {
-	at := slices.IndexFunc(archive.File, func(f *zip.File) bool { return f.Name == PageName && f.Mode().IsRegular() })
-	if at < 0 {
-		return nil, ErrNoExport
-	}
-	page, err := archive.File[at].Open()
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrUnread, err)
-	}
-	defer func() { _ = page.Close() }()
-	m, err := verifyText(page, keep, readPage) // a browser would render the markup in a JSON string
+	members, err := membersOf(archive)
 	if err != nil {
 		return nil, err
 	}
-	if err := verifyFiles(slices.Delete(archive.File, at, at+1), maps.Clone(m.stated.sums)); err != nil {
+	if err := checkDeclaredSizes(members); err != nil {
+		return nil, err
+	}
+	name, read := PageName, readPage // a browser would render the markup in a JSON string
+	if members[ProofName] != nil {
+		name, read = ProofName, readLines
+	}
+	text, err := members[name].Open()
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnread, err)
+	}
+	defer func() { _ = text.Close() }()
+	delete(members, name)
+	m, err := verifyText(text, keep, read, read)
+	switch {
+	case errors.Is(err, errIndexAlone):
+		err = fmt.Errorf("%q was taken out", ProofName)
+	case err != nil || name == PageName:
+	case m.Format == formatPages:
+		err = m.verifyPages(members)
+	default:
+		err = fmt.Errorf("%q was added to it", name)
+	}
+	if err == nil {
+		err = verifyFiles(members, maps.Clone(m.stated.sums))
+	}
+	if err != nil {
 		return nil, err
 	}
 	return m, nil
 }
 
 // verifyFiles compares files with the expected hashes, which it consumes.
-func verifyFiles(files []*zip.File, expected map[string]string) error {
-	inflatable := uint64(MaxFile) // bounds the work for a ZIP bomb
-	for _, f := range files {
-		name := norm.NFC.String(f.Name)
+func verifyFiles(files map[string]*zip.File, expected map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
 		sum, isExpected := expected[name]
-		growth := f.UncompressedSize64 - min(f.CompressedSize64, f.UncompressedSize64)
-		switch {
-		case name == "files/":
-		case !isExpected || !f.Mode().IsRegular():
+		if !isExpected {
 			return fmt.Errorf("%q was added to it", name)
-		case growth > inflatable:
-			return ErrTooLarge
-		case !hasSum(f, sum):
-			return fmt.Errorf("%q was changed", name)
-		default:
-			inflatable -= growth
-			delete(expected, name)
 		}
+		if !hasSum(files[name], sum) {
+			return fmt.Errorf("%q was changed", name)
+		}
+		delete(expected, name)
 	}
 	if len(expected) > 0 {
 		return fmt.Errorf("%q was taken out", slices.Min(slices.Collect(maps.Keys(expected))))

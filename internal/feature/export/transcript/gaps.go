@@ -39,7 +39,7 @@ func (h *Header) AddUnsigned(name string, why Reason) {
 
 // Gaps returns a line for each thing that the file lacks.
 func (h *Header) Gaps() (lines []string) {
-	if u := h.Unsettled; h.Format == formatStated && u.Messages == 0 && u.Changes != 0 {
+	if u := h.Unsettled; h.Format >= formatStated && u.Messages == 0 && u.Changes != 0 {
 		lines = append(lines, fmt.Sprintf("Not proven: edits, votes and other changes that have no place in the chat's order yet: %d.", u.Changes))
 	} else if u != (Unsettled{}) {
 		lines = append(lines, fmt.Sprintf("This file leaves out what has no place in the chat's order yet, and so cannot be proven. Messages: %d. Edits, votes and other changes: %d.", u.Messages, u.Changes))

@@ -163,7 +163,7 @@ footer { margin-top: 2rem; color: #55645c; }
 
 func (b *htmlBuffer) head(m *Transcript) {
 	head := markup(pageHead)
-	if m.Format == formatStated {
+	if m.Format >= formatStated {
 		head = statedHead
 	}
 	b.write(head, m.Title, m.Title)

@@ -69,8 +69,10 @@ func (v *values) read(keep bool) (*Transcript, error) {
 		err = json.Unmarshal(raw, &header)
 	}
 	switch {
-	case header.Format > formatStated:
+	case header.Format > formatPages:
 		return nil, wire.ErrNewer
+	case header.Format == formatPages && v.inPage:
+		return nil, errIndexAlone
 	case errors.Is(err, ErrCutOff):
 		return nil, err
 	case err != nil || header.Format == 0:

@@ -14,21 +14,22 @@ import (
 
 // Message is a message as the file shows it.
 type Message struct {
-	Position     uint64
-	ID           demes.EventID
-	Author       string
-	SentAt       time.Time
-	Text         string
-	Files        []string // their names
-	Hidden       bool     // blacked out, or deleted before the file was made
-	Edited       bool
-	Void         string
-	Poll         *activity.Poll
-	ClosedBy     string // who closed the poll. The file does not prove that they had the right to
-	Unproven     bool   // its files, and what it replies to: see Original
-	SharesImport bool   // it carries an import, and its caption and file are not shown
-	replyTo      string // an event id
-	reactions    activity.Reactions
+	Position        uint64
+	ID              demes.EventID
+	Author          string
+	SentAt          time.Time
+	Text            string
+	Files           []string // their names
+	Hidden          bool     // blacked out, or deleted before the file was made
+	Edited          bool
+	Void            string
+	Poll            *activity.Poll
+	ClosedBy        string // who closed the poll. The file does not prove that they had the right to
+	Unproven        bool   // its files, and what it replies to: see Original
+	SharesImport    bool   // it carries an import, and its caption and file are not shown
+	isVoice, isCall bool
+	replyTo         string // an event id
+	reactions       activity.Reactions
 }
 
 // Original is what a message had besides its text. Its proof would show the text that was edited away, so there is none.
@@ -64,10 +65,12 @@ func (m *Transcript) message(e *demes.Event, p *Proof) {
 	v := &Message{ID: e.ID, Author: m.name(e.ID.Device), SentAt: time.UnixMilli(e.SentAt).UTC(), Void: p.Void, Hidden: err != nil}
 	besides := p.Original
 	v.Unproven = besides != nil && m.mayShowMore()
-	if err == nil && m.Format == formatStated && wire.IsImport(p.Plain) {
+	if err == nil && m.Format >= formatStated && wire.IsImport(p.Plain) {
 		v.SharesImport, m.sharesImport = true, true
 	} else if err == nil {
 		v.Text, v.Poll, besides = said.GetText(), activity.BeginPoll(said.GetActivity()), OriginalOf(said)
+		v.isVoice = len(wire.Files(said)) == 1 && said.GetFile().GetVoice()
+		v.isCall = said.GetActivity().GetCall() != nil
 	}
 	if besides != nil {
 		v.Files = besides.Files

@@ -108,7 +108,7 @@ func (m *Transcript) HasStatements() bool { return m.stated.count.Imported+len(m
 
 // State adds a statement to a new file.
 func (m *Transcript) State(s Statement) error {
-	m.Format = formatStated
+	m.Format = max(m.Format, formatStated)
 	raw := marshal(statementLine{&s})
 	if s.isImported() {
 		return m.addStatement(s, raw)
@@ -118,6 +118,12 @@ func (m *Transcript) State(s Statement) error {
 }
 
 func (s Statement) isImported() bool { return s.Message != nil && s.Message.Kind == KindImported }
+
+func (s Statement) hasVoice() bool {
+	isVoice := func(f File) bool { return f.Voice }
+	inMessage := s.Message != nil && slices.ContainsFunc(s.Message.Files, isVoice)
+	return inMessage || s.Files != nil && slices.ContainsFunc(s.Files.Files, isVoice)
+}
 
 // readStatement adds the statement in a line, and reports whether the line has one.
 func (m *Transcript) readStatement(raw []byte) (bool, error) {
@@ -137,6 +143,9 @@ func (m *Transcript) addStatement(s Statement, line []byte) error {
 	m.size += int64(len(line))
 	if len(all.others) >= MaxEntries || len(all.sums) >= MaxEntries {
 		return ErrTooLarge
+	}
+	if m.Format < formatPages && s.hasVoice() {
+		return errStatement
 	}
 	if s.isImported() {
 		all.past.add(escapeBraces(line, s.Message.Text))

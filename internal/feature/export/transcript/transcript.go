@@ -10,6 +10,7 @@
 // Members who are online when the file is made can sign the whole part: see confirm.go.
 //
 // What the chat shows besides its log is in the file without proof: see statements.go and archive.go.
+// An archive can have pages by month in place of one page: see pages.go.
 //
 // What people read in the file is computed from the proof. Verify computes it again and compares
 // the two, so the text cannot say one thing and the proof another. It overlooks only what saving
@@ -37,6 +38,7 @@ const (
 	Format       = 1
 	formatFull   = 2
 	formatStated = 3 // with statements, or a message that shares an import
+	formatPages  = 4 // the proof of an archive with pages by month
 )
 
 // Proof is an entry of the log, as it was signed.
@@ -79,10 +81,14 @@ type Header struct {
 	Unsettled Unsettled `json:"unsettled,omitzero"`
 	Beyond    int       `json:"beyond,omitempty"` // changes of the part that are too far behind it for one file
 	Unsigned  []Absent  `json:"unsigned,omitempty"`
+	Locale    *Locale   `json:"locale,omitempty"` // of the pages
 }
 
 // fitsFormat reports whether a header uses only the fields that its format version defines.
 func (h *Header) fitsFormat() bool {
+	if h.Format == formatPages || h.Locale != nil {
+		return h.Format == formatPages && h.Locale != nil
+	}
 	if h.Format == formatFull || h.Format == formatStated {
 		return true
 	}

@@ -45,6 +45,21 @@ func Check(file []byte) (*Transcript, error) { return verify(bytes.NewReader(fil
 // entry that is wrong. Problem explains its errors. It keeps what the entries show, and not their proofs.
 func Verify(file io.Reader) (*Transcript, error) { return verify(file, false) }
 
+// VerifyStream is like Verify for a stream that has declared its size. If that is too large, it reads only the first bytes.
+func VerifyStream(stream io.Reader, size int64) (*Transcript, error) {
+	buffered := bufio.NewReader(stream)
+	magic, err := buffered.Peek(len(zipMagic))
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return nil, fmt.Errorf("%w: %w", ErrUnread, err)
+	case string(magic) == zipMagic && size > maxBuffered:
+		return nil, errLargeStream
+	case size > 2*MaxFile: // UTF-16 takes twice the bytes
+		return nil, ErrTooLarge
+	}
+	return Verify(buffered)
+}
+
 func verify(file io.Reader, keep bool) (*Transcript, error) {
 	buffered := bufio.NewReader(file)
 	magic, err := buffered.Peek(len(zipMagic))
@@ -52,7 +67,7 @@ func verify(file io.Reader, keep bool) (*Transcript, error) {
 		return nil, fmt.Errorf("%w: %w", ErrUnread, err)
 	}
 	if string(magic) != zipMagic {
-		return verifyText(buffered, keep, readLines)
+		return verifyText(buffered, keep, readLines, readPage)
 	}
 	archive, err := openArchive(file, buffered)
 	if err != nil {
@@ -61,13 +76,16 @@ func verify(file io.Reader, keep bool) (*Transcript, error) {
 	return verifyArchive(archive, keep)
 }
 
-// verifyText verifies a page, or with read a file that begins like JSON.
-func verifyText(file io.Reader, keep bool, read func(*bufio.Reader, bool) (*Transcript, error)) (*Transcript, error) {
+// textReader verifies one kind of text. If keep is set, the transcript retains the proofs.
+type textReader func(text *bufio.Reader, keep bool) (*Transcript, error)
+
+// verifyText verifies a file that begins like JSON with read, and one that begins like a page with readMarkup.
+func verifyText(file io.Reader, keep bool, read, readMarkup textReader) (*Transcript, error) {
 	source := &source{from: plaintext.NewReader(file), left: MaxFile}
 	text := bufio.NewReader(source)
 	switch first := skipSpace(text); {
 	case first == '<':
-		read = readPage
+		read = readMarkup
 	case first != '{' && first != '[' && !errors.Is(source.err, ErrUnread):
 		return nil, ErrNoExport
 	}
@@ -93,7 +111,7 @@ func Problem(err error) *demes.Error {
 		return demes.Problem(demes.CodeNeedsUpdate, "This file needs a newer version of DeMes",
 			"It was not checked: it may be genuine or not. Update DeMes, and try again.")
 	}
-	for _, cause := range []error{ErrNoExport, ErrCutOff, ErrTooLarge, ErrRestyled, ErrEncoding, ErrUnread, errLargeStream} {
+	for _, cause := range []error{ErrNoExport, ErrCutOff, ErrTooLarge, ErrRestyled, ErrEncoding, ErrUnread, errLargeStream, errIndexAlone} {
 		if errors.Is(err, cause) {
 			return demes.Problem(demes.CodeBadInput, "This file cannot be checked: "+err.Error(),
 				"Do not rely on it. Use the .zip, .html or .jsonl file as DeMes saved it, or ask for a new export.")

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/export/transcript"
 )
 
 // An archive can have several texts that read as a chat, because people send exports to each other. The chat is the
@@ -28,7 +29,7 @@ type attempt struct {
 func readArchive(all []*member, how Reading) (*Export, error) {
 	candidates := slices.DeleteFunc(slices.Clone(all), func(f *member) bool { return rankOf(f.name) == 0 })
 	if len(candidates) == 0 {
-		return nil, refuse("The archive or folder has neither WhatsApp's text of a chat nor Telegram's result.json.")
+		return nil, refuse("The archive or folder has neither WhatsApp's text of a chat, nor Telegram's result.json, nor a chat that DeMes has saved.")
 	}
 	slices.SortStableFunc(candidates, func(a, b *member) int {
 		return cmp.Or(depthOf(a)-depthOf(b), rankOf(b.name)-rankOf(a.name))
@@ -111,6 +112,8 @@ func depthOf(f *member) int { return strings.Count(f.name, "/") + strings.Count(
 // How likely the name of a file is that of a chat.
 const (
 	otherText = iota + 1
+	savedPage
+	savedProof
 	telegramPage
 	androidText
 	telegramJSON
@@ -131,7 +134,11 @@ func rankOf(name string) int {
 		return androidText
 	case base == "messages.html":
 		return telegramPage
-	case ending == ".txt" || ending == ".json":
+	case base == transcript.ProofName:
+		return savedProof
+	case base == transcript.PageName:
+		return savedPage
+	case ending == ".txt" || ending == ".json" || ending == ".jsonl":
 		return otherText
 	}
 	return 0

@@ -143,8 +143,12 @@ func (w *writer) putFile(file *member) error {
 	}
 	size, err := io.Copy(part, io.MultiReader(bytes.NewReader(head), content))
 	name := file.shownName()
-	media := filetype.Of(bytes.NewReader(head), int64(len(head)), cmp.Or(typeByEnding[path.Ext(fileKey(name))], "application/octet-stream"))
-	w.files[file] = stored{ImportedMessage: demes.ImportedMessage{File: &demes.ImportedFile{Name: name, Type: media, Size: size}}, Entry: number, Sum: file.sum}
+	claim := typeByEnding[path.Ext(fileKey(name))]
+	if file.isVoice {
+		claim = cmp.Or(claim, "audio/mpeg") // the one sound format that its content may not reveal
+	}
+	media := filetype.Of(bytes.NewReader(head), int64(len(head)), cmp.Or(claim, "application/octet-stream"))
+	w.files[file] = stored{ImportedMessage: demes.ImportedMessage{File: &demes.ImportedFile{Name: name, Type: media, Size: size, Voice: file.isVoice}}, Entry: number, Sum: file.sum}
 	return err
 }
 
@@ -217,7 +221,7 @@ func Open(file io.ReaderAt, size int64) (*Bundle, error) {
 func cleanSummary(m Manifest) demes.ImportView {
 	s := m.Summary
 	out := demes.ImportView{Source: "whatsapp", Messages: m.Pages[len(m.Pages)-1], First: s.First, Last: s.Last, Files: s.Files, Missing: s.Missing, Skipped: s.Skipped}
-	if s.Source == "telegram" {
+	if s.Source == "telegram" || s.Source == "demes" {
 		out.Source = s.Source
 	}
 	out.Authors = cleanAuthors(s.Authors)

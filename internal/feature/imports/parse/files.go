@@ -57,7 +57,9 @@ func (e *Export) takeFiles(how Reading) error {
 	return explain(e.count())
 }
 
-func (m *member) shownName() string { return filename.Line(withoutMarks(m.name), demes.MaxFileName) }
+func (m *member) shownName() string {
+	return filename.Line(withoutMarks(cmp.Or(m.title, m.name)), demes.MaxFileName)
+}
 
 // computeSum reads the file. If spool is nil, it unpacks a file of any size in memory.
 func (m *member) computeSum(spool Spool) (merge.FileSum, error) {

@@ -57,7 +57,7 @@ func TestPastTheLimitTheSmallestFilesComeIn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := fmt.Sprint(*e.Summary.OverLimit); got != "{2 17000 [{0.jpg  9000} {2.jpg  8000}]}" {
+	if got := fmt.Sprint(*e.Summary.OverLimit); got != "{2 17000 [{0.jpg  9000 false} {2.jpg  8000 false}]}" {
 		t.Errorf("over the limit: %s", got)
 	}
 	var out bytes.Buffer

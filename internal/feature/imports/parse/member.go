@@ -21,6 +21,10 @@ type member struct {
 	zipped  *zip.File // nil in a tar archive
 	offset  int64     // of the content, in a tar archive
 
+	// These are set by a source that knows more than the name tells.
+	title   string
+	isVoice bool
+
 	// These are set by takeFiles.
 	sum         merge.FileSum
 	isOverLimit bool

@@ -1,4 +1,4 @@
-// Package parse reads the chats that WhatsApp and Telegram Desktop export, and stores them in one format
+// Package parse reads the chats that WhatsApp, Telegram Desktop and DeMes export, and stores them in one format
 // (spec/formats.md#imported-chats).
 //
 // Its one idea: an import is a file, not a part of the log. So it can never pass for something that its people have
@@ -10,6 +10,7 @@
 //	whatsapp.go  its records; names.go has their authors, and body.go their texts
 //	dialect.go   how a file words WhatsApp's own parts; language.go has the phrases, and notices.go an iPhone's notices
 //	telegram.go  Telegram's JSON; telegram_message.go has one message of it
+//	saved.go     the chats that DeMes has saved
 //	later.go     how a later export relates to earlier ones
 //	bundle.go    writes and reads the file
 //
@@ -36,6 +37,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/export/transcript"
 	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/text/plaintext"
 )
@@ -138,11 +140,11 @@ func Read(file io.ReaderAt, size int64, how Reading) (*Export, error) {
 
 // readText reads the text or JSON of a chat. files are those beside it.
 func readText(t text, size int64, files map[string]*member, how Reading) (*Export, error) {
-	if size > MaxText {
-		return nil, tooLarge("The text of a chat can have up to 500 MB.")
+	if size > transcript.MaxFile {
+		return nil, errLongText
 	}
 	e := &Export{files: files}
-	if err := e.recognise(t, how); err != nil {
+	if err := e.recognise(t, size, how); err != nil {
 		return nil, explain(err)
 	}
 	if len(e.Summary.Chats) > 0 {
@@ -151,11 +153,16 @@ func readText(t text, size int64, files map[string]*member, how Reading) (*Expor
 	if err := e.count(); err != nil {
 		return nil, explain(err)
 	}
+	if e.Summary.Source == "demes" && e.textSize > MaxText { // its proofs do not count
+		return nil, errLongText
+	}
 	if e.Summary.Messages == 0 {
 		return nil, errNoMessages
 	}
 	return e, nil
 }
+
+var errLongText = tooLarge("The text of a chat can have up to 500 MB.")
 
 var errNoMessages = refuse("It has no messages.")
 
@@ -229,7 +236,7 @@ func (t text) read(do func(*bufio.Reader) error) error {
 }
 
 // recognise chooses the messenger by the content: names get changed.
-func (e *Export) recognise(t text, how Reading) error {
+func (e *Export) recognise(t text, size int64, how Reading) error {
 	var head []byte
 	if err := t.read(func(r *bufio.Reader) error {
 		peeked, _ := r.Peek(512)
@@ -239,10 +246,12 @@ func (e *Export) recognise(t text, how Reading) error {
 		return err
 	}
 	switch {
+	case mayBeSaved(head):
+		return e.readSaved(t)
+	case size > MaxText:
+		return errLongText
 	case bytes.HasPrefix(head, []byte("{")):
 		return e.readTelegram(t, how)
-	case bytes.HasPrefix(head, []byte("<")):
-		return errHTML
 	}
 	w, err := readWhatsApp(t, how, func(name string) bool { return e.files[fileKey(name)] != nil })
 	if err != nil {

@@ -70,7 +70,7 @@ type survey struct {
 }
 
 var (
-	errNoExport   = refuse("It is neither a chat that WhatsApp has exported, as text or ZIP, nor the result.json of Telegram Desktop.")
+	errNoExport   = refuse("It is neither a chat that WhatsApp has exported, as text or ZIP, nor the result.json of Telegram Desktop, nor a chat that DeMes has saved.")
 	errMonthNames = refuse("Its dates have the names of months, as WhatsApp wrote them years ago. DeMes reads only dates in numbers. Export the chat again.")
 
 	// withMonthName matches such lines as "3:45PM, Mar 20 - Ann: text" and "[20 Mar 2014 15:45] Ann: text".

@@ -8,7 +8,7 @@ import { launchProfile } from '../../fixtures/browser.mjs'
 import { chatIn, composer, row, say } from '../../fixtures/page.mjs'
 import { startSite, WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
 import { eventually, heading, newTab, startChat } from '../../fixtures/webapp/visitor.mjs'
-import { saveChat } from '../../fixtures/savedChat.mjs'
+import { saveChat, savedPages } from '../../fixtures/savedChat.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 
 const KILLS = Number(process.env.DEMES_KILLS ?? 2)
@@ -130,7 +130,7 @@ test('webappKills', { tag: '@chromium' }, async ({ nodes, watch, step }) => {
     for (const text of shown) await row(browser.page, text).and(browser.page.locator('[data-message]')).waitFor() // the page may be resending it
   }
   const { page } = browser
-  const whole = readFileSync(await saveChat(page), 'utf8')
+  const whole = savedPages(await saveChat(page)).map((path) => readFileSync(path, 'utf8')).join('')
   assert.deepEqual(stored.filter((text) => !whole.includes(text)), [])
   step(`webapp: all ${stored.length} messages that were shown as stored are there`)
 

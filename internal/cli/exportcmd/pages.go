@@ -1,0 +1,49 @@
+package exportcmd
+
+import (
+	"cmp"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/feature/export/transcript"
+)
+
+const pagesFormat = "pages"
+
+// checkFormat checks the flags for pages against each other, and against the kind that the file's name has.
+func (p part) checkFormat(kind string) error {
+	switch {
+	case p.format == "" && p.zone+p.language != "":
+		return console.Usagef("--zone and --language need --format pages")
+	case p.format == "":
+		return nil
+	case p.format != pagesFormat:
+		return console.Usagef("--format takes only pages; for the others, end the name with .zip, .html or .jsonl")
+	case kind != "zip":
+		return console.Usagef("--format pages needs a name that ends with .zip")
+	case p.language != "" && !slices.Contains(transcript.Languages, p.language):
+		return console.Usagef("--language takes one of %s", strings.Join(transcript.Languages, ", "))
+	}
+	return nil
+}
+
+func (p part) askForPages(query url.Values) {
+	query.Set("format", pagesFormat)
+	query.Set("language", cmp.Or(p.language, shellLanguage()))
+	if p.zone != "" {
+		query.Set("zone", p.zone)
+	}
+}
+
+// shellLanguage returns the language of the POSIX locale if pages can have it, and otherwise English.
+func shellLanguage() string {
+	locale := cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_MESSAGES"), os.Getenv("LANG"))
+	language, _, _ := strings.Cut(locale, "_")
+	if slices.Contains(transcript.Languages, language) {
+		return language
+	}
+	return "en"
+}

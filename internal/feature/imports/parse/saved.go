@@ -1,0 +1,97 @@
+package parse
+
+import (
+	"bytes"
+	"errors"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/export/transcript"
+)
+
+// saved is a chat that DeMes has saved, in any format (spec/contents.md#exports).
+type saved struct {
+	*transcript.Transcript
+	files    map[string]*member // by fileKey
+	numbered map[string]string  // the keys of those by their numbers, for names that an archiver has garbled
+}
+
+var (
+	jsonStart  = regexp.MustCompile(`^\[?\s*\{`)
+	fileNumber = regexp.MustCompile(`^files/\d+-`)
+)
+
+// mayBeSaved reports whether a text begins like a page, or like the JSON Lines of a saved chat.
+func mayBeSaved(head []byte) bool {
+	hasHeader := jsonStart.Match(head) && bytes.Contains(head, []byte(`"demes_minutes"`))
+	return hasHeader || bytes.HasPrefix(head, []byte("<"))
+}
+
+// readSaved reads a saved chat. Its texts come from its proofs, and whatever a page shows is ignored.
+func (e *Export) readSaved(t text) error {
+	raw, err := t.open()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = raw.Close() }()
+	m, err := transcript.ReadData(raw)
+	switch {
+	case errors.Is(err, transcript.ErrNoExport):
+		return errHTML
+	case errors.Is(err, transcript.ErrUnread):
+		return err
+	case err != nil:
+		return transcript.Problem(err)
+	}
+	s := &saved{Transcript: m, files: e.files, numbered: map[string]string{}}
+	for key := range e.files {
+		if number := fileNumber.FindString(key); number != "" {
+			s.numbered[number] = max(s.numbered[number], key)
+		}
+	}
+	e.Summary.Source, e.source = "demes", s
+	return nil
+}
+
+// each gives an entry for each file of a message. The first has the text.
+func (s *saved) each(do func(entry) error) error {
+	number := 0
+	return s.EachSaid(func(said transcript.Said) error {
+		number++
+		one := entry{number: number, original: said.Author}
+		one.ImportedMessage = demes.ImportedMessage{Name: said.Author, SentAt: said.SentAt, Text: said.Text, Edited: said.Edited, Missing: said.LacksFile}
+		if len(said.Files) == 0 {
+			return do(one)
+		}
+		for _, f := range said.Files {
+			if err := do(s.withFile(one, f)); err != nil {
+				return err
+			}
+			one.Text, one.Edited = "", false
+		}
+		return nil
+	})
+}
+
+// withFile attaches a file to an entry, and gives it back its name. A missing document is named if that changes no text.
+func (s *saved) withFile(one entry, f transcript.File) entry {
+	key := fileKey(f.Path)
+	if s.files[key] == nil {
+		key = s.numbered[fileNumber.FindString(key)]
+	}
+	if file := s.files[key]; file != nil && !f.Missing {
+		file.title, file.isVoice = f.Name, f.Voice
+		one.attached = key
+		return one
+	}
+	one.Missing = true
+	isMedia := f.Voice || mediaEnding.MatchString(strings.ToLower(path.Ext(f.Name)))
+	if one.Text == "" && !isMedia {
+		one.document = f.Name
+	}
+	return one
+}
+
+var mediaEnding = regexp.MustCompile(`^\.(?:jpe?g|png|gif|webp|avif|heic|mp4|mov|webm|ogg|opus)$`)
