@@ -124,6 +124,9 @@ func hashText(text string) uint64 {
 
 func (f Fingerprint) minute() int64 { return f.At / 60 }
 
+// second returns the second within the minute. It is 0 throughout an export that has only minutes.
+func (f Fingerprint) second() int64 { return f.At % 60 }
+
 // content is equal for all copies of a message. It is 0 for any with a file.
 func (f Fingerprint) content() uint64 {
 	if f.kind == onlyText {

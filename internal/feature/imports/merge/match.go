@@ -48,7 +48,15 @@ func (l *List) match(export []Fingerprint, isWhole bool) *matching {
 	samePerson := func(listed, one Fingerprint) bool { return sameName(listed, one) || !names[listed.name] }
 	before, after := l.shiftsOf(export)
 	copy(m.shifts, before)
-	m.matchByLevels(func(by level) { m.matchAcrossPhones(by, before, after, samePerson) })
+	m.matchByLevels(
+		func(by level) {
+			for _, accepts := range []rule{inSameSecond(sameName), inSameSecond(samePerson)} {
+				m.pass(by, before, accepts)
+				m.pass(by, after, accepts)
+			}
+		},
+		func(by level) { m.matchAcrossPhones(by, before, after, samePerson) },
+	)
 
 	fillsInFile := func(listed, one Fingerprint) bool { return !one.IsText() && listed.compareCompleteness(one) != 0 }
 	switch {
@@ -60,14 +68,43 @@ func (l *List) match(export []Fingerprint, isWhole bool) *matching {
 	return m
 }
 
-// matchByLevels calls match for each level of evidence, the strongest first.
-func (m *matching) matchByLevels(match func(level)) {
+// matchByLevels matches at each level of evidence, the strongest first: messages of the same second, and then the
+// others. An equal second says more than the place in an album, which shifts when an export lacks a message.
+func (m *matching) matchByLevels(inSecond, inMinute func(level)) {
+	hasSeconds := slices.ContainsFunc(m.export, func(one Fingerprint) bool { return one.second() != 0 })
+	match := func(levels ...level) {
+		if hasSeconds && !m.clocksDiffer() {
+			for _, by := range levels {
+				inSecond(by)
+			}
+		}
+		for _, by := range levels {
+			inMinute(by)
+		}
+	}
 	match(byContent)
 	match(byFile)
 	m.takeStrayCaptions()
 	match(byCaption)
-	match(byOrdinal)
-	match(byGap)
+	match(byOrdinal, byGap)
+}
+
+// clocksDiffer reports whether most matches that have seconds on both sides disagree in them.
+func (m *matching) clocksDiffer() bool {
+	equal, unequal := 0, 0
+	for i, entry := range m.entries {
+		if entry == unmatched {
+			continue
+		}
+		switch ours, theirs := m.list.Entries[entry].second(), m.export[i].second(); {
+		case ours == 0 || theirs == 0:
+		case ours == theirs:
+			equal++
+		default:
+			unequal++
+		}
+	}
+	return unequal > equal
 }
 
 // matchAcrossPhones matches what it can at one level of evidence, allowing for other names, zones and clocks.
@@ -88,7 +125,10 @@ func (m *matching) matchAcrossPhones(by level, before, after []int16, samePerson
 // matchExactly matches only messages whose times agree.
 func (l *List) matchExactly(export []Fingerprint, accepts rule) *matching {
 	m := l.newMatching(export)
-	m.matchByLevels(func(by level) { m.pass(by, m.shifts, accepts) })
+	m.matchByLevels(
+		func(by level) { m.pass(by, m.shifts, inSameSecond(accepts)) },
+		func(by level) { m.pass(by, m.shifts, accepts) },
+	)
 	return m
 }
 
@@ -112,6 +152,14 @@ func (l *List) newMatching(export []Fingerprint) *matching {
 type rule func(listed, one Fingerprint) bool
 
 func sameName(listed, one Fingerprint) bool { return listed.name == one.name }
+
+// inSameSecond narrows a rule to messages of one second. Second 0 is no evidence, since an export may have only
+// minutes. A message that was sent in it is the first of its minute, so the order finds it.
+func inSameSecond(accepts rule) rule {
+	return func(listed, one Fingerprint) bool {
+		return one.second() != 0 && one.second() == listed.second() && accepts(listed, one)
+	}
+}
 
 // pass matches what it can of the remaining messages.
 func (m *matching) pass(by level, shifts []int16, accepts rule) {

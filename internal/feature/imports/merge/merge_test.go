@@ -12,8 +12,9 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// merged joins exports whose messages are written as "MINUTE NAME TEXT". A text that begins with ? lacks its file, and
-// one with ! has it; a number in front of that names the file. An export that begins with + is not known to be whole.
+// merged joins exports whose messages are written as "MINUTE[:SECOND] NAME TEXT". A text that begins with ? lacks its
+// file, and one with ! has it; a number in front of that names the file. An export that begins with + is not known to
+// be whole.
 func merged(exports ...string) string {
 	var list List
 	texts := make([][]string, len(exports))
@@ -21,10 +22,11 @@ func merged(exports ...string) string {
 		export, isAddition := strings.CutPrefix(export, "+")
 		var prints []Fingerprint
 		for number, line := range strings.Split(export, ", ") {
-			var minute int64
-			var name, text string
-			_, _ = fmt.Sscan(line, &minute, &name, &text)
-			m := demes.ImportedMessage{Number: number, Name: name, SentAt: time.Unix(1_700_000_040+60*minute, 0), Text: strings.TrimLeft(text, "?"), Missing: text[0] == '?'}
+			var minute, second int64
+			var at, name, text string
+			_, _ = fmt.Sscan(line, &at, &name, &text)
+			_, _ = fmt.Sscanf(at, "%d:%d", &minute, &second)
+			m := demes.ImportedMessage{Number: number, Name: name, SentAt: time.Unix(1_700_000_040+60*minute+second, 0), Text: strings.TrimLeft(text, "?"), Missing: text[0] == '?'}
 			var file FileSum
 			if name, caption, hasFile := strings.Cut(text, "!"); hasFile {
 				file, m.Text = FileSum(hashText(cmp.Or(name, caption))), caption
@@ -82,6 +84,28 @@ func TestLaterExportsMendAnAlbum(t *testing.T) {
 		"a part without it":    {[]string{"1 A ?, 1 A ?, 1 A ?", "1 A 3!", "1 A 1!, 1 A 2!, 1 A 3!"}, "1! 2! 3!"},
 		"and a gap beside it":  {[]string{"0 A a, 1 A ?cat", "0 A a, 1 A 1!", "0 A a, 1 A 1!cat, 1 A ?"}, "a 1!cat ?"},
 		"a caption on its own": {[]string{"0 A a, 1 A ?cat", "0 A a, 1 A 1!", "0 A a, 1 A 1!cat"}, "a 1!cat"},
+	} {
+		if got := merged(c.exports...); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestSecondsTellTheMessagesOfAMinuteApart(t *testing.T) {
+	for name, c := range map[string]struct {
+		exports []string
+		want    string
+	}{
+		"the second gap":       {[]string{"1:2 A ?, 1:3 A ?", "1:3 A 5!"}, "? 5!"},
+		"and then the first":   {[]string{"1:2 A ?, 1:3 A ?", "1:3 A 5!", "1:2 A 4!, 1:3 A ?"}, "4! 5!"},
+		"the file comes first": {[]string{"1:3 A 5!", "1:2 A ?, 1:3 A ?"}, "? 5!"},
+		"from the last on":     {[]string{"1:0 A ?, 1:2 A ?, 1:3 A ?", "1:3 A 3!", "1:2 A 2!", "1:0 A 1!"}, "1! 2! 3!"},
+		"equal captions":       {[]string{"1:2 A ?cat, 1:3 A ?cat", "1:3 A 5!cat"}, "?cat 5!cat"},
+		"equal texts":          {[]string{"1:9 A ok", "1:1 A ok, 1:5 A a, 1:9 A ok"}, "ok a ok"},
+		"one second for all":   {[]string{"1:2 A 1!, 1:2 A ?", "1:2 A ?, 1:2 A 2!"}, "1! 2!"},
+		"another zone":         {[]string{"0:5 A a, 0:6 A b, 1:2 A ?, 1:3 A ?", "60:5 B a, 60:6 B b, 61:3 B 5!"}, "a b ? 5!"},
+		"clocks differ":        {[]string{"0:5 A a, 1:1 A 1!, 1:2 A ?", "0:6 A a, 1:2 A ?, 1:3 A 2!"}, "a 1! 2!"},
+		"one has only minutes": {[]string{"1:0 A 1!, 1:7 A ?", "1 A ?, 1 A 2!"}, "1! 2!"},
 	} {
 		if got := merged(c.exports...); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
