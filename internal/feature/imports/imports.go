@@ -92,7 +92,8 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 	if err := im.validate(ctx, chat, how, size); err != nil {
 		return v, err
 	}
-	upload, err := im.local.add(body, parse.MaxExport) // an archive has its directory at the end
+	filtered := parse.NewUpload(body)
+	upload, err := im.local.add(filtered, parse.MaxExport) // an archive has its directory at the end
 	if errors.Is(err, blob.ErrTooLarge) {
 		return v, parse.ErrTooLarge
 	} else if known := (*demes.Error)(nil); err != nil && !errors.As(err, &known) {
@@ -113,7 +114,8 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 	}
 	defer func() { _ = content.Close() }()
 	reading := parse.Reading{Dates: how.Dates, From: how.From, Now: time.UnixMilli(im.now().Wall), Spool: im.local.spool(ctx)}
-	export, err := parse.Read(content, upload.Size, reading)
+	whole, wholeSize := filtered.Restore(content, upload.Size)
+	export, err := parse.Read(whole, wholeSize, reading)
 	switch {
 	case err != nil:
 		return v, err

@@ -54,15 +54,24 @@ var errManyFiles = tooLarge("An export can have up to 300,000 files. Export the 
 // lister returns the files of an archive.
 type lister func(archive io.ReaderAt, size int64) ([]*member, error)
 
+const (
+	zipMagic   = "PK\x03\x04"
+	tarMagicAt = 257
+)
+
+func hasTarMagic(head []byte) bool {
+	magic := head[min(tarMagicAt, len(head)):]
+	return bytes.HasPrefix(magic, []byte("ustar\x0000")) || bytes.HasPrefix(magic, []byte("ustar  \x00"))
+}
+
 // listerFor recognises an archive by its first bytes. It returns nil for any other file.
 func listerFor(file io.ReaderAt) lister {
-	const tarMagicAt = 257
 	head := make([]byte, tarMagicAt+8)
 	n, _ := file.ReadAt(head, 0) // a shorter file is no tar archive
-	switch magic := string(head[tarMagicAt:]); {
-	case bytes.HasPrefix(head[:n], []byte("PK\x03\x04")):
+	switch {
+	case bytes.HasPrefix(head[:n], []byte(zipMagic)):
 		return listZip
-	case magic == "ustar\x0000" || magic == "ustar  \x00":
+	case hasTarMagic(head):
 		return listTar
 	case bytes.HasPrefix(head[:n], []byte("PK")): // an empty or damaged one
 		return listZip
@@ -111,11 +120,10 @@ func listTar(archive io.ReaderAt, size int64) (all []*member, _ error) {
 
 // checkTarEnd fails unless an empty block was read last. Package tar takes a cut between two files for the end.
 func checkTarEnd(content *io.SectionReader) error {
-	const blockSize = 512
 	end, _ := content.Seek(0, io.SeekCurrent) // never fails
-	last := make([]byte, blockSize)
-	_, err := content.ReadAt(last, end-blockSize)
-	if err == nil && (end%blockSize != 0 || !bytes.Equal(last, make([]byte, blockSize))) {
+	last := make([]byte, tarBlock)
+	_, err := content.ReadAt(last, end-tarBlock)
+	if err == nil && (end%tarBlock != 0 || !bytes.Equal(last, make([]byte, tarBlock))) {
 		err = io.ErrUnexpectedEOF
 	}
 	return explain(err)

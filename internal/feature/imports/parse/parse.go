@@ -6,6 +6,7 @@
 //
 //	parse.go     reads the user's file, and summarises it; archive.go finds the chat in a ZIP or folder
 //	member.go    lists the files of those; files.go chooses the ones that fit, and computes their sums
+//	upload.go    keeps the files that can never fit off the disk
 //	survey.go    where WhatsApp's records begin; stamp.go has their times, and dates.go the order of day and month
 //	whatsapp.go  its records; names.go has their authors, and body.go their texts
 //	dialect.go   how a file words WhatsApp's own parts; language.go has the phrases, and notices.go an iPhone's notices
