@@ -132,3 +132,32 @@ func TestOnlyPagesLackThePlaceOfAnImportedPhoto(t *testing.T) {
 		}
 	})
 }
+
+func TestASavedChatAddsNothingTwiceToItsOwnChat(t *testing.T) {
+	inImportWorld(t, func(w *importWorld) {
+		w.Settle(w.chat, w.bo.Say(w.chat, "settled"), w.ann, w.bo)
+		if _, err := w.try(w.ann, w.saved(w.ann, true), demes.NewImport{}); err == nil {
+			w.t.Error("a file with only the chat's own messages is imported")
+		}
+		w.imports(w.ann, "13/01/2024, 09:00 - Mum: old\n", demes.NewImport{})
+		if v := w.imports(w.bo, w.saved(w.ann, false), demes.NewImport{}); v.Messages != 1 {
+			w.t.Errorf("Bo imports %d messages, want only Mum's", v.Messages)
+		}
+		w.bo.Kill()
+		w.ann.Say(w.chat, "waiting")
+		if v := w.imports(w.ann, w.saved(w.ann, true), demes.NewImport{}); !v.Existing {
+			w.t.Errorf("Ann imports %d messages again", v.Messages)
+		}
+	})
+}
+
+func TestASavedChatBringsBackWhatItsOwnChatLacks(t *testing.T) {
+	inImportWorld(t, func(w *importWorld) {
+		w.Settle(w.chat, w.bo.Say(w.chat, "early"), w.ann, w.bo)
+		w.must(w.bo.ClearHistory(ctx, w.chat))
+		w.Settle(w.chat, w.ann.Say(w.chat, "late"), w.ann, w.bo)
+		if v := w.imports(w.bo, w.saved(w.ann, true), demes.NewImport{}); v.Messages != 1 {
+			w.t.Errorf("Bo imports %d messages, want only the early one", v.Messages)
+		}
+	})
+}

@@ -33,6 +33,7 @@ type Node interface {
 	Describe() demes.NodeView
 	Chat(context.Context, demes.ChatID) (demes.ChatView, error)
 	Chats(context.Context) ([]demes.ChatView, error)
+	FindMessage(context.Context, demes.ChatID, demes.EventID) (demes.MessageView, error)
 	SharedImports(context.Context, demes.ChatID) ([]demes.MessageView, error)
 	OpenFile(context.Context, demes.ChatID, demes.Hash) (demes.FileView, io.ReadSeekCloser, error)
 	SendFile(ctx context.Context, id demes.ChatID, file demes.NewFile, size int64, body io.Reader, key string) (demes.MessageView, error)
@@ -114,6 +115,8 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 	}
 	defer func() { _ = content.Close() }()
 	reading := parse.Reading{Dates: how.Dates, From: how.From, Now: time.UnixMilli(im.now().Wall), Spool: im.local.spool(ctx)}
+	reading.Into = chat
+	reading.Has = func(id demes.EventID) (bool, error) { return im.hasMessage(ctx, chat, id) }
 	whole, wholeSize := filtered.Restore(content, upload.Size)
 	export, err := parse.Read(whole, wholeSize, reading)
 	switch {
@@ -128,6 +131,16 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 		return v, err
 	}
 	return im.storeExport(ctx, chat, export, how)
+}
+
+// hasMessage reports whether this device has one of a chat's own messages. One that was deleted for everybody counts,
+// so that an import does not bring it back.
+func (im *Imports) hasMessage(ctx context.Context, chat demes.ChatID, id demes.EventID) (bool, error) {
+	v, err := im.node.FindMessage(ctx, chat, id)
+	if errors.Is(err, &demes.Error{Code: demes.CodeUnknownMessage}) {
+		return false, nil
+	}
+	return err == nil && !v.DeletedHere && !v.Discarded, err
 }
 
 // validate checks a request to import a chat history before the upload is read. The chat must exist, the size must

@@ -8,16 +8,20 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/demes-chat/demes"
 )
 
 // Said is a message as an import takes it over.
 type Said struct {
-	Author    string
-	SentAt    time.Time
-	Text      string // in the chat's markup, followed by the options of a poll
-	Edited    bool
-	Files     []File
-	LacksFile bool // it had one, of which not even the name is known
+	ID         demes.EventID // zero unless it is proven
+	IsImported bool
+	Author     string
+	SentAt     time.Time
+	Text       string // in the chat's markup, followed by the options of a poll
+	Edited     bool
+	Files      []File
+	LacksFile  bool // it had one, of which not even the name is known
 }
 
 // ReadData reads JSON Lines, or the data block of a page. It verifies those, and not what a page shows.
@@ -49,6 +53,7 @@ func (m *Transcript) EachSaid(visit func(Said) error) error {
 		if it.Void != "" || it.SharesImport || it.isCall {
 			return nil
 		}
+		id := it.ID
 		if v := changed[it.Position]; v != nil && it.Position != 0 {
 			latest := statedItem(v)
 			if len(it.files) > 0 {
@@ -56,7 +61,9 @@ func (m *Transcript) EachSaid(visit func(Said) error) error {
 			}
 			it = latest
 		}
-		return visit(m.saidIn(it))
+		said := m.saidIn(it)
+		said.ID, said.IsImported = id, it.kind == KindImported
+		return visit(said)
 	})
 }
 

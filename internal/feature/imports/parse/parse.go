@@ -100,6 +100,10 @@ type Reading struct {
 	From  string          // the title of one chat, if the file has several
 	Now   time.Time       // times without a zone are in this one's
 	Spool Spool
+	// Into is the chat that gets the import, and Has reports whether this device has one of its messages. If Has is
+	// nil, a saved chat is read in full.
+	Into demes.ChatID
+	Has  func(demes.EventID) (bool, error)
 
 	maxSize int64 // in place of MaxSize, for tests
 }
@@ -248,7 +252,7 @@ func (e *Export) recognise(t text, size int64, how Reading) error {
 	}
 	switch {
 	case mayBeSaved(head):
-		return e.readSaved(t)
+		return e.readSaved(t, how)
 	case size > MaxText:
 		return errLongText
 	case bytes.HasPrefix(head, []byte("{")):

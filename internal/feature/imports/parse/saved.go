@@ -16,6 +16,9 @@ type saved struct {
 	*transcript.Transcript
 	files    map[string]*member // by fileKey
 	numbered map[string]string  // the keys of those by their numbers, for names that an archiver has garbled
+
+	present       map[demes.EventID]bool // proven messages that the importing chat has
+	skipsUnproven bool                   // it is taken to have its messages without an id too
 }
 
 var (
@@ -30,7 +33,7 @@ func mayBeSaved(head []byte) bool {
 }
 
 // readSaved reads a saved chat. Its texts come from its proofs, and whatever a page shows is ignored.
-func (e *Export) readSaved(t text) error {
+func (e *Export) readSaved(t text, how Reading) error {
 	raw, err := t.open()
 	if err != nil {
 		return err
@@ -52,7 +55,34 @@ func (e *Export) readSaved(t text) error {
 		}
 	}
 	e.Summary.Source, e.source = "demes", s
+	if how.Has != nil && m.Chat == how.Into.String() {
+		return s.findPresent(how.Has)
+	}
 	return nil
+}
+
+// findPresent notes which messages the chat still has that the file was saved from. Unproven messages have no id to
+// look up, so they count as present unless the chat lacks a proven one, as after clearing it or joining late.
+func (s *saved) findPresent(has func(demes.EventID) (bool, error)) error {
+	s.present, s.skipsUnproven = map[demes.EventID]bool{}, true
+	return s.EachSaid(func(said transcript.Said) error {
+		isEmpty := said.Text == "" && len(said.Files) == 0
+		if said.ID == (demes.EventID{}) || isEmpty {
+			return nil
+		}
+		isPresent, err := has(said.ID)
+		s.present[said.ID] = isPresent
+		s.skipsUnproven = s.skipsUnproven && isPresent
+		return err
+	})
+}
+
+// isPresent reports whether the importing chat has a message as its own.
+func (s *saved) isPresent(said transcript.Said) bool {
+	if said.ID == (demes.EventID{}) {
+		return s.skipsUnproven && !said.IsImported
+	}
+	return s.present[said.ID]
 }
 
 // each gives an entry for each file of a message. The first has the text.
@@ -60,6 +90,9 @@ func (s *saved) each(do func(entry) error) error {
 	number := 0
 	return s.EachSaid(func(said transcript.Said) error {
 		number++
+		if s.isPresent(said) {
+			return nil
+		}
 		one := entry{number: number, original: said.Author}
 		one.ImportedMessage = demes.ImportedMessage{Name: said.Author, SentAt: said.SentAt, Text: said.Text, Edited: said.Edited, Missing: said.LacksFile}
 		if len(said.Files) == 0 {
