@@ -27,7 +27,7 @@ func importedFolder(b *bench) string {
 	defer n.Kill()
 	began := time.Now()
 	out, err := exec.Command(b.binary, "chat", "import", dir, "--data", n.Dir).CombinedOutput()
-	if err != nil || !strings.Contains(string(out), "Too large") {
+	if err != nil || !strings.Contains(string(out), "Too big") {
 		b.Fatalf("import: %v: %s", err, out)
 	}
 	return fmt.Sprintf("%s, %.0f MB at most", short(time.Since(began)), b.record("MB", b.memoryMB(n.PID(), "VmHWM:")))

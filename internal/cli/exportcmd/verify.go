@@ -108,6 +108,9 @@ func readTranscript(c *console.Console, name string) (*transcript.Transcript, er
 	const advice = "Choose a file that demes chat export has saved."
 	from := c.Stdin
 	if name != console.FromInput {
+		if info, err := os.Stat(name); err == nil && info.IsDir() {
+			return nil, demes.Problem(demes.CodeBadInput, name+" is a folder", "If it holds a saved chat, pack it into a ZIP and name that.")
+		}
 		file, err := os.Open(name)
 		if err != nil {
 			return nil, localfile.Unreadable(name, err, advice)

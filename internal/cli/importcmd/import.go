@@ -21,6 +21,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/feature/imports/parse"
 	"github.com/demes-chat/demes/internal/text/humanparse"
 )
 
@@ -250,11 +251,17 @@ func summary(v demes.ImportView, withLines bool) string {
 		line("Missing", "files that the export lacks: %d", v.Missing-over.Count)
 	}
 	if over.Count > 0 {
-		line("Too large", "an import holds 2 GB, so these files stay out: %d (%s)", over.Count, humanparse.SizeText(over.Size))
+		line("Too big", "files that stay out, because an import holds 2 GB: %d (%s)", over.Count, humanparse.SizeText(over.Size))
 		for _, f := range namedFiles(over, withLines) {
 			line("", "%s (%s)", console.Plain(f.Name), humanparse.SizeText(f.Size))
 		}
-		line("", "to add them later, import a folder with the chat's text and up to 2 GB of them")
+		oversized := countOversized(over.Files)
+		if oversized > 0 {
+			line("", "a single file of 2 GB or more cannot be imported")
+		}
+		if oversized < over.Count {
+			line("", "to add smaller ones later, import a folder with the chat's text and up to 2 GB of them")
+		}
 	}
 	for _, l := range v.LeftOut {
 		line("Left out", "%s: %d", cmp.Or(reasons[l.Reason], string(l.Reason)), l.Count)
@@ -272,6 +279,16 @@ func summary(v demes.ImportView, withLines bool) string {
 		line("Twice?", "another import has these people and days, with other texts or dates. Messages that differ are both shown")
 	}
 	return out.String()
+}
+
+// countOversized returns how many files do not fit into any import.
+func countOversized(files []demes.ImportedFile) (count int) {
+	for _, f := range files {
+		if f.Size >= parse.MaxSize {
+			count++
+		}
+	}
+	return count
 }
 
 // namedFiles returns the largest files that do not fit, or all that the node has named.
