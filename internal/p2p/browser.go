@@ -1,7 +1,9 @@
 package p2p
 
 import (
+	"context"
 	"slices"
+	"time"
 
 	"github.com/demes-chat/demes/internal/p2p/address"
 )
@@ -55,4 +57,33 @@ func (t *Transport) closeLinks(reason string) {
 		}
 		p.selectActive()
 	}
+}
+
+// pipeReplyTimeout is how long a server may take to reply after the browser's network may have changed.
+const pipeReplyTimeout = 1200 * time.Millisecond
+
+// checkPipes closes each pipe whose server does not reply, and so its circuits. A browser gets no error from a
+// WebSocket that a change of network has cut, and heartbeats would take silenceTimeout.
+func (t *Transport) checkPipes() {
+	for _, p := range t.allPairs() {
+		for _, l := range p.readyLinks() {
+			if !l.relayed && !l.replies() {
+				l.close("no reply after a change of network")
+			}
+		}
+	}
+	t.redialDisconnected()
+}
+
+// replies reports whether the peer reacts to a new stream in time. Every release greets one, or resets it.
+func (l *link) replies() bool {
+	ctx, cancel := context.WithTimeout(l.pair.t.ctx, pipeReplyTimeout)
+	defer cancel()
+	stream, err := l.conn.NewStream(ctx)
+	if err != nil {
+		return false
+	}
+	context.AfterFunc(ctx, func() { _ = stream.Reset() })
+	_, _ = stream.Read(make([]byte, 1))
+	return ctx.Err() == nil
 }

@@ -37,3 +37,6 @@ func (t *Transport) Naps(device demes.DeviceID) bool {
 func (t *Transport) Know(device demes.DeviceID, addresses []string) {
 	t.pairOf(device).dialer.setKnownAddresses(addresses)
 }
+
+// CheckPipes is the check that NetworkChanged starts in a browser.
+func (t *Transport) CheckPipes() { t.checkPipes() }

@@ -2,6 +2,7 @@ package p2p_test
 
 import (
 	"bytes"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -22,13 +23,38 @@ import (
 type webOrigin struct {
 	url   string
 	pipes atomic.Pointer[pipe.Listener]
+	isCut atomic.Bool // what it sends is lost
+}
+
+type cutListener struct {
+	net.Listener
+	isCut *atomic.Bool
+}
+
+func (l cutListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return cutConn{conn, l.isCut}, err
+}
+
+type cutConn struct {
+	net.Conn
+	isCut *atomic.Bool
+}
+
+func (c cutConn) Write(data []byte) (int, error) {
+	if c.isCut.Load() {
+		return len(data), nil
+	}
+	return c.Conn.Write(data)
 }
 
 func newWebOrigin(t *testing.T) *webOrigin {
 	o := &webOrigin{}
 	routes := http.NewServeMux()
 	routes.HandleFunc(pipe.Path, func(w http.ResponseWriter, r *http.Request) { o.pipes.Load().ServeHTTP(w, r) })
-	web := httptest.NewServer(routes)
+	web := httptest.NewUnstartedServer(routes)
+	web.Listener = cutListener{web.Listener, &o.isCut}
+	web.Start()
 	t.Cleanup(web.Close)
 	o.url = strings.Replace(web.URL, "127.0.0.1", "localhost", 1)
 	return o
@@ -96,6 +122,27 @@ func TestBrowsersLinkThroughAServerUntilTheyAreRemoved(t *testing.T) {
 		t.Error("a frame for a removed browser was taken")
 	}
 	awaitLinks(t, true, cleo, keeper, member)
+}
+
+func TestABrowserReplacesOnlyAPipeThatIsCut(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	origin := newWebOrigin(t)
+	keeper, ben := origin.newKeeper(t), openDevice(t, p2p.Config{Browser: true})
+	shareChat(keeper, ben)
+	awaitLinks(t, true, ben, keeper)
+	ben.CheckPipes()
+	if !ben.Send(keeper.id, []byte{1}) {
+		t.Fatal("a pipe that works was closed")
+	}
+	origin.isCut.Store(true)
+	ben.CheckPipes()
+	if ben.Send(keeper.id, []byte{2}) {
+		t.Fatal("a pipe that is cut stays open")
+	}
+	ben.Await(t, keeper.id, "the end of the link", func(h transporttest.Observed) bool { return !h.Connected })
+	origin.isCut.Store(false)
+	awaitLinks(t, true, ben, keeper)
 }
 
 func TestABrowserLinksToANewKeeperAtTheSameName(t *testing.T) {

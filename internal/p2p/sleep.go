@@ -91,7 +91,12 @@ func (t *Transport) SetRosters(list []wire.Roster) {
 
 // NetworkChanged notifies the transport that this machine has moved to another network. After the first call, the
 // transport stops polling for such changes.
-func (t *Transport) NetworkChanged() { t.reach.NetworkChanged() }
+func (t *Transport) NetworkChanged() {
+	t.reach.NetworkChanged()
+	if t.isBrowser {
+		t.spawn(t.checkPipes)
+	}
+}
 
 // Redial dials all disconnected peers now, if this node is in low-power mode. A phone calls it whenever its
 // processor wakes, because the dial timers stop while the processor sleeps.
