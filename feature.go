@@ -108,6 +108,31 @@ type LinkPreviewSettings struct {
 // MaxInCall is how many devices can be in one call.
 const MaxInCall = 16
 
+// These limit a call while a browser takes part, which sends a copy of its media to each other device.
+const (
+	MaxInCallWithBrowser   = 8
+	MaxPicturesWithBrowser = 4 // cameras and screens
+)
+
+// These limit the parts of a CallSignal, in bytes.
+const (
+	MaxSignalRound = 64
+	MaxSignalSDP   = 32 << 10
+)
+
+// CallSignal is one side's current description of the WebRTC connection between two pages.
+type CallSignal struct {
+	Round string `json:"round" maxLength:"64" doc:"Names one attempt to connect. The side with the smaller session chooses it, and offers."`
+	SDP   string `json:"sdp" maxLength:"32768" doc:"The offer or answer, with the candidates so far. Empty: the round has failed, so offer again."`
+}
+
+// CallRelay is the TURN relay of a chat's server, in the form of WebRTC's RTCIceServer.
+type CallRelay struct {
+	URLs       []string `json:"urls"`
+	Username   string   `json:"username"`
+	Credential string   `json:"credential"`
+}
+
 // CallView is the call of a chat as this device sees it. A chat has one call at most.
 type CallView struct {
 	Chat   string `json:"chat"`
@@ -130,7 +155,7 @@ type CallView struct {
 	CutOff      bool `json:"cut_off,omitempty" doc:"With the ends hung_up and alone: no goodbye came. The others were lost, or are in a new call."`
 }
 
-// CallerView is one device in a call. Outside the call, only who it is is known, and while it rings its Picture.
+// CallerView is one device in a call. Outside the call, only who and what it is is known, and while it rings its Picture.
 type CallerView struct {
 	Peer
 	Session  string      `json:"session" doc:"Names this joining of the device, for POST /chats/{chat}/call/feeds."`
@@ -139,6 +164,11 @@ type CallerView struct {
 	Poor     bool        `json:"poor,omitempty" doc:"Its connection loses or delays much, or it is not heard at all."`
 	Picture  CallPicture `json:"picture,omitempty" enum:"camera,screen" doc:"What it shows."`
 	Paused   bool        `json:"paused,omitempty" doc:"Its picture does not arrive here: there is room only for the voices."`
+
+	Browser        bool   `json:"browser,omitempty" doc:"It runs in a browser, and has no feed."`
+	MissesBrowsers bool   `json:"misses_browsers,omitempty" doc:"It and the call's browsers do not hear each other: it has an earlier release, or has joined without pairs."`
+	Paired         bool   `json:"paired,omitempty" doc:"Its page and this device's connect to each other: see /chats/{chat}/call/signals."`
+	Signal         string `json:"signal,omitempty" doc:"Changes with each new signal that it sends."`
 }
 
 // CallPicture is what a device shows in a call.
@@ -172,7 +202,8 @@ type CallChange struct {
 
 // CallOffer asks to join the call of a chat, or to start one.
 type CallOffer struct {
-	Offer  string `json:"offer" maxLength:"65536" doc:"A WebRTC offer (SDP) to send one Opus track, and perhaps one VP8 track. It needs no candidates."`
+	Offer  string `json:"offer" maxLength:"65536" doc:"A WebRTC offer (SDP) to send one Opus track, and perhaps one VP8 track. It needs no candidates. Empty in the browser app."`
+	Pairs  bool   `json:"pairs,omitempty" doc:"The caller connects to each browser in the call itself. Without this, they do not hear each other."`
 	Resume bool   `json:"resume,omitempty" doc:"Join only if there is a call, and start none."`
 	// Message keeps the consent to one call from carrying into the next.
 	Message string `json:"message,omitempty" maxLength:"128" doc:"Join only the call that has this message, and start none."`

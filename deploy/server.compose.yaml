@@ -12,7 +12,7 @@ services:
     container_name: demes
     # Without --site, it serves no code, and so cannot take the keys of browsers.
     command: [serve, --web, "${NAME:?set NAME to the name of this server}", --site, "${LINK:-}"]
-    ports: ["443:443/tcp", "80:80/tcp", "4001:4001/udp", "4001:4001/tcp"]
+    ports: ["443:443/tcp", "80:80/tcp", "4001:4001/udp", "4001:4001/tcp", "3478:3478/udp", "3478:3478/tcp"]
     sysctls: ["net.ipv4.ip_unprivileged_port_start=80"]
     volumes: ["data:/data"]
     restart: unless-stopped

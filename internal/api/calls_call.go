@@ -21,6 +21,7 @@ func (s *Server) registerCall() {
 	route.Register(s.routes, route.Operation("change-call", http.MethodPatch, "/chats/{chat}/call", http.StatusOK, "Mute this device, or say what it shows"), changeCall)
 	route.Register(s.routes, route.Operation("leave-call", http.MethodDelete, "/chats/{chat}/call", http.StatusAccepted, "Leave the call. It goes on for the others"), leaveCall)
 	route.Register(s.routes, route.Operation("decline-call", http.MethodPost, "/chats/{chat}/call/decline", http.StatusAccepted, "Decline a call that rings"), declineCall)
+	s.registerCallPairs()
 }
 
 type callsOutput struct {

@@ -215,6 +215,11 @@ func (c *Chat) Servers() *server.Offers { return c.servers }
 // ServerAccess returns who may use the chat's mailbox at this device, if it is a server.
 func (c *Chat) ServerAccess() server.Access { return c.announcer.Access() }
 
+// DrainCallers returns who may use this server's relay for calls, if that has changed.
+func (c *Chat) DrainCallers() (passwords map[demes.DeviceID]string, hasChanged bool) {
+	return c.announcer.DrainCallers()
+}
+
 // Links returns the chat's interface to the transport: whom to dial, connection changes and heartbeats.
 func (c *Chat) Links() *Links { return c.links }
 

@@ -22,6 +22,7 @@ const maxWebHost = 128
 type webFlags struct {
 	name, listen, acme, siteDir string
 	site                        bool
+	callPort                    uint16
 }
 
 func (w *webFlags) add(f *pflag.FlagSet) {
@@ -29,6 +30,7 @@ func (w *webFlags) add(f *pflag.FlagSet) {
 	f.BoolVar(&w.site, "site", false, "with --web: also serve the browser app, whose users then have to trust this server")
 	f.StringVar(&w.siteDir, "site-dir", "", "like --site, with the files in `FOLDER` (default: those of the package)")
 	f.StringVar(&w.listen, "web-listen", "", "with --web: serve plain HTTP at `HOST:PORT`, for a proxy that has the certificate")
+	f.Uint16Var(&w.callPort, "web-call-port", 0, "with --web: relay the calls of browsers at this `PORT`, for UDP and TCP (default 3478)")
 	f.StringVar(&w.acme, "acme-directory", "", "with --web: the `URL` of another certificate authority than Let's Encrypt")
 }
 
@@ -44,7 +46,11 @@ func (w webFlags) apply(cfg *daemon.Config) error {
 	if err := w.check(origin, cfg); err != nil {
 		return err
 	}
-	cfg.Server = server.Options{Origin: origin.String(), Listen: w.listen, ACMEDirectory: w.acme, Loopback: cfg.Loopback}
+	cfg.Server = server.Options{Origin: origin.String(), Listen: w.listen, ACMEDirectory: w.acme, Loopback: cfg.Loopback, RelaysCalls: true, CallPort: int(w.callPort)}
+	isTrial := cfg.Loopback || origin.Scheme == "http"
+	if w.callPort == 0 && !isTrial { // several trials can run on one machine
+		cfg.Server.CallPort = server.DefaultCallPort
+	}
 	if w.ordersCertificate(origin) && !cfg.Loopback { // then the name is this machine's, and not that of a proxy
 		cfg.Public = cmp.Or(cfg.Public, origin.Hostname())
 	}
@@ -57,7 +63,7 @@ func (w webFlags) apply(cfg *daemon.Config) error {
 // origin returns the name as a browser would spell its origin.
 func (w webFlags) origin() (*url.URL, error) {
 	if w.name == "" {
-		return nil, console.Usagef("--site, --site-dir, --web-listen and --acme-directory need --web NAME")
+		return nil, console.Usagef("--site, --site-dir, --web-listen, --web-call-port and --acme-directory need --web NAME")
 	}
 	if strings.Contains(w.name, "#") { // do not print the link's secret
 		return nil, console.Usagef("--web takes the server's name, and the link follows: --web chat.example.org LINK")

@@ -22,6 +22,7 @@ const callStepTimeout = 2 * time.Second
 func (n *Node) openCalling() {
 	n.calls = calls.New(calls.Config{
 		Self: n.me.Device, Network: func() calls.Network { return n.transport }, Browser: browser.Config{Port: n.cfg.CallPort, Hosts: n.cfg.CallHosts},
+		IsBrowser: n.cfg.Browser, OnBrowserLeft: n.cfg.OnCallLeft,
 		Want: n.links.Want, RecordStep: n.recordCallStep, Publish: n.hub.Publish, Now: n.now, Log: n.log,
 	})
 }
@@ -41,19 +42,36 @@ func (cs *chats) Call(id demes.ChatID) (demes.CallView, error) {
 }
 
 // JoinCall joins or starts a voice or video call in a chat, and answers the browser's WebRTC offer. This device
-// stays in the call while that connection lasts.
+// stays in the call while that connection lasts. In the browser app there is no such connection.
 func (cs *chats) JoinCall(ctx context.Context, id demes.ChatID, offer demes.CallOffer) (demes.CallAnswer, error) {
 	_, err := submitToChat(ctx, cs, id, nil, func(c *chat.Chat) (bool, error) { return true, c.Outbox().CheckCalling() })
 	if err != nil {
 		return demes.CallAnswer{}, err
 	}
+	if cs.calls.IsBrowser() {
+		return cs.enterCall(ctx, id, offer, nil)
+	}
 	source, err := cs.calls.Connect(ctx, id, offer.Offer)
 	if err != nil {
 		return demes.CallAnswer{}, err
 	}
+	joined, err := cs.enterCall(ctx, id, offer, source)
+	if err != nil {
+		source.Close()
+		return demes.CallAnswer{}, err
+	}
+	joined.Answer = source.Answer
+	return joined, nil
+}
+
+// enterCall joins or starts a call on the chat's goroutine. source is nil in a browser.
+func (cs *chats) enterCall(ctx context.Context, id demes.ChatID, offer demes.CallOffer, source *browser.Source) (demes.CallAnswer, error) {
 	var session call.Session // the chat's goroutine writes it
-	err = cs.change(ctx, id, func(r *runner, c *chat.Chat, now demes.Now) (err error) {
-		joining := calls.Joining{Room: r.callRoom(), Source: source, Change: offer.CallChange, Message: offer.Message}
+	err := cs.change(ctx, id, func(r *runner, c *chat.Chat, now demes.Now) (err error) {
+		if source == nil && !c.Servers().OffersCalls() {
+			return errNoCallServer
+		}
+		joining := calls.Joining{Room: r.callRoom(), Source: source, Pairs: offer.Pairs, Change: offer.CallChange, Message: offer.Message}
 		if !offer.Resume {
 			joining.Start = c.At(now).Features().Calls.Start
 		}
@@ -61,11 +79,36 @@ func (cs *chats) JoinCall(ctx context.Context, id demes.ChatID, offer demes.Call
 		return err
 	})
 	if err != nil {
-		source.Close()
 		return demes.CallAnswer{}, err
 	}
-	return demes.CallAnswer{Answer: source.Answer, Session: session.String()}, nil
+	return demes.CallAnswer{Session: session.String()}, nil
 }
+
+var errNoCallServer = demes.Problem(demes.CodeNotAllowed, "Calls in a browser need the chat's own server", "An admin can add one, or update it.")
+
+// CallRelays returns the relays that a page may use for the pairs of a chat's call.
+func (cs *chats) CallRelays(ctx context.Context, id demes.ChatID) ([]demes.CallRelay, error) {
+	return readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) ([]demes.CallRelay, error) { return c.Servers().CallRelays(), nil })
+}
+
+// SendCallSignal passes the page's signal to another participant of a chat's call. own and to are sessions.
+func (cs *chats) SendCallSignal(id demes.ChatID, own, to string, signal demes.CallSignal) error {
+	if _, err := cs.find(id); err != nil {
+		return err
+	}
+	return cs.calls.SendSignal(id, own, to, signal)
+}
+
+// CallSignal returns the latest signal of the participant with a session.
+func (cs *chats) CallSignal(id demes.ChatID, from string) (demes.CallSignal, error) {
+	if _, err := cs.find(id); err != nil {
+		return demes.CallSignal{}, err
+	}
+	return cs.calls.Signal(id, from)
+}
+
+// IsInCall reports whether this device is in any call.
+func (cs *chats) IsInCall() bool { return cs.calls.IsInCall() }
 
 // FeedCall lets the browser receive the audio and video of one other participant in a chat's call. It returns the
 // WebRTC answer to the browser's offer. session identifies the participant.

@@ -81,8 +81,9 @@ var routes = map[string]route{
 		r.hints.Handle(r.chat, now, from, f.GetHint(), multihop.Node{Send: r.sendLossy, Want: r.links.Want, Typing: r.feed.ShowTyping, Realtime: &r.realtime})
 		return nil
 	}},
-	"Frame.call": {notMailed: onlyNow, linked: func(r *runner, _ demes.Now, from demes.DeviceID, f *wire.Frame) error {
+	"Frame.call": {notMailed: onlyNow, linked: func(r *runner, now demes.Now, from demes.DeviceID, f *wire.Frame) error {
 		r.calls.HandlePresence(r.id, r.callRoom, from, f.GetCall())
+		r.chat.At(now).Pushes().Ring(from, f.GetCall(), r.chat.Peers().IsConnected)
 		return nil
 	}},
 

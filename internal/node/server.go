@@ -16,6 +16,8 @@ type Server interface {
 	SetAccess(demes.ChatID, server.Access)
 	// SetPushBoxes sets the secrets of a chat's push boxes, and the handler of their notes.
 	SetPushBoxes(demes.ChatID, []demes.Hash, func(context.Context, demes.Hash, []byte) error)
+	// SetCallers sets the password of each device that may use the relay for a chat's calls.
+	SetCallers(demes.ChatID, map[demes.DeviceID]string)
 	// Expect opens the mailbox of a chat that the keeper is joining.
 	Expect(chat demes.ChatID, tag string) (release func())
 	// MailBytes returns the size of the mailboxes, by chat.
@@ -47,11 +49,23 @@ func (s *services) setAccess(id demes.ChatID, access server.Access) {
 	s.server.SetAccess(id, access)
 }
 
+// updateCallers tells the node's server, if there is one, whose calls it relays in a chat.
+func updateCallers(r *runner) {
+	if r.server == nil {
+		return
+	}
+	passwords, hasChanged := r.chat.DrainCallers()
+	if hasChanged {
+		r.server.SetCallers(r.id, passwords)
+	}
+}
+
 // revokeAccess closes a chat's mailbox at the node's server.
 func (s *services) revokeAccess(id demes.ChatID) {
 	s.setAccess(id, server.Access{})
 	if s.server != nil {
 		s.server.SetPushBoxes(id, nil, nil)
+		s.server.SetCallers(id, nil)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
@@ -47,7 +48,12 @@ func (p *profile) openTransport(key ed25519.PrivateKey, handler node.Handler) (n
 	return membersOnly{transport}, nil
 }
 
-// applyVisibility pauses the transport of a hidden page, and resumes that of a visible one.
+// applyVisibility pauses the transport of a hidden page, unless that is in a call. Otherwise it resumes it.
 func (p *profile) applyVisibility() {
-	p.withNode(func(*node.Node) { p.transport.SetPaused(p.isHidden.Load()) })
+	p.withNode(func(n *node.Node) { p.transport.SetPaused(p.isHidden.Load() && !n.IsInCall()) })
 }
+
+// hangUpGrace is how long a hidden page keeps its links after a call, so that the others learn that it has left.
+const hangUpGrace = 2 * time.Second
+
+func (p *profile) onCallLeft() { time.AfterFunc(hangUpGrace, p.applyVisibility) }

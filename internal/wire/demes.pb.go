@@ -286,6 +286,55 @@ func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{77, 1}
 }
 
+type CallPresence_Pairing int32
+
+const (
+	CallPresence_NO_PAIRS   CallPresence_Pairing = 0 // it neither hears browsers, nor do they hear it
+	CallPresence_PAIRS_TOO  CallPresence_Pairing = 1 // its page forms a pair with each browser
+	CallPresence_ONLY_PAIRS CallPresence_Pairing = 2 // a browser
+)
+
+// Enum value maps for CallPresence_Pairing.
+var (
+	CallPresence_Pairing_name = map[int32]string{
+		0: "NO_PAIRS",
+		1: "PAIRS_TOO",
+		2: "ONLY_PAIRS",
+	}
+	CallPresence_Pairing_value = map[string]int32{
+		"NO_PAIRS":   0,
+		"PAIRS_TOO":  1,
+		"ONLY_PAIRS": 2,
+	}
+)
+
+func (x CallPresence_Pairing) Enum() *CallPresence_Pairing {
+	p := new(CallPresence_Pairing)
+	*p = x
+	return p
+}
+
+func (x CallPresence_Pairing) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (CallPresence_Pairing) Descriptor() protoreflect.EnumDescriptor {
+	return file_demes_proto_enumTypes[5].Descriptor()
+}
+
+func (CallPresence_Pairing) Type() protoreflect.EnumType {
+	return &file_demes_proto_enumTypes[5]
+}
+
+func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use CallPresence_Pairing.Descriptor instead.
+func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{77, 2}
+}
+
 type Cells_Column int32
 
 const (
@@ -331,11 +380,11 @@ func (x Cells_Column) String() string {
 }
 
 func (Cells_Column) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[5].Descriptor()
+	return file_demes_proto_enumTypes[6].Descriptor()
 }
 
 func (Cells_Column) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[5]
+	return &file_demes_proto_enumTypes[6]
 }
 
 func (x Cells_Column) Number() protoreflect.EnumNumber {
@@ -344,7 +393,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117, 0}
+	return file_demes_proto_rawDescGZIP(), []int{119, 0}
 }
 
 type Slip_Farewell int32
@@ -380,11 +429,11 @@ func (x Slip_Farewell) String() string {
 }
 
 func (Slip_Farewell) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[6].Descriptor()
+	return file_demes_proto_enumTypes[7].Descriptor()
 }
 
 func (Slip_Farewell) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[6]
+	return &file_demes_proto_enumTypes[7]
 }
 
 func (x Slip_Farewell) Number() protoreflect.EnumNumber {
@@ -393,7 +442,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136, 0}
+	return file_demes_proto_rawDescGZIP(), []int{138, 0}
 }
 
 type VoterState_Role int32
@@ -432,11 +481,11 @@ func (x VoterState_Role) String() string {
 }
 
 func (VoterState_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[7].Descriptor()
+	return file_demes_proto_enumTypes[8].Descriptor()
 }
 
 func (VoterState_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[7]
+	return &file_demes_proto_enumTypes[8]
 }
 
 func (x VoterState_Role) Number() protoreflect.EnumNumber {
@@ -445,7 +494,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141, 0}
+	return file_demes_proto_rawDescGZIP(), []int{143, 0}
 }
 
 type JoinAnswer_State int32
@@ -490,11 +539,11 @@ func (x JoinAnswer_State) String() string {
 }
 
 func (JoinAnswer_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[8].Descriptor()
+	return file_demes_proto_enumTypes[9].Descriptor()
 }
 
 func (JoinAnswer_State) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[8]
+	return &file_demes_proto_enumTypes[9]
 }
 
 func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
@@ -503,7 +552,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157, 0}
+	return file_demes_proto_rawDescGZIP(), []int{159, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -540,11 +589,11 @@ func (x Ways_NAT) String() string {
 }
 
 func (Ways_NAT) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[9].Descriptor()
+	return file_demes_proto_enumTypes[10].Descriptor()
 }
 
 func (Ways_NAT) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[9]
+	return &file_demes_proto_enumTypes[10]
 }
 
 func (x Ways_NAT) Number() protoreflect.EnumNumber {
@@ -553,7 +602,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161, 0}
+	return file_demes_proto_rawDescGZIP(), []int{163, 0}
 }
 
 type Sleep_Minder int32
@@ -589,11 +638,11 @@ func (x Sleep_Minder) String() string {
 }
 
 func (Sleep_Minder) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[10].Descriptor()
+	return file_demes_proto_enumTypes[11].Descriptor()
 }
 
 func (Sleep_Minder) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[10]
+	return &file_demes_proto_enumTypes[11]
 }
 
 func (x Sleep_Minder) Number() protoreflect.EnumNumber {
@@ -602,7 +651,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162, 0}
+	return file_demes_proto_rawDescGZIP(), []int{164, 0}
 }
 
 // Why there are no notes, or not all.
@@ -654,11 +703,11 @@ func (x JourneyAnswer_Lack) String() string {
 }
 
 func (JourneyAnswer_Lack) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[11].Descriptor()
+	return file_demes_proto_enumTypes[12].Descriptor()
 }
 
 func (JourneyAnswer_Lack) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[11]
+	return &file_demes_proto_enumTypes[12]
 }
 
 func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
@@ -667,7 +716,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173, 0}
+	return file_demes_proto_rawDescGZIP(), []int{175, 0}
 }
 
 type Event struct {
@@ -7080,6 +7129,7 @@ type ServerOffer struct {
 	Lapsed            bool                   `protobuf:"varint,12,opt,name=lapsed,proto3" json:"lapsed,omitempty"`                                                  // its push service has ended that one
 	Room              ServerOffer_Room       `protobuf:"varint,13,opt,name=room,proto3,enum=demes.v1.ServerOffer_Room" json:"room,omitempty"`                       // for this chat's files and notes
 	CertificateEndsMs int64                  `protobuf:"varint,14,opt,name=certificate_ends_ms,json=certificateEndsMs,proto3" json:"certificate_ends_ms,omitempty"` // only while its renewal is overdue
+	Calls             *CallRelay             `protobuf:"bytes,15,opt,name=calls,proto3" json:"calls,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -7175,6 +7225,13 @@ func (x *ServerOffer) GetCertificateEndsMs() int64 {
 		return x.CertificateEndsMs
 	}
 	return 0
+}
+
+func (x *ServerOffer) GetCalls() *CallRelay {
+	if x != nil {
+		return x.Calls
+	}
+	return nil
 }
 
 // What a device posts in its push box at a server (server.md#pushes).
@@ -7396,13 +7453,16 @@ type CallPresence struct {
 	Device     []byte                 `protobuf:"bytes,7,opt,name=device,proto3" json:"device,omitempty"`                             // whose it is, if the sender passes it on
 	Last       bool                   `protobuf:"varint,14,opt,name=last,proto3" json:"last,omitempty"`                               // it has left last, and so written the end of the line
 	AnsweredMs uint32                 `protobuf:"varint,15,opt,name=answered_ms,json=answeredMs,proto3" json:"answered_ms,omitempty"` // the call's age when it was answered; 0: unknown
-	// Only for those in the call; picture also for a device that rings.
-	Muted         bool                 `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
-	Picture       CallPresence_Picture `protobuf:"varint,9,opt,name=picture,proto3,enum=demes.v1.CallPresence_Picture" json:"picture,omitempty"`
-	Poor          bool                 `protobuf:"varint,10,opt,name=poor,proto3" json:"poor,omitempty"`
-	Lossy         bool                 `protobuf:"varint,11,opt,name=lossy,proto3" json:"lossy,omitempty"`        // voices should repeat two packets
-	Cost          uint32               `protobuf:"varint,12,opt,name=cost,proto3" json:"cost,omitempty"`          // as a forwarder; 0: unknown
-	Hears         []uint64             `protobuf:"varint,13,rep,packed,name=hears,proto3" json:"hears,omitempty"` // the sessions whose packets come directly
+	Picture    CallPresence_Picture   `protobuf:"varint,9,opt,name=picture,proto3,enum=demes.v1.CallPresence_Picture" json:"picture,omitempty"`
+	Pairing    CallPresence_Pairing   `protobuf:"varint,16,opt,name=pairing,proto3,enum=demes.v1.CallPresence_Pairing" json:"pairing,omitempty"`
+	// Only for those in the call.
+	Muted         bool        `protobuf:"varint,8,opt,name=muted,proto3" json:"muted,omitempty"`
+	Poor          bool        `protobuf:"varint,10,opt,name=poor,proto3" json:"poor,omitempty"`
+	Lossy         bool        `protobuf:"varint,11,opt,name=lossy,proto3" json:"lossy,omitempty"`                                 // voices should repeat two packets
+	Cost          uint32      `protobuf:"varint,12,opt,name=cost,proto3" json:"cost,omitempty"`                                   // as a forwarder; 0: unknown
+	Hears         []uint64    `protobuf:"varint,13,rep,packed,name=hears,proto3" json:"hears,omitempty"`                          // the sessions whose packets come directly
+	Signal        *CallSignal `protobuf:"bytes,17,opt,name=signal,proto3" json:"signal,omitempty"`                                // for the receiver, until it names it
+	SignalHeard   uint64      `protobuf:"fixed64,18,opt,name=signal_heard,json=signalHeard,proto3" json:"signal_heard,omitempty"` // the id of the receiver's last signal
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7500,18 +7560,25 @@ func (x *CallPresence) GetAnsweredMs() uint32 {
 	return 0
 }
 
-func (x *CallPresence) GetMuted() bool {
-	if x != nil {
-		return x.Muted
-	}
-	return false
-}
-
 func (x *CallPresence) GetPicture() CallPresence_Picture {
 	if x != nil {
 		return x.Picture
 	}
 	return CallPresence_NONE
+}
+
+func (x *CallPresence) GetPairing() CallPresence_Pairing {
+	if x != nil {
+		return x.Pairing
+	}
+	return CallPresence_NO_PAIRS
+}
+
+func (x *CallPresence) GetMuted() bool {
+	if x != nil {
+		return x.Muted
+	}
+	return false
 }
 
 func (x *CallPresence) GetPoor() bool {
@@ -7542,6 +7609,158 @@ func (x *CallPresence) GetHears() []uint64 {
 	return nil
 }
 
+func (x *CallPresence) GetSignal() *CallSignal {
+	if x != nil {
+		return x.Signal
+	}
+	return nil
+}
+
+func (x *CallPresence) GetSignalHeard() uint64 {
+	if x != nil {
+		return x.SignalHeard
+	}
+	return 0
+}
+
+// CallSignal is one side's current description of a pair's WebRTC connection.
+type CallSignal struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"fixed64,1,opt,name=id,proto3" json:"id,omitempty"`     // random, and not 0
+	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`      // the receiver's session
+	Round         string                 `protobuf:"bytes,3,opt,name=round,proto3" json:"round,omitempty"` // names one attempt to connect
+	Sdp           string                 `protobuf:"bytes,4,opt,name=sdp,proto3" json:"sdp,omitempty"`     // with the candidates so far; empty: the round has failed
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CallSignal) Reset() {
+	*x = CallSignal{}
+	mi := &file_demes_proto_msgTypes[78]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CallSignal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CallSignal) ProtoMessage() {}
+
+func (x *CallSignal) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[78]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
+func (*CallSignal) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{78}
+}
+
+func (x *CallSignal) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *CallSignal) GetTo() uint64 {
+	if x != nil {
+		return x.To
+	}
+	return 0
+}
+
+func (x *CallSignal) GetRound() string {
+	if x != nil {
+		return x.Round
+	}
+	return ""
+}
+
+func (x *CallSignal) GetSdp() string {
+	if x != nil {
+		return x.Sdp
+	}
+	return ""
+}
+
+// CallRelay is a server's TURN relay, with the receiver's credentials.
+type CallRelay struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Port          uint32                 `protobuf:"varint,1,opt,name=port,proto3" json:"port,omitempty"` // for UDP and TCP, at the host of its origin
+	Username      string                 `protobuf:"bytes,2,opt,name=username,proto3" json:"username,omitempty"`
+	Password      string                 `protobuf:"bytes,3,opt,name=password,proto3" json:"password,omitempty"`
+	Closed        bool                   `protobuf:"varint,4,opt,name=closed,proto3" json:"closed,omitempty"` // the server could not open the port
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CallRelay) Reset() {
+	*x = CallRelay{}
+	mi := &file_demes_proto_msgTypes[79]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CallRelay) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CallRelay) ProtoMessage() {}
+
+func (x *CallRelay) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[79]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
+func (*CallRelay) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{79}
+}
+
+func (x *CallRelay) GetPort() uint32 {
+	if x != nil {
+		return x.Port
+	}
+	return 0
+}
+
+func (x *CallRelay) GetUsername() string {
+	if x != nil {
+		return x.Username
+	}
+	return ""
+}
+
+func (x *CallRelay) GetPassword() string {
+	if x != nil {
+		return x.Password
+	}
+	return ""
+}
+
+func (x *CallRelay) GetClosed() bool {
+	if x != nil {
+		return x.Closed
+	}
+	return false
+}
+
 // CallBeat measures the link between two devices in a call.
 type CallBeat struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7563,7 +7782,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7575,7 +7794,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7588,7 +7807,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -7686,7 +7905,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7698,7 +7917,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7711,7 +7930,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -7741,7 +7960,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7753,7 +7972,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7766,7 +7985,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -7809,7 +8028,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7821,7 +8040,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7834,7 +8053,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -7869,7 +8088,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7881,7 +8100,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7894,7 +8113,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -7929,7 +8148,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7941,7 +8160,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7954,7 +8173,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -7982,7 +8201,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7994,7 +8213,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8007,7 +8226,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -8038,7 +8257,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8050,7 +8269,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8063,7 +8282,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -8107,7 +8326,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8119,7 +8338,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8132,7 +8351,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -8182,7 +8401,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8194,7 +8413,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8207,7 +8426,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -8241,7 +8460,7 @@ type Signers struct {
 
 func (x *Signers) Reset() {
 	*x = Signers{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8253,7 +8472,7 @@ func (x *Signers) String() string {
 func (*Signers) ProtoMessage() {}
 
 func (x *Signers) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8266,7 +8485,7 @@ func (x *Signers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signers.ProtoReflect.Descriptor instead.
 func (*Signers) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Signers) GetExcept() [][]byte {
@@ -8286,7 +8505,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8298,7 +8517,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8311,7 +8530,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -8324,7 +8543,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8336,7 +8555,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8349,7 +8568,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -8369,7 +8588,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8381,7 +8600,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8394,7 +8613,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -8422,7 +8641,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8434,7 +8653,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8447,7 +8666,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -8475,7 +8694,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8487,7 +8706,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8500,7 +8719,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -8530,7 +8749,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8542,7 +8761,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8555,7 +8774,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -8599,7 +8818,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8611,7 +8830,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8624,7 +8843,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -8674,7 +8893,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8686,7 +8905,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8699,7 +8918,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -8735,7 +8954,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8747,7 +8966,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8760,7 +8979,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -8786,7 +9005,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8798,7 +9017,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8811,7 +9030,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -8833,7 +9052,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8845,7 +9064,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8858,7 +9077,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -8888,7 +9107,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8900,7 +9119,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8913,7 +9132,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -8957,7 +9176,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8969,7 +9188,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8982,7 +9201,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9023,7 +9242,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9035,7 +9254,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9048,7 +9267,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9075,7 +9294,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9087,7 +9306,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9100,7 +9319,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -9178,7 +9397,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9190,7 +9409,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9203,7 +9422,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -9311,7 +9530,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9323,7 +9542,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9336,7 +9555,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Have) GetHead() *Head {
@@ -9437,7 +9656,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9449,7 +9668,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9462,7 +9681,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -9510,7 +9729,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9522,7 +9741,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9535,7 +9754,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -9557,7 +9776,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9569,7 +9788,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9582,7 +9801,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -9616,7 +9835,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9628,7 +9847,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9641,7 +9860,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -9662,7 +9881,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9674,7 +9893,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9687,7 +9906,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -9722,7 +9941,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9734,7 +9953,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9747,7 +9966,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -9776,7 +9995,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9788,7 +10007,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9801,7 +10020,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -9836,7 +10055,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9848,7 +10067,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9861,7 +10080,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -9886,7 +10105,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9898,7 +10117,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9911,7 +10130,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -9979,7 +10198,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9991,7 +10210,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10004,7 +10223,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10070,7 +10289,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10082,7 +10301,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10095,7 +10314,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -10138,7 +10357,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10150,7 +10369,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10163,7 +10382,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -10200,7 +10419,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10212,7 +10431,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10225,7 +10444,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -10267,7 +10486,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10279,7 +10498,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10292,7 +10511,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -10323,7 +10542,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10335,7 +10554,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10348,7 +10567,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -10397,7 +10616,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10409,7 +10628,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10422,7 +10641,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -10450,7 +10669,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10462,7 +10681,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10475,7 +10694,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -10512,7 +10731,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10524,7 +10743,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10537,7 +10756,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -10622,7 +10841,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10634,7 +10853,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10647,7 +10866,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -10680,7 +10899,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10692,7 +10911,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10705,7 +10924,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -10720,7 +10939,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10732,7 +10951,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10745,7 +10964,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -10782,7 +11001,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10794,7 +11013,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10807,7 +11026,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -10853,7 +11072,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10865,7 +11084,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10878,7 +11097,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -10892,7 +11111,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10904,7 +11123,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10917,7 +11136,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -10945,7 +11164,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10957,7 +11176,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10970,7 +11189,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -10997,7 +11216,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11009,7 +11228,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11022,7 +11241,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11049,7 +11268,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11061,7 +11280,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11074,7 +11293,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -11145,7 +11364,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11157,7 +11376,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11170,7 +11389,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -11235,7 +11454,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11247,7 +11466,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11260,7 +11479,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -11505,7 +11724,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11517,7 +11736,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11530,7 +11749,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -11567,7 +11786,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11579,7 +11798,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11592,7 +11811,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -11723,7 +11942,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11735,7 +11954,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11748,7 +11967,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -11792,7 +12011,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11804,7 +12023,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11817,7 +12036,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -11862,7 +12081,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11874,7 +12093,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11887,7 +12106,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -11939,7 +12158,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11951,7 +12170,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11964,7 +12183,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12016,7 +12235,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12028,7 +12247,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12041,7 +12260,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -12132,7 +12351,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12144,7 +12363,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12157,7 +12376,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -12185,7 +12404,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12197,7 +12416,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12210,7 +12429,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -12244,7 +12463,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12256,7 +12475,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12269,7 +12488,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -12341,7 +12560,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12353,7 +12572,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12366,7 +12585,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -12412,7 +12631,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12424,7 +12643,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12437,7 +12656,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -12493,7 +12712,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12505,7 +12724,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12518,7 +12737,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -12549,7 +12768,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12561,7 +12780,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12574,7 +12793,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -12625,7 +12844,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12637,7 +12856,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12650,7 +12869,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -12704,7 +12923,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12716,7 +12935,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12729,7 +12948,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -12788,7 +13007,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12800,7 +13019,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12813,7 +13032,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -12880,7 +13099,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12892,7 +13111,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12905,7 +13124,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13016,7 +13235,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13028,7 +13247,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13041,7 +13260,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Card) GetChat() []byte {
@@ -13154,7 +13373,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13166,7 +13385,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13179,7 +13398,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -13217,7 +13436,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13229,7 +13448,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13242,7 +13461,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -13300,7 +13519,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13312,7 +13531,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13325,7 +13544,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -13375,7 +13594,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13387,7 +13606,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13400,7 +13619,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -13529,7 +13748,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13541,7 +13760,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13554,7 +13773,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -13608,7 +13827,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13620,7 +13839,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13633,7 +13852,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -13708,7 +13927,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13720,7 +13939,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13733,7 +13952,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -13810,7 +14029,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13822,7 +14041,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13835,7 +14054,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -13917,7 +14136,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13929,7 +14148,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13942,7 +14161,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -14054,7 +14273,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14066,7 +14285,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14079,7 +14298,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -14156,7 +14375,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14168,7 +14387,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14181,7 +14400,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -14208,7 +14427,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14220,7 +14439,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14233,7 +14452,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -14261,7 +14480,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14273,7 +14492,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14286,7 +14505,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -14316,7 +14535,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14328,7 +14547,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14341,7 +14560,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -14383,7 +14602,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14395,7 +14614,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14408,7 +14627,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -14437,7 +14656,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14449,7 +14668,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14462,7 +14681,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -14498,7 +14717,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14510,7 +14729,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14523,7 +14742,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -14562,7 +14781,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14574,7 +14793,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14587,7 +14806,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -14651,7 +14870,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14663,7 +14882,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14676,7 +14895,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -14706,7 +14925,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14718,7 +14937,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14731,7 +14950,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -14780,7 +14999,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14792,7 +15011,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14805,7 +15024,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -14840,7 +15059,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14852,7 +15071,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14865,7 +15084,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -14893,7 +15112,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14905,7 +15124,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14918,7 +15137,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -14938,7 +15157,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14950,7 +15169,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14963,7 +15182,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -14991,7 +15210,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15003,7 +15222,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15016,7 +15235,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -15046,7 +15265,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15058,7 +15277,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15071,7 +15290,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -15126,7 +15345,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15138,7 +15357,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15151,7 +15370,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *Link) GetChat() []byte {
@@ -15223,7 +15442,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15235,7 +15454,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15248,7 +15467,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -15797,7 +16016,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"\xd7\x02\n" +
+	"\x04kind\"\x82\x03\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
@@ -15810,7 +16029,8 @@ const file_demes_proto_rawDesc = "" +
 	"\fsubscription\x18\v \x01(\fR\fsubscription\x12\x16\n" +
 	"\x06lapsed\x18\f \x01(\bR\x06lapsed\x12.\n" +
 	"\x04room\x18\r \x01(\x0e2\x1a.demes.v1.ServerOffer.RoomR\x04room\x12.\n" +
-	"\x13certificate_ends_ms\x18\x0e \x01(\x03R\x11certificateEndsMs\"%\n" +
+	"\x13certificate_ends_ms\x18\x0e \x01(\x03R\x11certificateEndsMs\x12)\n" +
+	"\x05calls\x18\x0f \x01(\v2\x13.demes.v1.CallRelayR\x05calls\"%\n" +
 	"\x04Room\x12\n" +
 	"\n" +
 	"\x06ENOUGH\x10\x00\x12\a\n" +
@@ -15831,7 +16051,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06secret\x18\x02 \x01(\fR\x06secret\x12+\n" +
 	"\acontact\x18\x03 \x01(\v2\x11.demes.v1.ContactR\acontact\x12 \n" +
 	"\fnot_after_ms\x18\x04 \x01(\x03R\n" +
-	"notAfterMs\"\xa7\x04\n" +
+	"notAfterMs\"\xea\x05\n" +
 	"\fCallPresence\x12/\n" +
 	"\x04role\x18\x01 \x01(\x0e2\x1b.demes.v1.CallPresence.RoleR\x04role\x12\x18\n" +
 	"\asession\x18\x02 \x01(\x04R\asession\x12,\n" +
@@ -15842,14 +16062,17 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\a \x01(\fR\x06device\x12\x12\n" +
 	"\x04last\x18\x0e \x01(\bR\x04last\x12\x1f\n" +
 	"\vanswered_ms\x18\x0f \x01(\rR\n" +
-	"answeredMs\x12\x14\n" +
-	"\x05muted\x18\b \x01(\bR\x05muted\x128\n" +
-	"\apicture\x18\t \x01(\x0e2\x1e.demes.v1.CallPresence.PictureR\apicture\x12\x12\n" +
+	"answeredMs\x128\n" +
+	"\apicture\x18\t \x01(\x0e2\x1e.demes.v1.CallPresence.PictureR\apicture\x128\n" +
+	"\apairing\x18\x10 \x01(\x0e2\x1e.demes.v1.CallPresence.PairingR\apairing\x12\x14\n" +
+	"\x05muted\x18\b \x01(\bR\x05muted\x12\x12\n" +
 	"\x04poor\x18\n" +
 	" \x01(\bR\x04poor\x12\x14\n" +
 	"\x05lossy\x18\v \x01(\bR\x05lossy\x12\x12\n" +
 	"\x04cost\x18\f \x01(\rR\x04cost\x12\x14\n" +
-	"\x05hears\x18\r \x03(\x04R\x05hears\"4\n" +
+	"\x05hears\x18\r \x03(\x04R\x05hears\x12,\n" +
+	"\x06signal\x18\x11 \x01(\v2\x14.demes.v1.CallSignalR\x06signal\x12!\n" +
+	"\fsignal_heard\x18\x12 \x01(\x06R\vsignalHeard\"4\n" +
 	"\x04Role\x12\b\n" +
 	"\x04LEFT\x10\x00\x12\x06\n" +
 	"\x02IN\x10\x01\x12\f\n" +
@@ -15860,7 +16083,23 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"\x06CAMERA\x10\x01\x12\n" +
 	"\n" +
-	"\x06SCREEN\x10\x02\"\xb1\x02\n" +
+	"\x06SCREEN\x10\x02\"6\n" +
+	"\aPairing\x12\f\n" +
+	"\bNO_PAIRS\x10\x00\x12\r\n" +
+	"\tPAIRS_TOO\x10\x01\x12\x0e\n" +
+	"\n" +
+	"ONLY_PAIRS\x10\x02\"T\n" +
+	"\n" +
+	"CallSignal\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\x04R\x02to\x12\x14\n" +
+	"\x05round\x18\x03 \x01(\tR\x05round\x12\x10\n" +
+	"\x03sdp\x18\x04 \x01(\tR\x03sdp\"o\n" +
+	"\tCallRelay\x12\x12\n" +
+	"\x04port\x18\x01 \x01(\rR\x04port\x12\x1a\n" +
+	"\busername\x18\x02 \x01(\tR\busername\x12\x1a\n" +
+	"\bpassword\x18\x03 \x01(\tR\bpassword\x12\x16\n" +
+	"\x06closed\x18\x04 \x01(\bR\x06closed\"\xb1\x02\n" +
 	"\bCallBeat\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x14\n" +
@@ -16550,476 +16789,482 @@ func file_demes_proto_rawDescGZIP() []byte {
 	return file_demes_proto_rawDescData
 }
 
-var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 12)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 182)
+var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 13)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 184)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
 	(ServerOffer_Room)(0),      // 2: demes.v1.ServerOffer.Room
 	(CallPresence_Role)(0),     // 3: demes.v1.CallPresence.Role
 	(CallPresence_Picture)(0),  // 4: demes.v1.CallPresence.Picture
-	(Cells_Column)(0),          // 5: demes.v1.Cells.Column
-	(Slip_Farewell)(0),         // 6: demes.v1.Slip.Farewell
-	(VoterState_Role)(0),       // 7: demes.v1.VoterState.Role
-	(JoinAnswer_State)(0),      // 8: demes.v1.JoinAnswer.State
-	(Ways_NAT)(0),              // 9: demes.v1.Ways.NAT
-	(Sleep_Minder)(0),          // 10: demes.v1.Sleep.Minder
-	(JourneyAnswer_Lack)(0),    // 11: demes.v1.JourneyAnswer.Lack
-	(*Event)(nil),              // 12: demes.v1.Event
-	(*EventBody)(nil),          // 13: demes.v1.EventBody
-	(*Mark)(nil),               // 14: demes.v1.Mark
-	(*Head)(nil),               // 15: demes.v1.Head
-	(*DeviceCert)(nil),         // 16: demes.v1.DeviceCert
-	(*Revocation)(nil),         // 17: demes.v1.Revocation
-	(*AccountNews)(nil),        // 18: demes.v1.AccountNews
-	(*DeviceName)(nil),         // 19: demes.v1.DeviceName
-	(*Record)(nil),             // 20: demes.v1.Record
-	(*RecordBody)(nil),         // 21: demes.v1.RecordBody
-	(*HostRecord)(nil),         // 22: demes.v1.HostRecord
-	(*PlanRecord)(nil),         // 23: demes.v1.PlanRecord
-	(*RulesRecord)(nil),        // 24: demes.v1.RulesRecord
-	(*Rank)(nil),               // 25: demes.v1.Rank
-	(*Found)(nil),              // 26: demes.v1.Found
-	(*Start)(nil),              // 27: demes.v1.Start
-	(*Commit)(nil),             // 28: demes.v1.Commit
-	(*Change)(nil),             // 29: demes.v1.Change
-	(*Leave)(nil),              // 30: demes.v1.Leave
-	(*KeeperChange)(nil),       // 31: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),        // 32: demes.v1.KeeperPlace
-	(*Invite)(nil),             // 33: demes.v1.Invite
-	(*Revoke)(nil),             // 34: demes.v1.Revoke
-	(*Exclusions)(nil),         // 35: demes.v1.Exclusions
-	(*Removal)(nil),            // 36: demes.v1.Removal
-	(*RemovalNote)(nil),        // 37: demes.v1.RemovalNote
-	(*RemovalBody)(nil),        // 38: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),    // 39: demes.v1.CancelledInvite
-	(*Profile)(nil),            // 40: demes.v1.Profile
-	(*Role)(nil),               // 41: demes.v1.Role
-	(*Settings)(nil),           // 42: demes.v1.Settings
-	(*Credential)(nil),         // 43: demes.v1.Credential
-	(*Voucher)(nil),            // 44: demes.v1.Voucher
-	(*JoinRequest)(nil),        // 45: demes.v1.JoinRequest
-	(*JoinBody)(nil),           // 46: demes.v1.JoinBody
-	(*Message)(nil),            // 47: demes.v1.Message
-	(*MessageContent)(nil),     // 48: demes.v1.MessageContent
-	(*LinkPreview)(nil),        // 49: demes.v1.LinkPreview
-	(*Activity)(nil),           // 50: demes.v1.Activity
-	(*Call)(nil),               // 51: demes.v1.Call
-	(*CallStep)(nil),           // 52: demes.v1.CallStep
-	(*App)(nil),                // 53: demes.v1.App
-	(*Poll)(nil),               // 54: demes.v1.Poll
-	(*Action)(nil),             // 55: demes.v1.Action
-	(*AppUpdate)(nil),          // 56: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 57: demes.v1.AppPart
-	(*AppNotice)(nil),          // 58: demes.v1.AppNotice
-	(*Choice)(nil),             // 59: demes.v1.Choice
-	(*File)(nil),               // 60: demes.v1.File
-	(*Amend)(nil),              // 61: demes.v1.Amend
-	(*BoardChange)(nil),        // 62: demes.v1.BoardChange
-	(*Portrait)(nil),           // 63: demes.v1.Portrait
-	(*EventRef)(nil),           // 64: demes.v1.EventRef
-	(*Entry)(nil),              // 65: demes.v1.Entry
-	(*Continuation)(nil),       // 66: demes.v1.Continuation
-	(*Stand)(nil),              // 67: demes.v1.Stand
-	(*StandBody)(nil),          // 68: demes.v1.StandBody
-	(*Lines)(nil),              // 69: demes.v1.Lines
-	(*State)(nil),              // 70: demes.v1.State
-	(*Instant)(nil),            // 71: demes.v1.Instant
-	(*MemberState)(nil),        // 72: demes.v1.MemberState
-	(*KeeperState)(nil),        // 73: demes.v1.KeeperState
-	(*GoneState)(nil),          // 74: demes.v1.GoneState
-	(*InviteState)(nil),        // 75: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 76: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 77: demes.v1.HistoryEnd
-	(*Base)(nil),               // 78: demes.v1.Base
-	(*PrologueGrants)(nil),     // 79: demes.v1.PrologueGrants
-	(*Prologue)(nil),           // 80: demes.v1.Prologue
-	(*PrologueState)(nil),      // 81: demes.v1.PrologueState
-	(*PrologueEvent)(nil),      // 82: demes.v1.PrologueEvent
-	(*Retitled)(nil),           // 83: demes.v1.Retitled
-	(*Frame)(nil),              // 84: demes.v1.Frame
-	(*ServerOffer)(nil),        // 85: demes.v1.ServerOffer
-	(*PushNote)(nil),           // 86: demes.v1.PushNote
-	(*ServeAsk)(nil),           // 87: demes.v1.ServeAsk
-	(*SetupLink)(nil),          // 88: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 89: demes.v1.CallPresence
-	(*CallBeat)(nil),           // 90: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 91: demes.v1.CallFeedback
-	(*Desk)(nil),               // 92: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 93: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 94: demes.v1.Deletions
-	(*Deletion)(nil),           // 95: demes.v1.Deletion
-	(*Knock)(nil),              // 96: demes.v1.Knock
-	(*SignedHead)(nil),         // 97: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 98: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 99: demes.v1.ProofLetter
-	(*Signers)(nil),            // 100: demes.v1.Signers
-	(*ContinueAsk)(nil),        // 101: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 102: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 103: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 104: demes.v1.Rejoin
-	(*Judge)(nil),              // 105: demes.v1.Judge
-	(*RevealAsk)(nil),          // 106: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 107: demes.v1.Revealed
-	(*Content)(nil),            // 108: demes.v1.Content
-	(*Raft)(nil),               // 109: demes.v1.Raft
-	(*Events)(nil),             // 110: demes.v1.Events
-	(*Appended)(nil),           // 111: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 112: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 113: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 114: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 115: demes.v1.Settled
-	(*SettledEntry)(nil),       // 116: demes.v1.SettledEntry
-	(*Have)(nil),               // 117: demes.v1.Have
-	(*Power)(nil),              // 118: demes.v1.Power
-	(*PowerHeard)(nil),         // 119: demes.v1.PowerHeard
-	(*Version)(nil),            // 120: demes.v1.Version
-	(*Versions)(nil),           // 121: demes.v1.Versions
-	(*VersionKnown)(nil),       // 122: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 123: demes.v1.Fetch
-	(*Suspicion)(nil),          // 124: demes.v1.Suspicion
-	(*Latency)(nil),            // 125: demes.v1.Latency
-	(*Report)(nil),             // 126: demes.v1.Report
-	(*Status)(nil),             // 127: demes.v1.Status
-	(*StatusDelta)(nil),        // 128: demes.v1.StatusDelta
-	(*Cells)(nil),              // 129: demes.v1.Cells
-	(*Forward)(nil),            // 130: demes.v1.Forward
-	(*Forwarded)(nil),          // 131: demes.v1.Forwarded
-	(*Held)(nil),               // 132: demes.v1.Held
-	(*KnownMarks)(nil),         // 133: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 134: demes.v1.Delivered
-	(*Marks)(nil),              // 135: demes.v1.Marks
-	(*Positions)(nil),          // 136: demes.v1.Positions
-	(*Goodbye)(nil),            // 137: demes.v1.Goodbye
-	(*Handover)(nil),           // 138: demes.v1.Handover
-	(*HandoverBody)(nil),       // 139: demes.v1.HandoverBody
-	(*Typing)(nil),             // 140: demes.v1.Typing
-	(*Hint)(nil),               // 141: demes.v1.Hint
-	(*Realtime)(nil),           // 142: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 143: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 144: demes.v1.Mailbox
-	(*Letter)(nil),             // 145: demes.v1.Letter
-	(*LetterBody)(nil),         // 146: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 147: demes.v1.Acceptance
-	(*Slip)(nil),               // 148: demes.v1.Slip
-	(*Expulsion)(nil),          // 149: demes.v1.Expulsion
-	(*Subscription)(nil),       // 150: demes.v1.Subscription
-	(*Side)(nil),               // 151: demes.v1.Side
-	(*CouncilLetter)(nil),      // 152: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 153: demes.v1.VoterState
-	(*Dispatch)(nil),           // 154: demes.v1.Dispatch
-	(*AccountSync)(nil),        // 155: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 156: demes.v1.FileLetter
-	(*FilePart)(nil),           // 157: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 158: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 159: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 160: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 161: demes.v1.Enclosed
-	(*Beat)(nil),               // 162: demes.v1.Beat
-	(*Hosting)(nil),            // 163: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 164: demes.v1.JoinAsk
-	(*Card)(nil),               // 165: demes.v1.Card
-	(*Admission)(nil),          // 166: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 167: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 168: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 169: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 170: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 171: demes.v1.AddedChat
-	(*Contact)(nil),            // 172: demes.v1.Contact
-	(*Ways)(nil),               // 173: demes.v1.Ways
-	(*Sleep)(nil),              // 174: demes.v1.Sleep
-	(*FileAsk)(nil),            // 175: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 176: demes.v1.ListChanges
-	(*ListRow)(nil),            // 177: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 178: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 179: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 180: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 181: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 182: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 183: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 184: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 185: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 186: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 187: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 188: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 189: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 190: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 191: demes.v1.FileKnown
-	(*Link)(nil),               // 192: demes.v1.Link
-	(*DeviceLink)(nil),         // 193: demes.v1.DeviceLink
+	(CallPresence_Pairing)(0),  // 5: demes.v1.CallPresence.Pairing
+	(Cells_Column)(0),          // 6: demes.v1.Cells.Column
+	(Slip_Farewell)(0),         // 7: demes.v1.Slip.Farewell
+	(VoterState_Role)(0),       // 8: demes.v1.VoterState.Role
+	(JoinAnswer_State)(0),      // 9: demes.v1.JoinAnswer.State
+	(Ways_NAT)(0),              // 10: demes.v1.Ways.NAT
+	(Sleep_Minder)(0),          // 11: demes.v1.Sleep.Minder
+	(JourneyAnswer_Lack)(0),    // 12: demes.v1.JourneyAnswer.Lack
+	(*Event)(nil),              // 13: demes.v1.Event
+	(*EventBody)(nil),          // 14: demes.v1.EventBody
+	(*Mark)(nil),               // 15: demes.v1.Mark
+	(*Head)(nil),               // 16: demes.v1.Head
+	(*DeviceCert)(nil),         // 17: demes.v1.DeviceCert
+	(*Revocation)(nil),         // 18: demes.v1.Revocation
+	(*AccountNews)(nil),        // 19: demes.v1.AccountNews
+	(*DeviceName)(nil),         // 20: demes.v1.DeviceName
+	(*Record)(nil),             // 21: demes.v1.Record
+	(*RecordBody)(nil),         // 22: demes.v1.RecordBody
+	(*HostRecord)(nil),         // 23: demes.v1.HostRecord
+	(*PlanRecord)(nil),         // 24: demes.v1.PlanRecord
+	(*RulesRecord)(nil),        // 25: demes.v1.RulesRecord
+	(*Rank)(nil),               // 26: demes.v1.Rank
+	(*Found)(nil),              // 27: demes.v1.Found
+	(*Start)(nil),              // 28: demes.v1.Start
+	(*Commit)(nil),             // 29: demes.v1.Commit
+	(*Change)(nil),             // 30: demes.v1.Change
+	(*Leave)(nil),              // 31: demes.v1.Leave
+	(*KeeperChange)(nil),       // 32: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),        // 33: demes.v1.KeeperPlace
+	(*Invite)(nil),             // 34: demes.v1.Invite
+	(*Revoke)(nil),             // 35: demes.v1.Revoke
+	(*Exclusions)(nil),         // 36: demes.v1.Exclusions
+	(*Removal)(nil),            // 37: demes.v1.Removal
+	(*RemovalNote)(nil),        // 38: demes.v1.RemovalNote
+	(*RemovalBody)(nil),        // 39: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),    // 40: demes.v1.CancelledInvite
+	(*Profile)(nil),            // 41: demes.v1.Profile
+	(*Role)(nil),               // 42: demes.v1.Role
+	(*Settings)(nil),           // 43: demes.v1.Settings
+	(*Credential)(nil),         // 44: demes.v1.Credential
+	(*Voucher)(nil),            // 45: demes.v1.Voucher
+	(*JoinRequest)(nil),        // 46: demes.v1.JoinRequest
+	(*JoinBody)(nil),           // 47: demes.v1.JoinBody
+	(*Message)(nil),            // 48: demes.v1.Message
+	(*MessageContent)(nil),     // 49: demes.v1.MessageContent
+	(*LinkPreview)(nil),        // 50: demes.v1.LinkPreview
+	(*Activity)(nil),           // 51: demes.v1.Activity
+	(*Call)(nil),               // 52: demes.v1.Call
+	(*CallStep)(nil),           // 53: demes.v1.CallStep
+	(*App)(nil),                // 54: demes.v1.App
+	(*Poll)(nil),               // 55: demes.v1.Poll
+	(*Action)(nil),             // 56: demes.v1.Action
+	(*AppUpdate)(nil),          // 57: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 58: demes.v1.AppPart
+	(*AppNotice)(nil),          // 59: demes.v1.AppNotice
+	(*Choice)(nil),             // 60: demes.v1.Choice
+	(*File)(nil),               // 61: demes.v1.File
+	(*Amend)(nil),              // 62: demes.v1.Amend
+	(*BoardChange)(nil),        // 63: demes.v1.BoardChange
+	(*Portrait)(nil),           // 64: demes.v1.Portrait
+	(*EventRef)(nil),           // 65: demes.v1.EventRef
+	(*Entry)(nil),              // 66: demes.v1.Entry
+	(*Continuation)(nil),       // 67: demes.v1.Continuation
+	(*Stand)(nil),              // 68: demes.v1.Stand
+	(*StandBody)(nil),          // 69: demes.v1.StandBody
+	(*Lines)(nil),              // 70: demes.v1.Lines
+	(*State)(nil),              // 71: demes.v1.State
+	(*Instant)(nil),            // 72: demes.v1.Instant
+	(*MemberState)(nil),        // 73: demes.v1.MemberState
+	(*KeeperState)(nil),        // 74: demes.v1.KeeperState
+	(*GoneState)(nil),          // 75: demes.v1.GoneState
+	(*InviteState)(nil),        // 76: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 77: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 78: demes.v1.HistoryEnd
+	(*Base)(nil),               // 79: demes.v1.Base
+	(*PrologueGrants)(nil),     // 80: demes.v1.PrologueGrants
+	(*Prologue)(nil),           // 81: demes.v1.Prologue
+	(*PrologueState)(nil),      // 82: demes.v1.PrologueState
+	(*PrologueEvent)(nil),      // 83: demes.v1.PrologueEvent
+	(*Retitled)(nil),           // 84: demes.v1.Retitled
+	(*Frame)(nil),              // 85: demes.v1.Frame
+	(*ServerOffer)(nil),        // 86: demes.v1.ServerOffer
+	(*PushNote)(nil),           // 87: demes.v1.PushNote
+	(*ServeAsk)(nil),           // 88: demes.v1.ServeAsk
+	(*SetupLink)(nil),          // 89: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 90: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 91: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 92: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 93: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 94: demes.v1.CallFeedback
+	(*Desk)(nil),               // 95: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 96: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 97: demes.v1.Deletions
+	(*Deletion)(nil),           // 98: demes.v1.Deletion
+	(*Knock)(nil),              // 99: demes.v1.Knock
+	(*SignedHead)(nil),         // 100: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 101: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 102: demes.v1.ProofLetter
+	(*Signers)(nil),            // 103: demes.v1.Signers
+	(*ContinueAsk)(nil),        // 104: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 105: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 106: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 107: demes.v1.Rejoin
+	(*Judge)(nil),              // 108: demes.v1.Judge
+	(*RevealAsk)(nil),          // 109: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 110: demes.v1.Revealed
+	(*Content)(nil),            // 111: demes.v1.Content
+	(*Raft)(nil),               // 112: demes.v1.Raft
+	(*Events)(nil),             // 113: demes.v1.Events
+	(*Appended)(nil),           // 114: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 115: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 116: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 117: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 118: demes.v1.Settled
+	(*SettledEntry)(nil),       // 119: demes.v1.SettledEntry
+	(*Have)(nil),               // 120: demes.v1.Have
+	(*Power)(nil),              // 121: demes.v1.Power
+	(*PowerHeard)(nil),         // 122: demes.v1.PowerHeard
+	(*Version)(nil),            // 123: demes.v1.Version
+	(*Versions)(nil),           // 124: demes.v1.Versions
+	(*VersionKnown)(nil),       // 125: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 126: demes.v1.Fetch
+	(*Suspicion)(nil),          // 127: demes.v1.Suspicion
+	(*Latency)(nil),            // 128: demes.v1.Latency
+	(*Report)(nil),             // 129: demes.v1.Report
+	(*Status)(nil),             // 130: demes.v1.Status
+	(*StatusDelta)(nil),        // 131: demes.v1.StatusDelta
+	(*Cells)(nil),              // 132: demes.v1.Cells
+	(*Forward)(nil),            // 133: demes.v1.Forward
+	(*Forwarded)(nil),          // 134: demes.v1.Forwarded
+	(*Held)(nil),               // 135: demes.v1.Held
+	(*KnownMarks)(nil),         // 136: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 137: demes.v1.Delivered
+	(*Marks)(nil),              // 138: demes.v1.Marks
+	(*Positions)(nil),          // 139: demes.v1.Positions
+	(*Goodbye)(nil),            // 140: demes.v1.Goodbye
+	(*Handover)(nil),           // 141: demes.v1.Handover
+	(*HandoverBody)(nil),       // 142: demes.v1.HandoverBody
+	(*Typing)(nil),             // 143: demes.v1.Typing
+	(*Hint)(nil),               // 144: demes.v1.Hint
+	(*Realtime)(nil),           // 145: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 146: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 147: demes.v1.Mailbox
+	(*Letter)(nil),             // 148: demes.v1.Letter
+	(*LetterBody)(nil),         // 149: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 150: demes.v1.Acceptance
+	(*Slip)(nil),               // 151: demes.v1.Slip
+	(*Expulsion)(nil),          // 152: demes.v1.Expulsion
+	(*Subscription)(nil),       // 153: demes.v1.Subscription
+	(*Side)(nil),               // 154: demes.v1.Side
+	(*CouncilLetter)(nil),      // 155: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 156: demes.v1.VoterState
+	(*Dispatch)(nil),           // 157: demes.v1.Dispatch
+	(*AccountSync)(nil),        // 158: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 159: demes.v1.FileLetter
+	(*FilePart)(nil),           // 160: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 161: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 162: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 163: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 164: demes.v1.Enclosed
+	(*Beat)(nil),               // 165: demes.v1.Beat
+	(*Hosting)(nil),            // 166: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 167: demes.v1.JoinAsk
+	(*Card)(nil),               // 168: demes.v1.Card
+	(*Admission)(nil),          // 169: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 170: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 171: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 172: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 173: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 174: demes.v1.AddedChat
+	(*Contact)(nil),            // 175: demes.v1.Contact
+	(*Ways)(nil),               // 176: demes.v1.Ways
+	(*Sleep)(nil),              // 177: demes.v1.Sleep
+	(*FileAsk)(nil),            // 178: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 179: demes.v1.ListChanges
+	(*ListRow)(nil),            // 180: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 181: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 182: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 183: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 184: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 185: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 186: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 187: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 188: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 189: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 190: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 191: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 192: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 193: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 194: demes.v1.FileKnown
+	(*Link)(nil),               // 195: demes.v1.Link
+	(*DeviceLink)(nil),         // 196: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
-	14,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
-	15,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
-	16,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
-	16,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
-	17,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
-	16,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
-	19,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
-	16,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	22,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	23,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	24,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	15,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
+	16,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
+	17,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
+	17,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
+	18,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
+	17,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
+	20,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	17,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	23,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	24,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	25,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
 	0,   // 11: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
-	25,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	16,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	29,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	37,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	45,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	45,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	32,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	36,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	39,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	37,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	16,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	16,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	64,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	61,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	60,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	50,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	60,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	49,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	54,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	53,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
-	51,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
+	26,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	17,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	30,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	38,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	46,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	46,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	33,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	37,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	40,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	38,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	17,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	17,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	65,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	62,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	61,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	51,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	61,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	50,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	55,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	54,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
+	52,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
 	1,   // 33: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	16,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	59,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	56,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	57,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	52,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	58,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	56,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	64,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	55,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
-	62,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	63,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	144, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	16,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	12,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
-	20,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
-	15,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	26,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	67,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	72,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
-	74,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	75,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	25,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
-	42,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
-	71,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	73,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	16,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	71,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	16,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	16,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	15,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	70,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
-	69,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	12,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
-	83,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	166, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	36,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	83,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	144, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	79,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	100, // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
-	82,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	81,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	16,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	64,  // 77: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	82,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	12,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	12,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	109, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	110, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
-	115, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	117, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
-	123, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	124, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	69,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	101, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	125, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	127, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
-	137, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	138, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	143, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	140, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	135, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	111, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	102, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	103, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	104, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	105, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	106, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	107, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	97,  // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	96,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	93,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	94,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	142, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	118, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
-	119, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	92,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	89,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	144, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	192, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	173, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	155, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	171, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	85,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	130, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	131, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	141, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	18,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	17,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	60,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	57,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	58,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	53,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	59,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	57,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	65,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	56,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
+	63,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	64,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	147, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	17,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	13,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
+	21,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
+	16,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	27,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	68,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	73,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
+	75,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	76,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	26,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
+	43,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
+	72,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	74,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	17,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	72,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	17,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	17,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	16,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	71,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
+	70,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	13,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
+	84,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	169, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	37,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	84,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	147, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	80,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
+	103, // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	83,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	82,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	17,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	65,  // 77: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	83,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	13,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	13,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	112, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	113, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
+	118, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	120, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
+	126, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	127, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	70,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	104, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	128, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	130, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
+	140, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	141, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	146, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	143, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	138, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	114, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	105, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	106, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	107, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	108, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	109, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	110, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	100, // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	99,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	96,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	97,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	145, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	121, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
+	122, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	95,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	90,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	147, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	195, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	176, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	158, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	174, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	86,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	133, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	134, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	144, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	19,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
 	2,   // 122: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	14,  // 123: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	192, // 124: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	172, // 125: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	3,   // 126: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	64,  // 127: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	4,   // 128: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	15,  // 129: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	14,  // 130: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	95,  // 131: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	12,  // 132: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	164, // 133: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	97,  // 134: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	15,  // 135: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	97,  // 136: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	15,  // 137: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	15,  // 138: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	64,  // 139: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	108, // 140: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	37,  // 141: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	138, // 142: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	12,  // 143: demes.v1.Events.events:type_name -> demes.v1.Event
-	14,  // 144: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	112, // 145: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	136, // 146: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	113, // 147: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	136, // 148: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	113, // 149: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	116, // 150: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	15,  // 151: demes.v1.Settled.head:type_name -> demes.v1.Head
-	97,  // 152: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	12,  // 153: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	20,  // 154: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	14,  // 155: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	15,  // 156: demes.v1.Have.head:type_name -> demes.v1.Head
-	14,  // 157: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	15,  // 158: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	120, // 159: demes.v1.Have.version:type_name -> demes.v1.Version
-	37,  // 160: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	118, // 161: demes.v1.Have.power:type_name -> demes.v1.Power
-	122, // 162: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	120, // 163: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	126, // 164: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	132, // 165: demes.v1.Status.held:type_name -> demes.v1.Held
-	126, // 166: demes.v1.Status.reports:type_name -> demes.v1.Report
-	97,  // 167: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	128, // 168: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	129, // 169: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	5,   // 170: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	136, // 171: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	132, // 172: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	134, // 173: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	136, // 174: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	15,  // 175: demes.v1.Marks.head:type_name -> demes.v1.Head
-	14,  // 176: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	136, // 177: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	136, // 178: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 179: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	64,  // 180: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	64,  // 181: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	117, // 182: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	12,  // 183: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	115, // 184: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	158, // 185: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	160, // 186: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	164, // 187: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	152, // 188: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	151, // 189: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	84,  // 190: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	136, // 191: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	17,  // 192: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	147, // 193: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	148, // 194: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	99,  // 195: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	113, // 196: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	15,  // 197: demes.v1.Slip.head:type_name -> demes.v1.Head
-	160, // 198: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	144, // 199: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	149, // 200: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	6,   // 201: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	160, // 202: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	37,  // 203: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	69,  // 204: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	153, // 205: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	115, // 206: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	7,   // 207: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	84,  // 208: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	171, // 209: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	157, // 210: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	64,  // 211: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	159, // 212: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	93,  // 213: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	159, // 214: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	159, // 215: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	116, // 216: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	108, // 217: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	80,  // 218: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	94,  // 219: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	82,  // 220: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	163, // 221: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	15,  // 222: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	45,  // 223: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	168, // 224: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	192, // 225: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	171, // 226: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	171, // 227: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	165, // 228: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	17,  // 229: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	87,  // 230: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	15,  // 231: demes.v1.Card.head:type_name -> demes.v1.Head
-	166, // 232: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	37,  // 233: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	8,   // 234: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	78,  // 235: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	172, // 236: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	170, // 237: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	165, // 238: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	16,  // 239: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	16,  // 240: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	85,  // 241: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	16,  // 242: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	171, // 243: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	172, // 244: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	9,   // 245: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	10,  // 246: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	180, // 247: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	188, // 248: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	181, // 249: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	184, // 250: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	176, // 251: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	176, // 252: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	177, // 253: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	15,  // 254: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	15,  // 255: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	15,  // 256: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	15,  // 257: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	64,  // 258: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	187, // 259: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	11,  // 260: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	186, // 261: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	189, // 262: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	191, // 263: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	172, // 264: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	172, // 265: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	266, // [266:266] is the sub-list for method output_type
-	266, // [266:266] is the sub-list for method input_type
-	266, // [266:266] is the sub-list for extension type_name
-	266, // [266:266] is the sub-list for extension extendee
-	0,   // [0:266] is the sub-list for field type_name
+	92,  // 123: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	15,  // 124: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	195, // 125: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	175, // 126: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	3,   // 127: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	65,  // 128: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	4,   // 129: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	5,   // 130: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	91,  // 131: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	16,  // 132: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	15,  // 133: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	98,  // 134: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	13,  // 135: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	167, // 136: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	100, // 137: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	16,  // 138: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	100, // 139: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	16,  // 140: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	16,  // 141: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	65,  // 142: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	111, // 143: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	38,  // 144: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	141, // 145: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	13,  // 146: demes.v1.Events.events:type_name -> demes.v1.Event
+	15,  // 147: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	115, // 148: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	139, // 149: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	116, // 150: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	139, // 151: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	116, // 152: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	119, // 153: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	16,  // 154: demes.v1.Settled.head:type_name -> demes.v1.Head
+	100, // 155: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	13,  // 156: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	21,  // 157: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	15,  // 158: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	16,  // 159: demes.v1.Have.head:type_name -> demes.v1.Head
+	15,  // 160: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	16,  // 161: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	123, // 162: demes.v1.Have.version:type_name -> demes.v1.Version
+	38,  // 163: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	121, // 164: demes.v1.Have.power:type_name -> demes.v1.Power
+	125, // 165: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	123, // 166: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	129, // 167: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	135, // 168: demes.v1.Status.held:type_name -> demes.v1.Held
+	129, // 169: demes.v1.Status.reports:type_name -> demes.v1.Report
+	100, // 170: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	131, // 171: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	132, // 172: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	6,   // 173: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	139, // 174: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	135, // 175: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	137, // 176: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	139, // 177: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	16,  // 178: demes.v1.Marks.head:type_name -> demes.v1.Head
+	15,  // 179: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	139, // 180: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	139, // 181: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 182: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	65,  // 183: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	65,  // 184: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	120, // 185: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	13,  // 186: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	118, // 187: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	161, // 188: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	163, // 189: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	167, // 190: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	155, // 191: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	154, // 192: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	85,  // 193: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	139, // 194: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	18,  // 195: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	150, // 196: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	151, // 197: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	102, // 198: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	116, // 199: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	16,  // 200: demes.v1.Slip.head:type_name -> demes.v1.Head
+	163, // 201: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	147, // 202: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	152, // 203: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	7,   // 204: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	163, // 205: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	38,  // 206: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	70,  // 207: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	156, // 208: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	118, // 209: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	8,   // 210: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	85,  // 211: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	174, // 212: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	160, // 213: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	65,  // 214: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	162, // 215: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	96,  // 216: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	162, // 217: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	162, // 218: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	119, // 219: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	111, // 220: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	81,  // 221: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	97,  // 222: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	83,  // 223: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	166, // 224: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	16,  // 225: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	46,  // 226: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	171, // 227: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	195, // 228: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	174, // 229: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	174, // 230: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	168, // 231: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	18,  // 232: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	88,  // 233: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	16,  // 234: demes.v1.Card.head:type_name -> demes.v1.Head
+	169, // 235: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	38,  // 236: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	9,   // 237: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	79,  // 238: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	175, // 239: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	173, // 240: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	168, // 241: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	17,  // 242: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	17,  // 243: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	86,  // 244: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	17,  // 245: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	174, // 246: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	175, // 247: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	10,  // 248: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	11,  // 249: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	183, // 250: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	191, // 251: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	184, // 252: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	187, // 253: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	179, // 254: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	179, // 255: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	180, // 256: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	16,  // 257: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	16,  // 258: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	16,  // 259: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	16,  // 260: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	65,  // 261: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	190, // 262: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	12,  // 263: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	189, // 264: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	192, // 265: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	194, // 266: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	175, // 267: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	175, // 268: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	269, // [269:269] is the sub-list for method output_type
+	269, // [269:269] is the sub-list for method input_type
+	269, // [269:269] is the sub-list for extension type_name
+	269, // [269:269] is the sub-list for extension extendee
+	0,   // [0:269] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -17118,12 +17363,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[104].OneofWrappers = []any{
+	file_demes_proto_msgTypes[106].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[136].OneofWrappers = []any{
+	file_demes_proto_msgTypes[138].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -17136,8 +17381,8 @@ func file_demes_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
-			NumEnums:      12,
-			NumMessages:   182,
+			NumEnums:      13,
+			NumMessages:   184,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

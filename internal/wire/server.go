@@ -38,6 +38,24 @@ func PushBox(key ed25519.PrivateKey, chat demes.ChatID, d demes.DeviceID) demes.
 	return demes.Hash(mac.Sum(nil))
 }
 
+// CallUserSeparator stands between the chat and the device in a CallUser.
+const CallUserSeparator = "."
+
+// CallUser returns a device's name at a server's relay for calls.
+func CallUser(chat demes.ChatID, d demes.DeviceID) string {
+	return chat.String() + CallUserSeparator + d.String()
+}
+
+// CallPassword returns the password of a CallUser that joined at a log index. It is the same after a restart.
+func CallPassword(key ed25519.PrivateKey, chat demes.ChatID, d demes.DeviceID, sinceIndex uint64) string {
+	mac := hmac.New(sha256.New, key.Seed())
+	mac.Write([]byte("DeMes 1 call password\x00"))
+	mac.Write(chat[:])
+	mac.Write(d[:])
+	mac.Write(binary.BigEndian.AppendUint64(nil, sinceIndex))
+	return pathSegment(mac.Sum(nil))
+}
+
 func pathSegment(secret []byte) string { return base64.RawURLEncoding.EncodeToString(secret[:16]) }
 
 // ValidServerPass reports whether a pass is well-formed.

@@ -530,6 +530,41 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/call/relays": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The TURN relays of the chat's servers, with this device's credentials */
+        get: operations["list-call-relays"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/chats/{chat}/call/signals/{session}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The latest signal of a paired device */
+        get: operations["get-call-signal"];
+        /** Replace this device's signal for a paired one. The node repeats it until it has arrived */
+        put: operations["send-call-signal"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/changes": {
         parameters: {
             query?: never;
@@ -2392,11 +2427,31 @@ export interface components {
              */
             length_ms?: number;
         };
+        CallRelay: {
+            credential: string;
+            urls: string[];
+            username: string;
+        };
+        CallRelaysOutput: {
+            relays: components["schemas"]["CallRelay"][];
+        };
+        CallSignal: {
+            /** @description Names one attempt to connect. The side with the smaller session chooses it, and offers. */
+            round: string;
+            /** @description The offer or answer, with the candidates so far. Empty: the round has failed, so offer again. */
+            sdp: string;
+        };
         Caller: {
             account?: string;
+            /** @description It runs in a browser, and has no feed. */
+            browser?: boolean;
             device: string;
+            /** @description It and the call's browsers do not hear each other: it has an earlier release, or has joined without pairs. */
+            misses_browsers?: boolean;
             muted?: boolean;
             name: string;
+            /** @description Its page and this device's connect to each other: see /chats/{chat}/call/signals. */
+            paired?: boolean;
             /** @description Its picture does not arrive here: there is room only for the voices. */
             paused?: boolean;
             /**
@@ -2408,6 +2463,8 @@ export interface components {
             poor?: boolean;
             /** @description Names this joining of the device, for POST /chats/{chat}/call/feeds. */
             session: string;
+            /** @description Changes with each new signal that it sends. */
+            signal?: string;
             speaking?: boolean;
         };
         CallsOutput: {
@@ -3030,6 +3087,13 @@ export interface components {
         };
         HomeServer: {
             /**
+             * Format: int64
+             * @description The port on which it relays calls with browsers, over UDP and TCP. Missing in earlier releases.
+             */
+            call_port?: number;
+            /** @description It could not open that port. */
+            call_port_closed?: boolean;
+            /**
              * Format: date-time
              * @description Set while the renewal of its certificate is overdue. Warn the admins.
              */
@@ -3334,8 +3398,10 @@ export interface components {
             message?: string;
             /** @description The node sends no sound while this is true. */
             muted?: boolean;
-            /** @description A WebRTC offer (SDP) to send one Opus track, and perhaps one VP8 track. It needs no candidates. */
+            /** @description A WebRTC offer (SDP) to send one Opus track, and perhaps one VP8 track. It needs no candidates. Empty in the browser app. */
             offer: string;
+            /** @description The caller connects to each browser in the call itself. Without this, they do not hear each other. */
+            pairs?: boolean;
             /**
              * @description What the video track shows. With none, the node sends no picture.
              * @enum {string}
@@ -4342,6 +4408,12 @@ export interface components {
         ScheduledOutput: {
             messages: components["schemas"]["Message"][];
         };
+        SendCallSignalInputBody: {
+            /** @description Names one attempt to connect. The side with the smaller session chooses it, and offers. */
+            round: string;
+            /** @description The offer or answer, with the candidates so far. Empty: the round has failed, so offer again. */
+            sdp: string;
+        };
         SendInputBody: {
             /** @description The ids of files that upload-file has stored, in the order in which they are shown. */
             files?: string[];
@@ -4410,6 +4482,13 @@ export interface components {
             width?: number;
         };
         Server: {
+            /**
+             * Format: int64
+             * @description The port on which it relays calls with browsers, over UDP and TCP. Missing in earlier releases.
+             */
+            call_port?: number;
+            /** @description It could not open that port. */
+            call_port_closed?: boolean;
             /**
              * Format: date-time
              * @description Set while the renewal of its certificate is overdue. Warn the admins.
@@ -6311,6 +6390,111 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["CallAnswer"];
                 };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "list-call-relays": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CallRelaysOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-call-signal": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description Of one of the call's people. */
+                session: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CallSignal"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "send-call-signal": {
+        parameters: {
+            query: {
+                /** @description This device's session: another page may have taken the call over. */
+                own: string;
+            };
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+                /** @description Of one of the call's people. */
+                session: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SendCallSignalInputBody"];
+            };
+        };
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             /** @description Error */
             default: {

@@ -31,6 +31,7 @@ type offer struct {
 	SendsPushes bool `json:",omitempty"`
 
 	Warnings session.ServerWarnings `json:",omitzero"`
+	Calls    callRelay              `json:",omitzero"`
 
 	isCurrent bool // it was received in this run
 	isDue     bool // its pass has yet to be compared with the chat's relays
@@ -80,7 +81,7 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	last := o.all[from]
 	isSame := last.Relay == relay && last.ServesApp == m.GetServesApp() && last.TakesChats == m.GetTakesChats()
 	sendsPushes := len(m.GetPushBox()) > 0
-	hasSameState := last.SendsPushes == sendsPushes && last.Warnings == warningsOf(m)
+	hasSameState := last.SendsPushes == sendsPushes && last.Warnings == warningsOf(m) && last.Calls == callRelayOf(m.GetCalls())
 	if last.isCurrent && isSame && hasSameState {
 		return nil
 	}
@@ -88,7 +89,7 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
 		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
-		SendsPushes: sendsPushes, Warnings: warningsOf(m),
+		SendsPushes: sendsPushes, Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()),
 	})
 	return nil
 }
@@ -156,6 +157,7 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 	return &demes.ServerView{
 		Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats,
 		SendsPushes: one.SendsPushes, Room: one.Warnings.Room, CertificateEnds: one.certificateEnds(),
+		CallPort: one.Calls.Port, CallPortClosed: one.Calls.IsClosed,
 	}
 }
 

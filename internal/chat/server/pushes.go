@@ -39,6 +39,7 @@ type subscriber struct {
 	RetryAt      int64
 
 	isUnderWay bool
+	rung       ringing
 }
 
 // Pushes decides which browsers a server wakes, and when (spec/server.md#pushes). The caller sends the pushes of
@@ -227,7 +228,7 @@ func (p *Pushes) DrainWakes() []waking.Wake {
 // Finished records the outcome of a push.
 func (p *Pushes) Finished(wake waking.Wake, result waking.Result) {
 	s, now := p.stored.Subscribers[wake.To], p.facts.Now().Wall
-	if s == nil || !s.isUnderWay {
+	if s == nil || !s.isUnderWay || wake.CallBeganMs != 0 { // a call's push is of no use later, and starts no pause
 		return
 	}
 	s.isUnderWay, p.isDirty = false, true

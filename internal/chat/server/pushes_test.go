@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -43,6 +44,54 @@ func TestOnlyAMembersNoteWakesAValidSubscriber(t *testing.T) {
 			p.Review()
 			if got := len(p.DrainWakes()); got != tc.want {
 				t.Errorf("%d pushes, want %d", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestACallIsPushedAtOnceAndOnce(t *testing.T) {
+	for name, tc := range map[string]struct {
+		want                                      int
+		ageMs                                     uint32
+		isLinked, isBlocked, isLeaving, isRelayed bool
+	}{
+		"a closed browser":       {want: 1},
+		"a linked one":           {isLinked: true},
+		"a blocked caller":       {isBlocked: true},
+		"a caller who is out":    {isLeaving: true},
+		"somebody else's word":   {isRelayed: true},
+		"a call of a minute ago": {ageMs: 60_000},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := sessiontest.Chat(t, 3)
+			d := sessiontest.As(s, s.A[0])
+			caller, reader, members := s.A[1].ID, s.A[2].ID, d.Facts.State().Members
+			members[caller].Leaving, members[reader].Addresses = tc.isLeaving, []string{wire.BrowserAddress}
+			note := &wire.PushNote{Subscription: wire.Marshal(&wire.Subscription{Endpoint: "https://push.example/"})}
+			if tc.isBlocked {
+				note.Blocked = [][]byte{caller[:]}
+			}
+			call := demes.EventID{Device: caller, Seq: 7}
+			presence := &wire.CallPresence{Role: wire.CallPresence_IN, Message: wire.PutRef(call), AgeMs: tc.ageMs}
+			if tc.isRelayed {
+				presence.Device = s.A[0].ID[:]
+			}
+			p := NewPushes(d.Facts, d.Roster, d.Session.Turn)
+			p.Step(reader, wire.Marshal(note))
+			p.stored.Subscribers[reader].PausedUntil = d.Facts.Now().Wall + 1_000 // it has just had a push
+			p.AddMessage(call)
+			ring := func() []waking.Wake {
+				p.Ring(caller, presence, func(demes.DeviceID) bool { return tc.isLinked })
+				p.Review()
+				return p.DrainWakes()
+			}
+			first := ring()
+			if len(first) != tc.want || tc.want == 1 && first[0].CallBeganMs == 0 {
+				t.Fatalf("the pushes are %+v, want %d for a call", first, tc.want)
+			}
+			d.Wait(minRingInterval)
+			if later := ring(); tc.want == 1 && len(later) > 0 {
+				t.Errorf("the call or its message is pushed again: %+v", later)
 			}
 		})
 	}

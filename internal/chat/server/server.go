@@ -1,6 +1,7 @@
 // Package server is a chat's side of its own server: a keeper that also runs a relay (spec/server.md). The keeper
 // offers its mailbox to the members (this file), and an admin decides whether the chat uses it (offers.go).
-// The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go).
+// The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go), and for a call
+// (ring.go). It admits their calls to its relay (callers.go), of which they learn from its offer (call_relays.go).
 package server
 
 import (
@@ -28,7 +29,8 @@ type Announcer struct {
 
 	access   Access
 	warnings session.ServerWarnings
-	reviewed demes.Head // from which access was derived
+	reviewed demes.Head                // from which access was derived
+	callers  map[demes.DeviceID]uint64 // those that the relay for calls admits, each with the index at which it joined
 }
 
 // NewAnnouncer returns the announcer of a chat.
@@ -83,6 +85,7 @@ func (a *Announcer) SendOffer(to demes.DeviceID) {
 		offer := &wire.ServerOffer{Origin: own.Origin, Pass: a.access.Pass, ServesApp: own.ServesApp}
 		offer.TakesChats = own.Homes != nil && own.Homes.IsHome(a.facts.ChatID())
 		offer.Room, offer.CertificateEndsMs = roomsToWire[a.warnings.Room], a.warnings.CertificateEnds
+		offer.Calls = a.callRelayFor(to)
 		a.pushes.describe(to, offer)
 		a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: offer}})
 	}

@@ -43,6 +43,13 @@ type Server struct {
 	Health    interface {
 		Warnings(demes.ChatID) ServerWarnings
 	} // may be nil
+	Calls CallRelay
+}
+
+// CallRelay describes a server's relay for calls. The zero value is none.
+type CallRelay struct {
+	Port     int
+	IsClosed bool // the port could not be opened
 }
 
 // ServerWarnings say what runs out at a server. The zero value has none.

@@ -221,7 +221,7 @@ func (a *attendance) applyView(ctx context.Context, view demes.CallView) {
 	for _, line := range callChanges(before, view) {
 		a.PrintResult(nil, "%s\n", console.Plain(line))
 	}
-	a.recordings.follow(ctx, choose.Only(view.People, func(p demes.CallerView) bool { return p.Session != a.session }))
+	a.recordings.follow(ctx, choose.Only(view.People, func(p demes.CallerView) bool { return p.Session != a.session && !p.Browser }))
 }
 
 // callChanges says what differs between two views of a call that this device is in.
@@ -242,6 +242,9 @@ func callChanges(before, after demes.CallView) (lines []string) {
 			lines = append(lines, p.Name+" is here.")
 		} else {
 			lines = append(lines, p.Name+" has joined.")
+		}
+		if p.Browser {
+			lines = append(lines, p.Name+" uses a browser, so you do not hear each other. To change that, join in the page.")
 		}
 	}
 	return lines

@@ -37,7 +37,11 @@ type Config struct {
 	Self    demes.DeviceID
 	Network func() Network
 	Browser browser.Config
-	Want    func(demes.DeviceID)
+	// IsBrowser is true if the node runs in a browser. OnBrowserLeft, which may be nil and must not block, is then called
+	// when it has left a call.
+	IsBrowser     bool
+	OnBrowserLeft func()
+	Want          func(demes.DeviceID)
 	// RecordStep adds a status update (joined, declined or ended) to the chat message that represents a call. It may
 	// block.
 	RecordStep func(chat demes.ChatID, message demes.EventID, step *wire.CallStep)
@@ -100,7 +104,7 @@ func (cs *Calls) openRoom(chat demes.ChatID) *room {
 	r := cs.rooms[chat]
 	if r == nil {
 		r = &room{all: cs, chat: chat, feeds: map[call.Session]*browser.Feed{}, shown: noCall(chat)}
-		r.call = call.New(call.Config{Chat: chat, Self: cs.cfg.Self, World: r, Rand: random})
+		r.call = call.New(call.Config{Chat: chat, Self: cs.cfg.Self, World: r, Rand: random, Browser: cs.cfg.IsBrowser})
 		cs.rooms[chat] = r
 		cs.count.Add(1)
 	}

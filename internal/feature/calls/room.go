@@ -22,8 +22,10 @@ type room struct {
 	all    *Calls
 	chat   demes.ChatID
 	call   *call.Call
-	source *browser.Source // nil: this device is not in the call
+	source *browser.Source // nil: this device is not in the call, or is a browser
 	feeds  map[call.Session]*browser.Feed
+
+	leaseUntil int64 // Mono ms; 0: this device is no browser in the call
 
 	timer   *time.Timer
 	dueAt   int64 // when the timer fires, Mono ms; 0: it is not set
@@ -73,6 +75,7 @@ func (r *room) tick() {
 	}
 	r.dueAt = 0
 	r.apply(func(now int64) {
+		r.checkLease(now)
 		r.call.Tick(now)
 		if now >= r.shownAt+publishInterval || r.call.Session() == 0 {
 			r.syncBrowser()
@@ -86,6 +89,7 @@ func (r *room) syncBrowser() {
 	r.publishIfChanged() // first, so that the UI learns why its connection closes
 	if r.call.Session() == 0 {
 		r.hangUp()
+		r.endLease()
 	}
 	for session, feed := range r.feeds {
 		if !r.call.Has(session) {

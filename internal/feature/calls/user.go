@@ -2,8 +2,6 @@ package calls
 
 import (
 	"context"
-	"fmt"
-	"strconv"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/calls/browser"
@@ -18,6 +16,10 @@ func errNoCall() error {
 
 func errNotIn() error {
 	return demes.Problem(demes.CodeNoCall, "You are not in a call in this chat", "Join it first, or decline it if it rings.")
+}
+
+func errNoParticipant() error {
+	return demes.Problem(demes.CodeUnknownMember, "This device is not in the call", "It may have left, or joined anew.")
 }
 
 // Connect answers the browser's WebRTC offer, and returns the connection on which the browser sends the user's
@@ -35,7 +37,8 @@ func (cs *Calls) Connect(ctx context.Context, chat demes.ChatID, offer string) (
 // Joining holds the parameters of Join.
 type Joining struct {
 	Room   call.Room
-	Source *browser.Source
+	Source *browser.Source // nil in a browser
+	Pairs  bool            // the page connects to browsers
 	Change demes.CallChange
 	// Message restricts Join to the call with this message id; empty: any call.
 	Message string
@@ -54,9 +57,10 @@ func (cs *Calls) Join(chat demes.ChatID, j Joining) (session call.Session, err e
 		return 0, demes.ShuttingDown()
 	case j.Message != "" && !isRunningCall(r, j.Message):
 		return 0, errNoCall()
-	case r != nil && r.call.IsFull():
-		return 0, demes.Problem(demes.CodeTooMany, "This call is full", fmt.Sprintf("A call has at most %d devices.", demes.MaxInCall))
 	case r != nil && r.call.IsOn():
+		if err := checkRoomIn(r.call); err != nil {
+			return 0, err
+		}
 	case j.Start == nil:
 		return 0, errNoCall()
 	default:
@@ -73,6 +77,8 @@ func (cs *Calls) Join(chat demes.ChatID, j Joining) (session call.Session, err e
 	r.hangUp()
 	r.applyAndSync(func(now int64) {
 		r.call.SetRoom(now, j.Room)
+		r.call.SetTakesPairs(j.Pairs)
+		r.renewLease(now)
 		if message.Seq != 0 {
 			session = r.call.Start(now, message)
 		} else {
@@ -82,19 +88,24 @@ func (cs *Calls) Join(chat demes.ChatID, j Joining) (session call.Session, err e
 		r.call.Change(now, demes.CallChange{Muted: new(false), Picture: demes.PictureNone})
 		r.call.Change(now, j.Change)
 	})
-	cs.work.Go(func() {
-		<-j.Source.Closed()
-		cs.withRoom(chat, func(r *room) {
-			switch {
-			case r.source != j.Source:
-			case j.Source.IsLost():
-				r.applyAndSync(r.call.Drop)
-			default:
-				r.applyAndSync(r.leave(""))
-			}
-		})
-	})
+	if j.Source != nil {
+		cs.work.Go(func() { cs.leaveWhenClosed(chat, j.Source) })
+	}
 	return session, nil
+}
+
+// leaveWhenClosed waits until a connection ends, and then leaves the call unless it has another one.
+func (cs *Calls) leaveWhenClosed(chat demes.ChatID, source *browser.Source) {
+	<-source.Closed()
+	cs.withRoom(chat, func(r *room) {
+		switch {
+		case r.source != source:
+		case source.IsLost():
+			r.applyAndSync(r.call.Drop)
+		default:
+			r.applyAndSync(r.leave(""))
+		}
+	})
 }
 
 // isRunningCall reports whether r holds a running call that was announced by the given chat message. r may be nil.
@@ -105,15 +116,14 @@ func isRunningCall(r *room, message string) bool {
 // Feed opens a WebRTC connection on which the browser receives one call participant's media. It accepts the
 // browser's SDP offer and returns the SDP answer. participant is a session id, in hex.
 func (cs *Calls) Feed(ctx context.Context, chat demes.ChatID, participant, offer string) (answer string, err error) {
-	number, _ := strconv.ParseUint(participant, 16, 64) // 0 on error, which matches no session
-	session := call.Session(number)
+	session := parseSession(participant)
 	attach := func(feed *browser.Feed) (err error) {
 		err = errNotIn()
 		cs.withRoom(chat, func(r *room) {
 			switch {
 			case r.call.Session() == 0:
 			case !r.call.Has(session):
-				err = demes.Problem(demes.CodeUnknownMember, "This device is not in the call", "It may have left, or joined anew.")
+				err = errNoParticipant()
 			case feed != nil:
 				r.attach(session, feed)
 				fallthrough
@@ -139,14 +149,23 @@ func (cs *Calls) Feed(ctx context.Context, chat demes.ChatID, participant, offer
 	return feed.Answer, nil
 }
 
-// Change updates this device's mute state or video source in the chat's call.
+// Change updates this device's mute state or video source in the chat's call. A picture that the call has no room for is
+// refused, and the rest is applied.
 func (cs *Calls) Change(chat demes.ChatID, change demes.CallChange) error {
 	err := errNotIn()
 	cs.withRoom(chat, func(r *room) {
-		if r.call.Session() != 0 {
-			err = nil
-			r.applyAndSync(func(now int64) { r.call.Change(now, change) })
+		if r.call.Session() == 0 {
+			return
 		}
+		err = nil
+		wantsPicture := change.Picture != "" && change.Picture != demes.PictureNone
+		if wantsPicture && !r.call.MayShow() {
+			err = errTooManyPictures("Yours stays off.")
+		}
+		r.applyAndSync(func(now int64) {
+			r.renewLease(now)
+			r.call.Change(now, change)
+		})
 	})
 	return err
 }

@@ -48,7 +48,8 @@ func (s *Server) Check(ctx context.Context) (results []demes.ServerCheck) {
 			break
 		}
 	}
-	results = append(results, failedOrder...)
+	leadsHere := results[len(results)-1].OK
+	results = slices.Concat(results, failedOrder, s.checkCallRelay(ctx, leadsHere))
 	return append(results, s.checkSpace())
 }
 

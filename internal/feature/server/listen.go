@@ -71,7 +71,11 @@ func (s *Server) listen(address string) (net.Listener, error) {
 	if s.opts.Listen != "" { // all connections are the proxy's
 		perNetwork = maxConnections
 	}
-	return &limitedListener{Listener: listener, perNetwork: perNetwork, open: map[netip.Prefix]int{}}, nil
+	return limitListener(listener, perNetwork), nil
+}
+
+func limitListener(listener net.Listener, perNetwork int) net.Listener {
+	return &limitedListener{Listener: listener, perNetwork: perNetwork, open: map[netip.Prefix]int{}}
 }
 
 func (s *Server) explainListen(address string, err error) error {

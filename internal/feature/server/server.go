@@ -11,7 +11,9 @@
 //	site.go         the files of the browser app
 //	health.go       the warnings for admins
 //	check.go        the tests of demes node doctor
+//	calls.go        the port for calls
 //	relay/          the mailboxes
+//	turn/           the relay for calls
 package server
 
 import (
@@ -61,6 +63,8 @@ type Options struct {
 	ACMEDirectory string // empty: Let's Encrypt's
 	SiteDir       string // the files of the browser app; empty: it is not served
 	Loopback      bool   // listen and connect only on this machine
+	RelaysCalls   bool
+	CallPort      int // for UDP and TCP; 0: any that is free
 }
 
 // Server is a keeper's web server.
@@ -73,6 +77,7 @@ type Server struct {
 	log          *slog.Logger
 	relay        *relay.Relay
 	pushBoxes    pushBoxes
+	calls        callRelay
 	certificates *certificates // nil: plain HTTP
 	instance     string        // tells Check that it has reached this process
 	health       atomic.Pointer[health]
@@ -82,7 +87,8 @@ type Server struct {
 	work   sync.WaitGroup
 }
 
-// Open opens the mailboxes in a data folder. Nothing is served before Listen or Serve.
+// Open opens the mailboxes in a data folder. It starts the relay for calls, whose port the members are told. Nothing
+// else is served before Listen or Serve.
 func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error) {
 	s := &Server{Grants: &Grants{}, opts: opts, dir: filepath.Join(dataDir, Folder), log: log, instance: rand.Text()}
 	s.health.Store(&health{})
@@ -104,6 +110,9 @@ func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error)
 			Detail: fmt.Sprintf("Check the disk (%v). If the file is damaged, delete it: the members send again what has not arrived.", err)}
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
+	if opts.RelaysCalls {
+		s.openCallRelay()
+	}
 	return s, nil
 }
 
@@ -115,7 +124,7 @@ func HasRunIn(dataDir string) bool {
 
 // Offer returns what the members are told of this server.
 func (s *Server) Offer() session.Server {
-	return session.Server{Origin: s.opts.Origin, ServesApp: s.opts.SiteDir != "", Health: s}
+	return session.Server{Origin: s.opts.Origin, ServesApp: s.opts.SiteDir != "", Health: s, Calls: s.calls.offer()}
 }
 
 func (s *Server) hasRoom() bool {
@@ -169,5 +178,5 @@ func serveGreeting(w http.ResponseWriter, _ *http.Request) {
 func (s *Server) Close() error {
 	s.cancel()
 	s.work.Wait()
-	return s.relay.Close()
+	return errors.Join(s.relay.Close(), s.calls.close())
 }

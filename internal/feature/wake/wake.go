@@ -35,9 +35,9 @@ type Store interface {
 	SetValue(name storekey.Profile, data []byte) error
 }
 
-// Pusher sends pushes without content; see push.Waker. Its errors may be a serviceError.
+// Pusher sends pushes that have no text of a message; see push.Waker. Its errors may be a serviceError.
 type Pusher interface {
-	Wake(ctx context.Context, endpoint string, key, p256dh, auth []byte) error
+	Wake(ctx context.Context, endpoint string, key, p256dh, auth, plain []byte) error
 	Close()
 }
 

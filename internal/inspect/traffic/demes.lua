@@ -705,6 +705,21 @@ schema = {
     [13] = { name = "hears", form = "uint", encoding = 0, repeated = true },
     [14] = { name = "last", form = "bool", encoding = 0 },
     [15] = { name = "answered_ms", form = "uint", encoding = 0 },
+    [16] = { name = "pairing", form = "enum", encoding = 0, names = { [0] = "NO_PAIRS", [1] = "PAIRS_TOO", [2] = "ONLY_PAIRS", } },
+    [17] = { name = "signal", form = "message", encoding = 2, inner = "call_signal" },
+    [18] = { name = "signal_heard", form = "uint", encoding = 1 },
+  },
+  ["call_relay"] = {
+    [1] = { name = "port", form = "uint", encoding = 0 },
+    [2] = { name = "username", form = "size", encoding = 2 },
+    [3] = { name = "password", form = "size", encoding = 2 },
+    [4] = { name = "closed", form = "bool", encoding = 0 },
+  },
+  ["call_signal"] = {
+    [1] = { name = "id", form = "uint", encoding = 1 },
+    [2] = { name = "to", form = "uint", encoding = 0 },
+    [3] = { name = "round", form = "size", encoding = 2 },
+    [4] = { name = "sdp", form = "size", encoding = 2 },
   },
   ["card"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },
@@ -1367,6 +1382,7 @@ schema = {
     [12] = { name = "lapsed", form = "bool", encoding = 0 },
     [13] = { name = "room", form = "enum", encoding = 0, names = { [0] = "ENOUGH", [1] = "LOW", [2] = "FULL", } },
     [14] = { name = "certificate_ends_ms", form = "int", encoding = 0 },
+    [15] = { name = "calls", form = "message", encoding = 2, inner = "call_relay" },
   },
   ["settings"] = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },

@@ -8,6 +8,7 @@ type Schemas = components['schemas']
 export type CallView = Schemas['Call']
 export type Caller = Schemas['Caller']
 export type CallAnswer = Schemas['CallAnswer']
+export type CallSignal = Schemas['CallSignal']
 export type CallOffer = Schemas['JoinCallInputBody']
 export type CallChange = Schemas['ChangeCallInputBody']
 export type CallPicture = NonNullable<CallChange['picture']>
@@ -19,6 +20,10 @@ export function callRoutes(send: Send) {
     join: (chat: string, body: CallOffer) => send('post', '/chats/{chat}/call', { path: { chat }, body }),
     feed: (chat: string, session: string, offer: string) =>
       send('post', '/chats/{chat}/call/feeds', { path: { chat }, body: { session, offer } }),
+    relays: async (chat: string) => (await send('get', '/chats/{chat}/call/relays', { path: { chat } })).relays,
+    signal: (chat: string, own: string, session: string, body: CallSignal) =>
+      send('put', '/chats/{chat}/call/signals/{session}', { path: { chat, session }, query: { own }, body }),
+    signalOf: (chat: string, session: string) => send('get', '/chats/{chat}/call/signals/{session}', { path: { chat, session } }),
     change: (chat: string, body: CallChange) => send('patch', '/chats/{chat}/call', { path: { chat }, body }),
     leave: (chat: string, session: string) => send('delete', '/chats/{chat}/call', { path: { chat }, query: { session }, keepalive: true }),
     decline: (chat: string) => send('post', '/chats/{chat}/call/decline', { path: { chat } }),

@@ -1,5 +1,5 @@
 import type { Message } from '../api/types'
-import { useCan, useSession, useStore } from '../state/context'
+import { useSession, useStore } from '../state/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
@@ -13,12 +13,10 @@ export function CallLine({ message }: { message: Message }) {
   const goesOn = useGoesOn(message)
   const isIn = useCalls(({ own, views }) => own?.chat === message.chat || views.joined()?.chat === message.chat)
   const mayJoin = useStore(({ rooms: { [message.chat]: room } }) => room !== undefined && canJoinCall(room.chat))
-  const canCall = useCan('calls')
   return (
     <p className="call-line" data-missed={isMissed(message, goesOn) || undefined}>
       <Icon name="call" />
       <span>{callText(message, goesOn)}</span>
-      {!canCall && <span className="hint">{t('Calls don’t work in a browser')}</span>}
       {goesOn === true && mayJoin && !isIn && <Button onClick={() => session.calls.ask(message.chat)}>{t('Join')}</Button>}
     </p>
   )

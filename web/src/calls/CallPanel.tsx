@@ -6,9 +6,11 @@ import { IconButton } from '../ui/Button'
 import { useDoubleClickGuard } from '../ui/doubleClickGuard'
 import { useLayer } from '../ui/layers'
 import { t } from '../words/words'
+import { CallTroubles } from './CallTroubles'
 import { CallStatus, HangUpButton, MediaButtons } from './Controls'
 import { DevicesDialog } from './DevicesDialog'
 import type { OwnCallState } from './ownCall'
+import { SwitchCamera } from './SwitchCamera'
 import { Tiles } from './Tiles'
 
 interface CallPanelProps {
@@ -64,11 +66,13 @@ export function CallPanel(props: CallPanelProps) {
         </p>
         <div className="call-buttons">
           <MediaButtons own={own} />
+          {own.picture === 'camera' && own.preview !== null && <SwitchCamera preview={own.preview} />}
           <IconButton label={t('Call settings')} icon="settings" aria-haspopup="dialog" onClick={() => setChoosing(true)} />
           <IconButton label={full ? t('Exit full screen') : t('Full screen')} icon={full ? 'shrink' : 'expand'} onClick={() => setFull(!full)} />
           <HangUpButton />
         </div>
       </div>
+      <CallTroubles {...props} />
       <Tiles {...props} />
       <DevicesDialog open={choosing} onClose={() => setChoosing(false)} />
     </section>

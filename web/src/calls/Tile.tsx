@@ -4,6 +4,7 @@ import { Avatar } from '../ui/Avatar'
 import { Icon, type IconName } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { t } from '../words/words'
+import type { PairState } from './pairs/pair'
 
 function Video({ stream }: { stream: MediaStream }) {
   const video = useRef<HTMLVideoElement>(null)
@@ -26,19 +27,22 @@ interface TileProps extends Omit<Caller, 'session'> {
   own: boolean
   large: boolean
   stream: MediaStream | null
+  /** Only if this page and the device's form a pair. */
+  pairState?: PairState
   /** Gets the device whose tile is to be large, or null for none. */
   onEnlarge?: (device: string | null) => void
 }
 
 /** One device in a call: its picture, or else its face. */
-export const Tile = memo(function Tile({ device, account, label, own, large, stream, picture, muted, speaking, poor, paused, onEnlarge }: TileProps) {
+export const Tile = memo(function Tile({ device, account, label, own, large, stream, picture, muted, speaking, poor, paused, pairState, onEnlarge }: TileProps) {
   const shown = picture !== undefined && paused !== true ? stream : null
   const speaks = speaking === true && muted !== true
+  const isUnconnected = pairState !== undefined && pairState !== 'connected'
   const action = large ? t('Show everybody at the same size') : own ? t('Enlarge your own picture') : t('Enlarge {name}', { name: label })
   return (
     <li
       className="call-tile" data-device={device} data-own={own || undefined} data-large={large || undefined} data-picture={picture}
-      data-speaking={speaks || undefined} data-muted={muted || undefined} data-poor={poor || undefined} data-paused={paused || undefined}
+      data-speaking={speaks || undefined} data-muted={muted || undefined} data-poor={poor || undefined} data-paused={paused || undefined} data-pair={pairState}
     >
       <Avatar account={account ?? device} name={label} size="large" />
       {shown !== null && <Video stream={shown} />}
@@ -48,8 +52,9 @@ export const Tile = memo(function Tile({ device, account, label, own, large, str
         {muted === true && <Sign icon="microphoneOff" words={t('microphone off')} />}
         {picture === 'screen' && <Sign icon="screen" words={t('sharing a screen')} />}
       </p>
-      {(poor === true || paused === true) && (
+      {(poor === true || paused === true || isUnconnected) && (
         <p className="call-troubles">
+          {isUnconnected && <span>{pairState === 'connecting' ? t('Connecting…') : t('No connection')}</span>}
           {poor === true && <span>{t('Poor connection')}</span>}
           {paused === true && <span>{t('Picture paused')}</span>}
         </p>

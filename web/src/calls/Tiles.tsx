@@ -24,7 +24,11 @@ function callers(chat: Chat, { view, muted, picture }: OwnCallState): Caller[] {
 
 function tileOf({ chat, names, own }: TilesProps, caller: Caller) {
   const isOwn = caller.device === chat.me
-  return { ...caller, label: displayName(names, caller), own: isOwn, stream: isOwn ? own.preview : (own.pictures.get(caller.session) ?? null) }
+  const stream = isOwn ? own.preview : (own.pictures.get(caller.session) ?? null)
+  const tile = { ...caller, label: displayName(names, caller), own: isOwn, stream }
+  if (caller.paired !== true) return tile
+  const { state = 'connecting', isSpeaking = false } = own.pairs.get(caller.session) ?? {}
+  return { ...tile, speaking: isSpeaking, pairState: state, stream: state === 'connected' ? stream : null }
 }
 
 /** Returns whose tile is large, and the function that chooses it. A screen is large when it is new, until the user chooses otherwise. */

@@ -6,11 +6,11 @@ import type { Chat } from '../api/types'
 import { type MicrophoneUser, releaseMicrophone, takeMicrophone } from '../files/soundOwner'
 import { setAskBeforeLeaving } from '../ui/leaving'
 import { can } from '../state/capabilities'
-import { people } from '../state/people'
 import { canPost } from '../state/rights'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
 import { storedDevice } from '../state/storage'
+import { callServerOf, leftOutOfCalls } from './browsers'
 import { hasWebRTC } from './link'
 import { type Manner, OwnCall, type OwnCallState } from './ownCall'
 import { noWebRTC } from './problems'
@@ -23,9 +23,6 @@ export function canJoinCall(chat: Chat): boolean {
 }
 
 export const canStartCall = (chat: Chat) => canJoinCall(chat) && canPost(chat, chat.me)
-
-/** The others who have only browsers, which cannot be in a call. */
-export const leftOutOfCalls = (chat: Chat) => people(chat, chat.me).filter(({ you, devices }) => !you && devices.every(({ browser }) => browser === true))
 
 /** Whether the page still has a chat to be in a call of. */
 function isOpen({ gate, quit, rooms }: State, id: string): boolean {
@@ -59,7 +56,7 @@ export class Calls {
       this.#load()
     })
     addEventListener('pagehide', () => this.hangUp())
-    navigator.mediaDevices?.addEventListener?.('devicechange', () => this.#call?.followSpeaker())
+    navigator.mediaDevices?.addEventListener?.('devicechange', () => this.#followSpeaker())
   }
 
   subscribe = (listener: () => void): (() => void) => {
@@ -71,9 +68,15 @@ export class Calls {
   ask(chat: string, manner: Manner = 'voice'): void {
     const room = this.#session.store.get().rooms[chat]
     const isNew = this.views.goingOn(chat) === undefined && this.own?.chat !== chat
-    if (room === undefined || !isNew || leftOutOfCalls(room.chat).length === 0) return this.#joinUnlessBusy(chat, manner)
+    const isHindered = room !== undefined && (this.lacksServer(room.chat) || (isNew && leftOutOfCalls(room.chat).length > 0))
+    if (!isHindered) return this.#joinUnlessBusy(chat, manner)
     this.warning = { chat, manner }
     this.#changed()
+  }
+
+  /** Whether this is a browser, and the chat has no server for its calls. */
+  lacksServer(chat: Chat): boolean {
+    return !can(this.#session.store.get(), 'connections') && callServerOf(chat) === undefined
   }
 
   endWarning(goesOn: boolean): void {
@@ -153,7 +156,16 @@ export class Calls {
     storedDevice.set(kind, id)
     if (kind === 'audioinput') void this.#call?.media.listen()
     if (kind === 'videoinput') void this.#call?.media.changeCamera()
-    if (kind === 'audiooutput') this.#call?.followSpeaker()
+    if (kind === 'audiooutput') this.#followSpeaker()
+  }
+
+  /** Plays the voices that the browser has held back. It must be called from a click. */
+  resumeSound(): void {
+    for (const speaker of this.#call?.speakers ?? []) speaker.resume()
+  }
+
+  #followSpeaker(): void {
+    for (const speaker of this.#call?.speakers ?? []) speaker.followDevice()
   }
 
   #followStore(): void {

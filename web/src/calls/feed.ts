@@ -1,13 +1,13 @@
-/** The sound and the picture of another device in the call. The sound plays outside the document, so it lasts whatever the page shows. */
+/** The sound and the picture of another device in the call. It comes from this device’s own node. */
 import type { CallAnswer } from '../api/calls'
-import { playOnSpeaker } from './devices'
 import { Link } from './link'
+import { Speaker } from './speaker'
 
 export const FEED_RETRY_MS = 1_000
 
 export class Feed {
   picture: MediaStream | null = null
-  readonly #sound = new Audio()
+  readonly speaker: Speaker
   readonly #exchange: (offer: string) => Promise<CallAnswer>
   readonly #onPicture: () => void
   #link: Link | null = null
@@ -16,19 +16,15 @@ export class Feed {
   constructor(exchange: (offer: string) => Promise<CallAnswer>, onPicture: () => void) {
     this.#exchange = exchange
     this.#onPicture = onPicture
-    this.followSpeaker()
+    this.speaker = new Speaker(onPicture)
     void this.#open()
-  }
-
-  followSpeaker(): void {
-    void playOnSpeaker(this.#sound)
   }
 
   close(): void {
     clearTimeout(this.#retry)
     this.#link?.close()
     this.#link = null
-    this.#sound.srcObject = null
+    this.speaker.stop()
   }
 
   async #open(): Promise<void> {
@@ -44,9 +40,7 @@ export class Feed {
     } catch {
       return again()
     }
-    // Two streams, so that the voice never waits for a late picture.
-    this.#sound.srcObject = new MediaStream([link.audio.receiver.track])
-    this.#sound.play().catch(() => undefined) // it is only interrupted by closing
+    this.speaker.play(link.audio.receiver.track)
     this.picture = new MediaStream([link.video.receiver.track])
     this.#onPicture()
   }

@@ -12,6 +12,7 @@ export class OwnMedia {
   picture: CallPicture = 'none'
   /** What is shown when the sharing of a screen ends. */
   #beforeScreen: CallPicture = 'none'
+  #isMutedBySystem = false
   #listening = Promise.resolve(false)
   readonly #onChange: () => void
   readonly #report: (problem: Problem) => void
@@ -35,11 +36,23 @@ export class OwnMedia {
       this.#report(microphoneProblem(error))
     }
     const works = this.microphone.track !== null
+    this.#followSystemMute(this.microphone.track)
     this.mute(this.muted || !works)
     return works
   }
 
+  /** A phone takes the microphone from a page in the background. The others then see the user as muted. */
+  #followSystemMute(track: MediaStreamTrack | null): void {
+    track?.addEventListener('mute', () => {
+      if (this.muted) return
+      this.mute(true)
+      this.#isMutedBySystem = true
+    })
+    track?.addEventListener('unmute', () => this.#isMutedBySystem && this.mute(false))
+  }
+
   mute(muted: boolean): void {
+    this.#isMutedBySystem = false
     const { track } = this.microphone
     this.muted = muted
     if (track !== null) track.enabled = !muted

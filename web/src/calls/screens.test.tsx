@@ -49,8 +49,15 @@ it.each<[string, Partial<Chat>]>([
 it('names who has only a browser before a call starts, and calls the others on request', async () => {
   const { session } = await show({ members: [member('alice'), member('bob'), member('cy', { browser: true })] })
   await click('Start a call')
-  expect([screen.getByRole('dialog').textContent, session.calls.own]).toEqual([expect.stringMatching(/browser.?cy.? can’t take part/u), null])
+  expect([screen.getByRole('dialog').textContent, session.calls.own]).toEqual([expect.stringMatching(/cy.? can’t take part.*need the chat’s own server/u), null])
   await click('Call the others')
+  expect(session.calls.own?.chat).toBe('c1')
+})
+
+it('calls a browser without a warning if the chat has a server for that', async () => {
+  const server = { keeper: 'dev-box', origin: 'https://chat.example.org', serves_app: true, in_use: true, call_port: 3478 }
+  const { session } = await show({ members: [member('alice'), member('cy', { browser: true }), member('box', { keeper: true, server })] })
+  await click('Start a call')
   expect(session.calls.own?.chat).toBe('c1')
 })
 

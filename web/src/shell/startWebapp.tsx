@@ -19,6 +19,7 @@ import { RestoreFirst } from '../webapp/RestoreFirst'
 import { hasChosenBrowser, openOrOffer, rememberChoice } from '../webapp/returning'
 import { downloaded, InstallFirst, Loading, MaybePrivate, OtherTab, Refusal, Stopped } from '../webapp/screens'
 import { OpenedSetup, openedSetup } from '../webapp/SetupDialog'
+import { NETWORK_SUSPECTED } from '../webapp/networkCheck'
 import { hasSetupLink } from '../webapp/setupLink'
 import { readSite } from '../webapp/site'
 import { acquireTab, takeOverTab } from '../webapp/tabLock'
@@ -40,7 +41,7 @@ function reportLifecycle(port: NodePort): void {
   document.addEventListener('visibilitychange', () => (document.hidden ? port.hidden() : port.check()))
   document.addEventListener('resume', () => port.check())
   addEventListener('pagehide', () => port.hidden())
-  for (const type of ['pageshow', 'online', 'offline']) addEventListener(type, () => port.check())
+  for (const type of ['pageshow', 'online', 'offline', NETWORK_SUSPECTED]) addEventListener(type, () => port.check())
 }
 
 const offerInvitation = ({ store }: Session, link: string) => openOrOffer(store, link)

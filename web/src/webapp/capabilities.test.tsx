@@ -3,7 +3,7 @@ import type { ReactNode } from 'react'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import type { ChatFile, Invite, Node } from '../api/types'
-import { CallLine } from '../calls/CallLine'
+import { LeftOutDialog } from '../calls/LeftOutDialog'
 import { AddMenu } from '../chat/AddMenu'
 import { ChatBar } from '../chat/ChatBar'
 import { Composer } from '../chat/Composer'
@@ -15,13 +15,13 @@ import { InviteCard } from '../members/InviteCard'
 import { inviteSentences } from '../members/inviteWords'
 import { Members } from '../members/Members'
 import { draw } from '../testing/draw'
-import { after, chat, member, message, node, roomOf } from '../testing/samples'
+import { after, chat, member, node, roomOf } from '../testing/samples'
 import { invitation, shortInvitation } from '../text/invitation'
 
 afterEach(cleanup)
 
 const nothing = () => undefined
-const IN_BROWSER: Node = { ...node, capabilities: [] }
+const IN_BROWSER: Node = { ...node, capabilities: ['calls'] }
 const names = new Map([['dev-alice', 'alice'], ['dev-bob', 'bob']])
 const withBob = (more: object) => chat({ members: [member('alice', { role: 'founder' }), member('bob', { online: false, ...more })] })
 const show = (on: Node, shown: ReturnType<typeof chat>, part: ReactNode) => draw(part, { type: 'opened', node: on, chats: [shown], asOf: 0, at: 0 })
@@ -33,17 +33,19 @@ const people = (shown: ReturnType<typeof chat>) => (
   </>
 )
 
-it('calls nobody offline and offers no call on a node without connections', () => {
+it('calls nobody offline on a node without connections', () => {
   const shown = withBob({})
   const { container } = show(IN_BROWSER, shown, people(shown))
   expect(container.textContent).toContain('2 members')
   expect(container.textContent).not.toMatch(/offline|online|Not connected/u)
-  expect(screen.queryByRole('button', { name: 'Start a call' })).toBeNull()
 })
 
-it('says why a browser cannot join a call', () => {
-  const { container } = show(IN_BROWSER, chat(), <CallLine message={message('bob', 1, { call: {} })} />)
-  expect(container.textContent).toContain('Calls don’t work in a browser')
+it('says what a browser needs for a call', () => {
+  const shown = withBob({})
+  const { session } = show(IN_BROWSER, shown, <>{people(shown)}<LeftOutDialog chat={shown} /></>)
+  expect(screen.getByRole('dialog').textContent).toContain('Calls with a browser need the chat’s own server.')
+  session.calls.ask(shown.id)
+  expect([session.calls.own, session.calls.warning?.chat]).toEqual([null, shown.id])
 })
 
 const SENT_PHOTO: ChatFile = { id: 'f', name: 'lake.jpg', type: 'image/jpeg', size: 9e6, here: true, copies: 1, waits: 'connection', reduced: { id: 'r', size: 9, here: true } }

@@ -52,8 +52,8 @@ export async function renewWake(api: Api): Promise<void> {
 /** Changes whenever the node may have replaced its key. */
 const occasionIn = ({ rooms }: State) => Object.values(rooms).map(({ chat }) => `${chat.woken} ${chat.members.map(({ device }) => device).join()}`).join()
 
-/** The tag of a push's notification, which names no chat. */
-const PUSH_TAG = 'demes'
+/** The tags of the pushes' notifications: of a message, and of a call. */
+const PUSH_TAGS = ['demes', 'demes-call']
 
 /** Renews the subscription when the node needs that, and whenever the page comes into view. Then it also closes the last push. */
 export function keepWakeCurrent({ api, store }: Session): void {
@@ -74,7 +74,7 @@ export function keepWakeCurrent({ api, store }: Session): void {
   const onVisible = () => {
     if (document.hidden) return
     renew()
-    closeByTag(PUSH_TAG).catch(() => undefined) // the user can dismiss it
+    for (const tag of PUSH_TAGS) closeByTag(tag).catch(() => undefined) // the user can dismiss it
   }
   document.addEventListener('visibilitychange', onVisible)
   onVisible()

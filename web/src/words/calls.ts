@@ -3,6 +3,33 @@ import type { Translations } from './words'
 
 export const calls = {
   'Call': ['Anruf', 'تماس'],
+  'Calls don’t work here yet': ['Anrufe gehen hier noch nicht', 'تماس هنوز اینجا کار نمی‌کند'],
+  '{who} can’t take part': ['Nicht dabei: {who}', '{who} امکان شرکت ندارد'],
+  'You can send a voice message instead.': ['Du kannst stattdessen eine Sprachnachricht senden.', 'به‌جای آن می‌توانید پیام صوتی بفرستید.'],
+  'They need to open DeMes again, so that it updates.': ['DeMes muss dort neu geöffnet werden, damit es sich aktualisiert.', 'باید DeMes را دوباره باز کنند تا به‌روز شود.'],
+  'Calls with a browser need the chat’s own server.': ['Anrufe mit einem Browser brauchen einen eigenen Server des Chats.', 'تماس با مرورگر به سرور خود گفتگو نیاز دارد.'],
+  'An admin can add one under Delivery.': ['Ein Admin kann unter „Zustellung“ einen hinzufügen.', 'مدیر می‌تواند در بخش «تحویل» سروری اضافه کند.'],
+  'Calls with a browser need a newer DeMes on the chat’s server. Tell whoever runs it.': [
+    'Anrufe mit einem Browser brauchen ein neueres DeMes auf dem Server des Chats. Sag es der Person, die ihn betreibt.',
+    'تماس با مرورگر به نسخهٔ جدیدتر DeMes روی سرور گفتگو نیاز دارد. به گردانندهٔ آن خبر دهید.',
+  ],
+  'The server couldn’t open its port {port} for calls. Tell whoever runs it.': [
+    'Der Server konnte seinen Port {port} für Anrufe nicht öffnen. Sag es der Person, die ihn betreibt.',
+    'سرور نتوانست درگاه {port} را برای تماس باز کند. به گردانندهٔ آن خبر دهید.',
+  ],
+  'The server’s port {port} can’t be reached. This network may block it, or the server’s.': [
+    'Port {port} des Servers ist nicht erreichbar. Vielleicht sperrt ihn dieses Netz oder das des Servers.',
+    'درگاه {port} سرور در دسترس نیست. شاید این شبکه یا شبکهٔ سرور آن را بسته باشد.',
+  ],
+  'Their network may block calls. DeMes keeps trying.': ['Vielleicht sperrt das andere Netz Anrufe. DeMes versucht es weiter.', 'شاید شبکهٔ طرف مقابل تماس را بسته باشد. DeMes به تلاش ادامه می‌دهد.'],
+  'You and {who} can’t hear each other.': ['Du und {who} hört einander nicht.', 'شما و {who} صدای یکدیگر را نمی‌شنوید.'],
+  '{some} and {others} can’t hear each other. An older DeMes, or a call from the terminal, doesn’t reach browsers.': [
+    '{some} und {others} hören einander nicht. Ein älteres DeMes oder ein Anruf aus dem Terminal erreicht keine Browser.',
+    '{some} و {others} صدای یکدیگر را نمی‌شنوند. نسخهٔ قدیمی‌تر DeMes یا تماس از ترمینال به مرورگرها نمی‌رسد.',
+  ],
+  'Turn on the sound': ['Ton einschalten', 'روشن کردن صدا'],
+  'No connection': ['Keine Verbindung', 'بدون اتصال'],
+  'Switch camera': ['Kamera wechseln', 'تعویض دوربین'],
   'Calls': ['Anrufe', 'تماس‌ها'],
   'Start a call': ['Anruf starten', 'شروع تماس'],
   'Join the call': ['Dem Anruf beitreten', 'پیوستن به تماس'],

@@ -93,10 +93,6 @@ export const webapp = {
   '{n} members': [{ one: '{n} Mitglied', other: '{n} Mitglieder' }, '{n} عضو', { one: '{n} member', other: '{n} members' }],
   'Waiting for {who}.': ['Wartet auf {who}.', 'در انتظار {who}.'],
   'Mini apps don’t run in a browser.': ['Mini-Apps laufen nicht im Browser.', 'برنامه‌های کوچک در مرورگر اجرا نمی‌شوند.'],
-  'Calls don’t work in a browser': ['Anrufe gehen nicht im Browser', 'تماس در مرورگر کار نمی‌کند'],
-  '{who} can’t take part. You can send a voice message instead.': [
-    'Für {who} ist die Teilnahme nicht möglich. Du kannst stattdessen eine Sprachnachricht senden.', 'شرکت در تماس برای {who} ممکن نیست. می‌توانید به‌جای آن پیام صوتی بفرستید.',
-  ],
   'Call the others': ['Die anderen anrufen', 'تماس با بقیه'],
   'Too large: in a browser, a file can have up to {size}.': ['Zu groß: Im Browser darf eine Datei bis zu {size} haben.', 'بیش از حد بزرگ است: در مرورگر هر فایل می‌تواند تا {size} باشد.'],
   'Too large or too old for the mailbox. Ask for a new or smaller one': ['Zu groß oder zu alt für den Briefkasten. Bitte um eine neue oder kleinere Datei', 'برای صندوق پستی خیلی بزرگ یا خیلی قدیمی است. نسخه‌ای تازه یا کوچک‌تر بخواهید'],

@@ -10,11 +10,13 @@ export interface Pushed {
   body?: string
   lang?: string
   silent?: boolean
+  /** Replaces the notification that has it. Default: the chat. */
+  tag?: string
 }
 
 /** Shows something for every push, even one that cannot be read: Safari ends a subscription whose pushes show nothing. */
-export async function showPush({ chat, title, body, lang, silent }: Pushed): Promise<void> {
-  const options = { body: body ?? say('You have new messages.'), tag: chat ?? 'demes', renotify: true, silent, lang, icon: '/icon-192.png', data: chat }
+export async function showPush({ chat, title, body, lang, silent, tag }: Pushed): Promise<void> {
+  const options = { body: body ?? say('You have new messages.'), tag: tag ?? chat ?? 'demes', renotify: true, silent, lang, icon: '/icon-192.png', data: chat }
   await self.registration.showNotification(title || 'DeMes', { ...options, dir: lang === 'fa' ? 'rtl' : 'auto' })
 }
 

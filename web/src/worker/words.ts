@@ -2,6 +2,8 @@
 const WORDS = {
   'You have new messages.': { de: 'Du hast neue Nachrichten.', fa: 'پیام‌های تازه دارید.' },
   'New message': { de: 'Neue Nachricht', fa: 'پیام تازه' },
+  'Incoming call': { de: 'Eingehender Anruf', fa: 'تماس ورودی' },
+  'Missed call': { de: 'Verpasster Anruf', fa: 'تماس ازدست‌رفته' },
   'Open DeMes, so that notifications keep working.': { de: 'Öffne DeMes, damit Benachrichtigungen weiter ankommen.', fa: 'DeMes را باز کنید تا اعلان‌ها همچنان برسند.' },
   'DeMes can’t be reached': { de: 'DeMes ist nicht erreichbar', fa: 'DeMes در دسترس نیست' },
   'Your chats are on the computer that runs DeMes. Check that it is running there, and that this device is online.': {

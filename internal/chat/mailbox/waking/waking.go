@@ -80,6 +80,7 @@ type Schedule struct {
 type Wake struct {
 	To           demes.DeviceID
 	Subscription *wire.Subscription
+	CallBeganMs  int64 // Unix ms; 0: the push is not for a call
 
 	hash demes.Hash // of the encoded subscription
 }
@@ -229,7 +230,7 @@ func (w *Schedule) advance(d demes.DeviceID, u *untold, r Subscriber) bool {
 	}
 	if u.At <= now {
 		w.underWay[d] = true
-		w.due = append(w.due, Wake{d, subscription, demes.Sum(r.Subscription)})
+		w.due = append(w.due, Wake{To: d, Subscription: subscription, hash: demes.Sum(r.Subscription)})
 	}
 	return true
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/demes-chat/demes/internal/feature/calls/call"
 )
 
-// A node that runs in a browser has no UDP port, and so no calls. Its Gateway refuses every connection, and the
-// other types exist only so that package calls compiles without pion.
+// A node that runs in a browser has no UDP port, so its page takes part in calls only by pairs. Its Gateway refuses
+// every connection, and the other types exist only so that package calls compiles without pion.
 
 var errNoCalls = fmt.Errorf("calls in the browser app: %w", errors.ErrUnsupported)
 

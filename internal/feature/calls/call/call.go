@@ -7,6 +7,7 @@
 //	participants         presence.go, roster.go, participation.go, notice.go, view.go
 //	forwarder selection  route.go, link.go
 //	outgoing media       send.go, keys.go, packet.go
+//	browsers             pairs.go
 //	incoming media       forward.go, receive.go
 //	congestion control   rate.go, shares.go, pacer.go, outlet.go, files.go
 //
@@ -23,9 +24,10 @@ import (
 
 // All times are in milliseconds, and all rates in bits per second.
 const (
-	tickInterval     = 50    // while this device is in the call, or forwards
-	idleTickInterval = 1_000 // while it only knows of the call
-	planInterval     = 100   // between two updates of the rates
+	tickInterval        = 50    // while this device is in the call, or forwards
+	browserTickInterval = 250   // the same in a browser, which handles no packets
+	idleTickInterval    = 1_000 // while it only knows of the call
+	planInterval        = 100   // between two updates of the rates
 	// stallThreshold is how late a tick must be to show that this device itself was stalled.
 	stallThreshold = 150
 )
@@ -58,6 +60,7 @@ type Config struct {
 	Self    demes.DeviceID
 	World   World
 	Rand    func() uint64 // must be unpredictable, and never repeat: keys depend on it
+	Browser bool          // this device takes part only in pairs
 	Planted planted.Bugs
 }
 
@@ -163,6 +166,12 @@ func (c *Call) runPeriodicTasks(stoodStill bool) {
 	c.updateParticipation()
 	c.tickAt = c.now + idleTickInterval
 	if !c.IsActive() {
+		return
+	}
+	if c.cfg.Browser {
+		c.tickAt = c.now + browserTickInterval
+		c.world.LimitFiles(pairFileRate, pairFileRate)
+		c.sendPresences()
 		return
 	}
 	c.tickAt = c.now + tickInterval

@@ -1,5 +1,7 @@
 package call
 
+import "slices"
+
 const (
 	initialFileRate = 300_000
 	minFileRate     = 100_000
@@ -32,6 +34,9 @@ func (c *Call) limitFiles(span int64) {
 		}
 	}
 	up, down := &c.files.up, &c.files.down
+	if slices.ContainsFunc(c.peers, c.isPairedWith) {
+		up.allowed, down.allowed = min(up.allowed, pairFileRate), min(down.allowed, pairFileRate)
+	}
 	sent, got := c.world.LimitFiles(up.get(), down.get())
 	up.adapt(c.now, span, out, sent)
 	down.adapt(c.now, span, in, got)

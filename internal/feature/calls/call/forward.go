@@ -79,7 +79,7 @@ func (c *Call) HandlePacket(now int64, from demes.DeviceID, packet []byte) {
 	p := c.peerOf(from)
 	h, rest, ok := readHeader(packet)
 	stopped := !c.IsActive() && c.lingerUntil == 0
-	if !ok || p == nil || stopped {
+	if !ok || p == nil || stopped || c.cfg.Browser {
 		return
 	}
 	p.received.add(packet)
@@ -151,7 +151,7 @@ func (c *Call) fanOut(from *source, h header, packet []byte) bool {
 		return louder < maxVoices || louder == maxVoices && to.isLouder(c.now, from)
 	}
 	for _, p := range c.peers {
-		isRecipient := p.isIn() && &p.source != from
+		isRecipient := c.exchangesPackets(p) && &p.source != from
 		isAddressed := h.target == 0 || h.target == p.session
 		if isRecipient && isAddressed && gets(&p.source) {
 			c.sendOnLink(p, from, h, packet)

@@ -31,6 +31,7 @@ type participation struct {
 	role        wire.CallPresence_Role
 	notice      notice
 	muted       bool
+	takesPairs  bool
 	aloneSince  int64 // 0: it is not
 	lingerUntil int64 // 0: it does not
 	declined    demes.EventID
@@ -60,7 +61,7 @@ func (c *Call) IsOn() bool { return c.role == wire.CallPresence_IN || c.countIn(
 func (c *Call) Message() demes.EventID { return c.notice.message }
 
 // IsFull reports whether this device cannot join because the call has the maximum number of participants.
-func (c *Call) IsFull() bool { return c.role != wire.CallPresence_IN && c.countIn() >= demes.MaxInCall }
+func (c *Call) IsFull() bool { return c.role != wire.CallPresence_IN && c.countIn() >= c.MaxDevices() }
 
 // Start starts and joins a new call, which the given chat message represents. It returns this device's session.
 func (c *Call) Start(now int64, message demes.EventID) Session {
@@ -88,6 +89,9 @@ func (c *Call) enter(role wire.CallPresence_Role) Session {
 			p.restart(p.session, c.now)
 		}
 	}
+	for _, p := range c.peers {
+		p.signals = signals{}
+	}
 	c.role, c.own, c.sender = role, source{session: session}, sender{}
 	c.aloneSince, c.lingerUntil, c.ended, c.cutOff = 0, 0, "", false
 	c.reached = c.reachesOthers()
@@ -96,13 +100,14 @@ func (c *Call) enter(role wire.CallPresence_Role) Session {
 	return session
 }
 
-// Change mutes or unmutes this device, or switches its video between none, camera and screen.
+// Change mutes or unmutes this device, or switches its video between none, camera and screen. It shows no
+// picture unless MayShow.
 func (c *Call) Change(now int64, change demes.CallChange) {
 	c.now = now
 	if change.Muted != nil {
 		c.muted, c.sender.before = *change.Muted, nil
 	}
-	if shows, named := pictures[change.Picture]; named && shows != c.own.shows {
+	if shows, named := pictures[change.Picture]; named && shows != c.own.shows && c.MayShow() {
 		c.own.shows, c.own.wantsKey, c.sender.keyAt = shows, true, 0
 		if c.isCalling() {
 			clear(c.presenceSentAt) // the devices that ring are no peers yet
@@ -211,7 +216,7 @@ func (c *Call) updateParticipation() {
 		c.lingerUntil = 0
 		c.endNotice()
 	}
-	switch keeper, needed := c.me().Keeper, c.countIn() >= 2; {
+	switch keeper, needed := c.me().Keeper, c.countPacketPeers() >= 2; {
 	case keeper && needed && !c.IsActive():
 		c.enter(wire.CallPresence_FORWARDS)
 	case keeper && !needed && c.IsActive():

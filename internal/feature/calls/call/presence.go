@@ -28,6 +28,7 @@ type peer struct {
 	directAt int64 // when a presence came from the device itself
 	aliveAt  int64 // its last sign of life, over any route
 	until    int64 // when it expires
+	signals  signals
 	source
 	link
 	receiver
@@ -42,6 +43,7 @@ func (p *peer) hears(s Session) bool { return slices.Contains(p.presence.GetHear
 
 func (p *peer) restart(s Session, now int64) {
 	p.since, p.source, p.link, p.receiver = now, source{session: s, shows: p.presence.GetPicture(), showsSince: now}, newLink(now), receiver{}
+	p.signals = signals{}
 }
 
 func (p *peer) markAlive(now int64) {
@@ -64,7 +66,7 @@ func (c *Call) HandlePresence(now int64, from demes.DeviceID, said *wire.CallPre
 	if !direct {
 		device = wire.Device(said.GetDevice())
 	}
-	if isTrusted := direct || c.acceptsRelayed(from, c.peerOf(device)); !isTrusted || !c.isValidPresence(device, said) || c.keepCallsApart(device, said) {
+	if isTrusted := direct || c.acceptsRelayed(from, c.peerOf(device), said); !isTrusted || !c.isValidPresence(device, said) || c.keepCallsApart(device, said) {
 		return
 	}
 	p, session := c.peerOf(device), Session(said.GetSession())
@@ -84,6 +86,7 @@ func (c *Call) HandlePresence(now int64, from demes.DeviceID, said *wire.CallPre
 	p.aliveAt, p.until = now, now+int64(min(said.GetNextMs(), asleepPresenceInterval))+presenceTimeout
 	if direct {
 		p.directAt = now
+		c.handleSignal(p, said.GetSignal())
 		c.relayPresence(p)
 	}
 	switch {
@@ -122,10 +125,12 @@ func (c *Call) isValidPresence(device demes.DeviceID, said *wire.CallPresence) b
 }
 
 // acceptsRelayed reports whether to accept a presence that from relays for the peer about, which is nil if
-// unknown. from must be a participant, and about must not have sent its own presence recently.
-func (c *Call) acceptsRelayed(from demes.DeviceID, about *peer) bool {
+// unknown. from must be a participant, and about must not have sent its own presence recently. A pair needs a link, so
+// nothing is relayed for or to a browser.
+func (c *Call) acceptsRelayed(from demes.DeviceID, about *peer, said *wire.CallPresence) bool {
 	relay := c.peerOf(from)
-	if relay == nil || !relay.isIn() {
+	isOfBrowser := said.GetPairing() == wire.CallPresence_ONLY_PAIRS || about != nil && about.isBrowser()
+	if relay == nil || !c.exchangesPackets(relay) || isOfBrowser {
 		return false
 	}
 	return about == nil || about.directAt == 0 || c.now > about.directAt+suspectTimeout
@@ -133,12 +138,12 @@ func (c *Call) acceptsRelayed(from demes.DeviceID, about *peer) bool {
 
 // relayPresence forwards a peer's presence to the participants that have no direct link to that peer.
 func (c *Call) relayPresence(about *peer) {
-	if c.role != wire.CallPresence_IN {
+	if c.role != wire.CallPresence_IN || c.cfg.Browser || about.isBrowser() {
 		return
 	}
 	var said *wire.CallPresence
 	for _, p := range c.peers {
-		if p == about || !p.isActive() || p.hears(about.session) {
+		if p == about || !p.isActive() || p.isBrowser() || p.hears(about.session) {
 			continue
 		}
 		if said == nil {
@@ -186,7 +191,11 @@ func (c *Call) sendPresences() {
 		switch {
 		case !inside && c.me().Keeper:
 		case m.Connected:
-			c.world.SendPresence(d, c.presence(c.presenceInterval(d, m), inside))
+			said := c.presence(c.presenceInterval(d, m), inside)
+			if inside {
+				p.addSignals(said)
+			}
+			c.world.SendPresence(d, said)
 		case c.IsActive() && needsLink:
 			c.world.Want(d) // in a large chat, most pairs connect slowly
 		}
@@ -203,8 +212,8 @@ func (c *Call) presenceInterval(d demes.DeviceID, m Member) int64 {
 	return memberPresenceInterval
 }
 
-// presence builds this device's presence. next is the time until the next one. Media and link details are included
-// only for a recipient inside the call, except that a call that rings names its video source.
+// presence builds this device's presence. next is the time until the next one. The microphone's state and link
+// details are included only for a recipient inside the call.
 func (c *Call) presence(next int64, inside bool) *wire.CallPresence {
 	said := &wire.CallPresence{Role: c.role, Session: uint64(c.own.session), Message: wire.PutRef(c.notice.message)}
 	if !c.IsActive() {
@@ -213,9 +222,7 @@ func (c *Call) presence(next int64, inside bool) *wire.CallPresence {
 	}
 	said.NextMs, said.AgeMs, said.Answered = uint32(next), uint32(min(c.now-c.notice.began, math.MaxUint32)), c.notice.answered
 	said.AnsweredMs = uint32(min(c.notice.answeredAt, math.MaxUint32))
-	if inside || c.isCalling() {
-		said.Picture = c.own.shows
-	}
+	said.Picture, said.Pairing = c.own.shows, c.ownPairing()
 	if !inside {
 		return said
 	}

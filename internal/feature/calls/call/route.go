@@ -96,7 +96,7 @@ func (c *Call) rankOf(forwarder *peer) rank {
 	for _, p := range c.peers {
 		established := c.now >= p.since+joinGracePeriod
 		responsive := c.now <= p.aliveAt+suspectTimeout
-		shouldBeReached := p.isIn() && established && responsive
+		shouldBeReached := c.exchangesPackets(p) && established && responsive
 		if shouldBeReached && !c.reaches(forwarder, p) {
 			r.misses++
 		}
@@ -109,7 +109,7 @@ func (c *Call) rankOf(forwarder *peer) rank {
 func (c *Call) chooseForwarder() {
 	var next *peer
 	best := c.rankOf(nil)
-	if direct := c.countIn() <= 1 && best.misses == 0; !direct && c.Session() != 0 {
+	if direct := c.countPacketPeers() <= 1 && best.misses == 0; !direct && c.Session() != 0 {
 		for _, p := range c.peers {
 			if r := c.rankOf(p); p.isActive() && c.reaches(nil, p) && r.isBefore(best) {
 				next, best = p, r
@@ -136,7 +136,7 @@ func (c *Call) isMainForwarder() bool {
 			relying++
 		}
 	}
-	return 2*relying > c.countIn()
+	return 2*relying > c.countPacketPeers()
 }
 
 // ownCost returns this device's cost as a forwarder; lower is better. It is the mean round trip to the

@@ -171,7 +171,7 @@ func (c *Call) requestKeyFrame() {
 // else is sent immediately.
 func (c *Call) sendOnLink(to *peer, from *source, h header, packet []byte) {
 	switch {
-	case h.kind == kindVoice && c.via == nil && c.countIn() >= minBundlePeers:
+	case h.kind == kindVoice && c.via == nil && c.countPacketPeers() >= minBundlePeers:
 		to.busyUntil = c.now + busyTimeout
 		c.out.bundle(c.now, to, packet)
 	case h.kind != kindPicture || c.cfg.Planted.Has(planted.Unpaced):

@@ -46,13 +46,13 @@ func (c *Call) flows() (all []flow) {
 	}
 	add(&c.own, func(p *peer) bool {
 		if c.via == nil {
-			return p.isIn()
+			return c.exchangesPackets(p)
 		}
 		return p == c.via || c.isLeftOut(p)
 	})
 	for _, from := range c.peers {
 		if from.isIn() && c.now < from.reliesUntil {
-			add(&from.source, func(p *peer) bool { return p != from && p.isIn() })
+			add(&from.source, func(p *peer) bool { return p != from && c.exchangesPackets(p) })
 		}
 	}
 	slices.SortStableFunc(all, func(a, b flow) int { return cmp.Compare(b.weight(), a.weight()) })
@@ -194,7 +194,7 @@ func (c *Call) assessConnection(limited int) {
 		}
 	}
 	// Of two who do not hear each other, it could be either.
-	cutOff := c.countIn() > 1 && !slices.ContainsFunc(c.peers, func(p *peer) bool { return p.alive || c.now < p.since+suspectTimeout })
+	cutOff := c.countPacketPeers() > 1 && !slices.ContainsFunc(c.peers, func(p *peer) bool { return p.alive || c.now < p.since+suspectTimeout })
 	if 2*poor > busy || cutOff {
 		c.poorUntil = c.now + poorPeriod
 	}

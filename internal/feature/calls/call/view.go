@@ -30,9 +30,10 @@ func (c *Call) View(now int64) (v demes.CallView, times Times) {
 		v.People = append(v.People, demes.CallerView{
 			Peer: c.name(c.self), Session: v.Session, Muted: c.muted, Speaking: c.own.speaks(now) && !c.muted, Poor: now < c.poorUntil, Picture: pictureOf(c.own.shows),
 		})
+		describePairing(&v.People[0], c.ownPairing(), c.hasBrowser())
 		if c.via != nil {
 			v.Forwarder = new(c.name(c.via.device))
-		} else if c.countIn() > 1 {
+		} else if c.countPacketPeers() > 1 {
 			v.Forwarder = new(c.name(c.self))
 		}
 	}
@@ -48,6 +49,10 @@ func (c *Call) View(now int64) (v demes.CallView, times Times) {
 			caller.Muted, caller.Speaking, caller.Picture, caller.Paused = p.presence.GetMuted(), p.speaks(now) && !p.presence.GetMuted(), pictureOf(p.shows), p.isPaused(now)
 			caller.Poor = p.presence.GetPoor() || now > max(p.aliveAt, p.since)+suspectTimeout
 		}
+		if !c.exchangesPackets(p) { // only the page knows the state of a pair
+			caller.Poor, caller.Paused = false, false
+		}
+		c.showPairing(&caller, p)
 		v.People = append(v.People, caller)
 	}
 	return v, times

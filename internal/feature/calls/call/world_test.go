@@ -52,6 +52,7 @@ type device struct {
 	id       demes.DeviceID
 	account  demes.AccountID
 	keeper   bool
+	browser  bool
 	removed  bool
 	dead     bool
 	epoch    uint64
@@ -190,7 +191,7 @@ func (d *device) forwarder() *device {
 
 func (d *device) restart() {
 	d.dead, d.heard, d.timer, d.wantedPeer = false, map[*device]*heard{}, 0, map[demes.DeviceID]bool{}
-	d.call = New(Config{Chat: demes.ChatID{9}, Self: d.id, World: d, Rand: d.w.dice.Uint64, Planted: d.w.bugs})
+	d.call = New(Config{Chat: demes.ChatID{9}, Self: d.id, World: d, Rand: d.w.dice.Uint64, Browser: d.browser, Planted: d.w.bugs})
 	d.learn()
 }
 
@@ -263,11 +264,15 @@ func (d *device) send(m Media, size int) {
 	d.input(func() { d.call.Send(d.w.now, m) })
 }
 
-func (d *device) talk() { d.send(Media{Level: d.level}, 80) }
+func (d *device) talk() {
+	if !d.browser {
+		d.send(Media{Level: d.level}, 80)
+	}
+}
 
 // show sends a frame at the allowed rate. A key frame is eight times as large.
 func (d *device) show() {
-	if d.call.own.shows == wire.CallPresence_NONE {
+	if d.call.own.shows == wire.CallPresence_NONE || d.browser {
 		return
 	}
 	size, key := max(d.allowed, 60_000)/8/25, d.wantsKey
