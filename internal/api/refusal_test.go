@@ -16,7 +16,7 @@ func TestARefusedUploadOfABrowserIsReadToItsEnd(t *testing.T) {
 		chat := "chats/" + started(t, s)
 		for _, path := range []string{"uploads?name=a", chat + "/files?name=a", chat + "/imports"} {
 			for _, fromBrowser := range []bool{true, false} {
-				header := map[string]string{"Content-Type": "application/octet-stream", "Content-Length": "9000000000"}
+				header := map[string]string{"Content-Type": "application/octet-stream", "Content-Length": "900000000000"}
 				if fromBrowser {
 					header["Origin"] = "http://" + testHost
 				}

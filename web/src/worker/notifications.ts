@@ -1,18 +1,8 @@
 /** Shows a push as a notification, and opens the page when that is clicked. */
+import type { Pushed } from './pushed'
 import { say } from './words'
 
 declare const self: ServiceWorkerGlobalScope
-
-/** What the node pushes: `notification` in internal/notify/push. */
-export interface Pushed {
-  chat?: string
-  title?: string
-  body?: string
-  lang?: string
-  silent?: boolean
-  /** Replaces the notification that has it. Default: the chat. */
-  tag?: string
-}
 
 /** Shows something for every push, even one that cannot be read: Safari ends a subscription whose pushes show nothing. */
 export async function showPush({ chat, title, body, lang, silent, tag }: Pushed): Promise<void> {

@@ -1,5 +1,5 @@
 /** Words the pushes that wake the browser app. Their body is `bodyOf` in internal/feature/wake, or empty. */
-import type { Pushed } from './notifications'
+import type { Pushed } from './pushed'
 import { say } from './words'
 
 /** A call rings for 45 s. The rest allows for a clock that is off. */

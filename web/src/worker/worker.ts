@@ -2,7 +2,8 @@
  * The page's service worker. It shows pushes, and a plain screen when the node cannot be reached. It has no cache, so it can
  * neither keep a message nor serve an old page. It takes no messages from pages or frames.
  */
-import { openPage, type Pushed, showPush } from './notifications'
+import { openPage, showPush } from './notifications'
+import type { Pushed } from './pushed'
 import { renew } from './renewal'
 import { unreachableScreen } from './unreachable'
 
