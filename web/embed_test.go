@@ -15,7 +15,7 @@ import (
 )
 
 // hashed names the files that decide what dist contains; vite.config.ts has the same list.
-var hashed = []string{"src", "public", "index.html", "package-lock.json", "vite.config.ts", "compress.ts", "../internal/text/tokenize/letters.json"}
+var hashed = []string{"src", "locales", "public", "index.html", "package-lock.json", "vite.config.ts", "compress.ts", "../internal/text/tokenize/letters.json"}
 
 // sourceFiles returns the slash-separated paths of all files below the given roots, sorted by bytes.
 func sourceFiles(t *testing.T, roots []string) []string {

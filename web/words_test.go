@@ -5,11 +5,16 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 )
 
-// nodeWords has the node's sentences in the page's other languages.
-const nodeWords = "src/words/node.json"
+const (
+	// englishWords has all texts that are translated. Those of the node have its context.
+	englishWords = "locales/en.json"
+	// neverShown lists the node's sentences that the page cannot meet.
+	neverShown = "testdata/sentences-never-shown.json"
+)
 
 // shownFields are the fields in which the node sends words that the page shows.
 var shownFields = []string{
@@ -42,27 +47,40 @@ func TestEverySentenceOfTheNodeIsTranslated(t *testing.T) {
 	}
 	said = append(said, librarySentences...)
 
-	file, err := os.ReadFile(nodeWords)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var rows map[string]json.RawMessage
-	if err := json.Unmarshal(file, &rows); err != nil {
-		t.Fatalf("%s: %v", nodeWords, err)
-	}
+	listed := listedSentences(t)
 	for _, sentence := range said {
-		if rows[sentence] == nil {
+		if !slices.Contains(listed, sentence) {
 			t.Errorf("missing: %q", sentence)
 		}
 	}
-	for _, sentence := range slices.Sorted(maps.Keys(rows)) {
+	for _, sentence := range listed {
 		if !slices.Contains(said, sentence) {
 			t.Errorf("unused: %q", sentence)
 		}
 	}
 	if t.Failed() {
-		t.Logf(`In web/%s, give each missing sentence ["German", "Persian"], or null if the page cannot meet it, and remove the unused ones.`, nodeWords)
+		t.Logf(`Add each missing sentence to web/%s with the context "node", or to web/%s. Remove the unused ones.`, englishWords, neverShown)
 	}
+}
+
+func listedSentences(t *testing.T) (listed []string) {
+	var english map[string]any
+	for path, into := range map[string]any{englishWords: &english, neverShown: &listed} {
+		file, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := json.Unmarshal(file, into); err != nil {
+			t.Fatalf("%s: %v", path, err)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(english)) {
+		note, _ := english["@"+key].(map[string]any)
+		if contexts, _ := note["context"].(string); slices.Contains(strings.Fields(contexts), "node") {
+			listed = append(listed, key)
+		}
+	}
+	return listed
 }
 
 // src/state/dissent.ts and the shell's wording.RepeatsDissent recognise these notices by their words.

@@ -93,7 +93,7 @@ type subscribeInput struct {
 		Endpoint string   `json:"endpoint" doc:"An https address of at most 2,048 characters. It must be public, unless the node was started with --push-service."`
 		Keys     PushKeys `json:"keys"`
 		Expires  *float64 `json:"expirationTime,omitempty" nullable:"true" doc:"Not used. With it, the body can be what PushSubscription.toJSON() returns."`
-		Language string   `json:"language,omitempty" enum:"en,de,fa" doc:"Of the notifications. Without it, the language stays."`
+		Language string   `json:"language,omitempty" doc:"Of the notifications, such as de or zh-Hans. One that DeMes does not speak gives English. Without it, the language stays."`
 		Local    bool     `json:"local,omitempty" doc:"The browser is on the node's computer. It gets no push of what a page or the system has shown there."`
 		Renew    bool     `json:"renew,omitempty" doc:"Only replace a subscription: refuse if push is off for this browser."`
 	}
@@ -110,6 +110,10 @@ func (s *Server) subscribe(ctx context.Context, n *node.Node, in *subscribeInput
 		return nil, signin.UnknownBrowser()
 	}
 	body := in.Body
+	const maxLanguageTag = 35 // RFC 5646 §4.4.1
+	if len(body.Language) > maxLanguageTag {
+		body.Language = "en"
+	}
 	to := push.Subscription{Endpoint: body.Endpoint, Key: fromBase64(body.Keys.P256DH), Auth: fromBase64(body.Keys.Auth), Language: body.Language, Local: body.Local}
 	if err := sender.Subscribe(in.ID, to, body.Renew); err != nil {
 		return nil, err

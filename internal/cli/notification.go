@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"strings"
 
 	"golang.org/x/text/unicode/bidi"
@@ -24,10 +23,10 @@ func (s localizedNotifier) Show(chat string, n demes.NotifyView) error {
 
 // kinds has the sign of each kind of message, and the words for one and for several without a caption.
 var kinds = map[demes.NotifyKind]struct{ sign, one, several string }{
-	demes.NotifyPhoto: {"📷 ", "Photo", "%d photos"},
-	demes.NotifyVideo: {"🎥 ", "Video", "%d videos"},
+	demes.NotifyPhoto: {"📷 ", "Photo", "{n} photos"},
+	demes.NotifyVideo: {"🎥 ", "Video", "{n} videos"},
 	demes.NotifyVoice: {sign: "🎤 ", one: "Voice message"},
-	demes.NotifyFile:  {sign: "📎 ", several: "%d files"},
+	demes.NotifyFile:  {sign: "📎 ", several: "{n} files"},
 	demes.NotifyPoll:  {sign: "📊 "},
 	demes.NotifyApp:   {sign: "🧩 "},
 	demes.NotifyCall:  {sign: "📞 ", one: "Call"},
@@ -41,12 +40,12 @@ func notification(n demes.NotifyView, in desktop.Language) (title, text string) 
 	}
 	from, said := console.Plain(n.From), notificationBody(n, in)
 	if n.Hidden && n.Count > 1 {
-		return title, fmt.Sprintf(in.Translate("%d new messages"), n.Count)
+		return title, in.Format("{n} new messages", desktop.Values{"n": n.Count})
 	}
 	if n.Hidden && from == "" {
 		return title, said
 	}
-	if strings.ContainsFunc(from+said+in.Translate("%s joined"), isRightToLeft) {
+	if strings.ContainsFunc(from+said+in.Translate("{name} joined"), isRightToLeft) {
 		from, said = isolated(from), isolated(said)
 	}
 	text = from + ": " + said
@@ -54,10 +53,10 @@ func notification(n demes.NotifyView, in desktop.Language) (title, text string) 
 		text = said
 	}
 	if n.Change != nil {
-		text = fmt.Sprintf(in.Translate("%s joined"), from)
+		text = in.Format("{name} joined", desktop.Values{"name": from})
 	}
 	if n.Count > 1 {
-		text = fmt.Sprintf(in.Translate("%d new messages, the last one from %s"), n.Count, text)
+		text = in.Format("{n} new messages, the last one from {name}", desktop.Values{"n": n.Count, "name": text})
 	}
 	return title, text
 }
@@ -71,7 +70,7 @@ func notificationBody(n demes.NotifyView, in desktop.Language) string {
 	case n.Disappears: // the system keeps notifications
 		return in.Translate("a disappearing message")
 	case n.Uncaptioned > 1:
-		said = fmt.Sprintf(in.Translate(kind.several), n.Uncaptioned)
+		said = in.Format(kind.several, desktop.Values{"n": n.Uncaptioned})
 	case n.Uncaptioned == 1, n.Kind == demes.NotifyCall:
 		said = in.Translate(kind.one)
 	}

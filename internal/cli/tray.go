@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -33,7 +32,7 @@ func trayView(unread daemon.Unread, in desktop.Language) desktop.TrayView {
 	case unread.Locked:
 		view.Tooltip = in.Translate("DeMes is locked")
 	case total > 0:
-		view.Tooltip = fmt.Sprintf(in.Translate("DeMes: %s unread"), countLabel(total))
+		view.Tooltip = in.Format("DeMes: {count} unread", desktop.Values{"count": countLabel(total)})
 	}
 	return view
 }

@@ -4702,11 +4702,8 @@ export interface components {
              */
             expirationTime?: number | null;
             keys: components["schemas"]["PushKeys"];
-            /**
-             * @description Of the notifications. Without it, the language stays.
-             * @enum {string}
-             */
-            language?: "en" | "de" | "fa";
+            /** @description Of the notifications, such as de or zh-Hans. One that DeMes does not speak gives English. Without it, the language stays. */
+            language?: string;
             /** @description The browser is on the node's computer. It gets no push of what a page or the system has shown there. */
             local?: boolean;
             /** @description Only replace a subscription: refuse if push is off for this browser. */

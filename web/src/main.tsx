@@ -6,7 +6,7 @@ import { applyTheme } from './state/theme'
 import { followViewport } from './shell/viewport'
 import { storedLanguage, storedTheme } from './state/storage'
 import { isWebapp } from './webapp/site'
-import { switchLanguage } from './words/fromNode'
+import { switchLanguage } from './words/switch'
 import { preferredLanguage } from './words/words'
 import './styles/index.css'
 

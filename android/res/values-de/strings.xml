@@ -1,10 +1,11 @@
 <?xml version="1.0" encoding="utf-8"?>
+<!-- Generated from web/locales. -->
 <resources>
   <string name="preview">Diese App ist eine Vorschau. Sie lief vor ihrer Veröffentlichung auf keinem Telefon.</string>
   <string name="starting">DeMes wird geöffnet …</string>
   <string name="retry">Noch einmal versuchen</string>
   <string name="quit">Beenden</string>
-  <string name="stopped">DeMes läuft nicht mehr</string>
+  <string name="stopped">DeMes wurde angehalten</string>
   <string name="stopped_detail">Öffne es, um wieder Nachrichten zu bekommen.</string>
   <string name="page_failed">Die Seite kann nicht angezeigt werden</string>
   <string name="old_webview">Aktualisiere „Android System WebView“ und Chrome, und versuch es noch einmal. DeMes braucht Version %1$d oder neuer.</string>

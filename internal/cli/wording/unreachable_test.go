@@ -77,7 +77,7 @@ func TestAFileIsCutOffOnlyIfItsHolderIs(t *testing.T) {
 }
 
 func TestEachCommandHintBelongsToAProblemOfTheNode(t *testing.T) {
-	file, err := os.ReadFile("../../../web/src/words/node.json")
+	file, err := os.ReadFile("../../../web/locales/en.json")
 	if err != nil {
 		t.Fatal(err)
 	}

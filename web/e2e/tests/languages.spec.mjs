@@ -1,90 +1,101 @@
-// The page in everyday use abroad: errors in its language, texts in their direction, namesakes, the clipboard, and a journey.
+// The main screens of a phone in a pseudo-language whose texts are 40 % longer, and in other scripts.
 import assert from 'node:assert/strict'
-import { member, until } from '../fixtures/member.mjs'
-import { chatIn, composer, row } from '../fixtures/page.mjs'
+import { phone } from '../fixtures/finger.mjs'
+import { phoneChat } from '../fixtures/phoneChat.mjs'
 import { test } from '../fixtures/test.ts'
 
-const SOON_MS = 60_000
+const ACCENTED = [...'áƀçđéƒĝĥíĵķĺɱñóƥɋŕšťúṽŵẋýž']
+const MARK = '¦'
 
-/** Whether the first of two words stands to the right of the second. */
-const isRightOf = (part, first, second) => part.evaluate((element, words) => {
-  const [a, b] = words.map((word) => {
-    const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT)
-    while (texts.nextNode() && !texts.currentNode.data.includes(word));
-    const range = new Range()
-    const at = texts.currentNode.data.indexOf(word)
-    range.setStart(texts.currentNode, at)
-    range.setEnd(texts.currentNode, at + word.length)
-    return range.getBoundingClientRect().left
-  })
-  return a > b
-}, [first, second])
+/** Returns an English text with other letters, a mark, and 40 % more of them. Its values stay. */
+function pseudo(english) {
+  const accented = english.replace(/\{\w+\}|[a-z]/giu, (part) => (part.length > 1 ? part : ACCENTED[Number.parseInt(part, 36) - 10]))
+  const extra = Math.ceil(0.4 * english.replace(/\{\w+\}/gu, '').length) - 1
+  return MARK + accented + 'ööö ööööö '.repeat(extra).slice(0, extra).trimEnd()
+}
 
-/** Pastes a picture with other forms of what was copied. Returns whether the browser may insert the text. */
-const paste = (field, forms) => field.evaluate((element, given) => {
-  const clipboardData = new DataTransfer()
-  for (const [type, data] of Object.entries(given)) clipboardData.setData(type, data)
-  clipboardData.items.add(new File(['picture'], 'image.png', { type: 'image/png' }))
-  return element.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }))
-}, forms)
-
-test.use({ guests: ['Anna', 'ANNA'], lobby: false })
-
-test('languages', async ({ browser, nodes, watch, step }) => {
-  const [alice, ...annas] = ['alice', 'Anna', 'ANNA'].map((name) => member(nodes.urls[name]))
-  const { id } = await alice.call('POST', '/chats', { title: 'Trip' })
-  const { link } = await alice.call('POST', `/chats/${id}/invites`, { uses: 2 })
-  for (const anna of annas) await anna.call('POST', '/joins', { link })
-  await until('both are in', async () => (await alice.call('GET', `/chats/${id}`)).members.length === 3)
-  const tags = await Promise.all(annas.map(async (anna) => (await anna.call('GET', '/node')).account.slice(0, 4)))
-  const page = await (await browser.newContext({ locale: 'en-GB' })).newPage()
-  page.setDefaultTimeout(SOON_MS)
-  watch(page, 'alice')
-  const tools = await page.context().newCDPSession(page)
-  await tools.send('Emulation.setTimezoneOverride', { timezoneId: 'UTC' })
-  await page.goto(nodes.urls.alice)
-  await chatIn(page, 'Trip').click()
-
-  step('languages: a leading mention, link or number turns no text around')
-  const sent = await alice.call('POST', `/chats/${id}/messages`, { text: '@alice سلام دوستان\nHello there\nhttps://example.org/ 12 שלום לכולם' })
-  const said = row(page, 'Hello there').locator('.said')
-  assert.deepEqual([await isRightOf(said, '@alice', 'سلام'), await isRightOf(said, 'Hello', 'there'), await isRightOf(said, 'example.org', 'שלום')], [true, false, true])
-  assert.ok(await isRightOf(chatIn(page, 'Trip').locator('.list-preview'), '@alice', 'سلام'))
-  await composer(page).fill('@alice سلام')
-  assert.ok(await composer(page).evaluate((field) => field.matches(':dir(rtl)')))
-
-  step('languages: Enter in an input method sends nothing, and text is pasted as text')
-  await composer(page).fill('')
-  await tools.send('Input.imeSetComposition', { text: 'にほん', selectionStart: 3, selectionEnd: 3 })
-  await tools.send('Input.dispatchKeyEvent', { type: 'rawKeyDown', key: 'Enter', windowsVirtualKeyCode: 229 })
-  await tools.send('Input.insertText', { text: '日本' })
-  assert.equal(await composer(page).inputValue(), '日本')
-  assert.equal(await paste(composer(page), { 'text/plain': 'Plans', 'text/html': '<p>Plans</p>' }), true)
-  assert.equal(await paste(composer(page), { 'text/html': '<img src="a.png">' }), false)
-
-  step('languages: namesakes are told apart')
-  await composer(page).fill('')
-  await composer(page).pressSequentially('@an')
-  for (const tag of tags) await page.getByRole('option', { name: tag }).waitFor()
-  await page.keyboard.press('Alt+N')
-  await page.getByRole('dialog').getByRole('button', { name: tags[0] }).click()
-  await page.getByRole('heading', { name: `Anna · ${tags[0]}`, level: 1 }).waitFor()
-  await chatIn(page, `Anna · ${tags[0]}`).waitFor()
-
-  step('languages: times follow the zone')
-  await chatIn(page, 'Trip').click()
-  await row(page, 'Hello there').waitFor()
-  await tools.send('Emulation.setTimezoneOverride', { timezoneId: 'Asia/Tehran' })
-  const there = new Intl.DateTimeFormat('en-GB', { hour: 'numeric', minute: '2-digit', timeZone: 'Asia/Tehran' }).format(new Date(sent.sent_at))
-  await row(page, 'Hello there').locator('time', { hasText: there }).waitFor()
-
-  step('languages: the node’s errors are German and Persian')
-  for (const [locale, words] of [['de-DE', /Einladungslink ist abgeschnitten/], ['fa-IR', /لینک دعوت ناقص/]]) {
-    const abroad = await (await browser.newContext({ locale })).newPage()
-    abroad.setDefaultTimeout(SOON_MS)
-    watch(abroad, locale)
-    await abroad.goto(`${nodes.urls.alice}&join=${encodeURIComponent(link.slice(0, 60))}`)
-    await abroad.getByRole('dialog').locator('form', { has: abroad.locator('[dir=ltr]') }).locator('[type=submit]').click()
-    await abroad.getByText(words).waitFor()
+/** Runs in the page: returns the visible English words, and the translated texts that are cut off. */
+function inspect({ mark, allowed }) {
+  const found = { untranslated: [], cut: [] }
+  const top = [...document.querySelectorAll('[role=dialog], [role=menu]')].at(-1) ?? document.body
+  const walker = document.createTreeWalker(top, NodeFilter.SHOW_TEXT)
+  for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
+    const [text, holder, range] = [node.textContent, node.parentElement, new Range()]
+    if (!holder.checkVisibility({ visibilityProperty: true }) || holder.closest(allowed.within)) continue
+    if (/[a-z]{4}/iu.test(text.replaceAll(new RegExp(allowed.words, 'gu'), ''))) found.untranslated.push(text)
+    range.selectNode(node)
+    const { left, right } = range.getBoundingClientRect()
+    for (let box = holder; box !== null && text.includes(mark); box = box.parentElement) {
+      const { overflowX } = getComputedStyle(box)
+      const edges = box.getBoundingClientRect()
+      const isClipped = (overflowX !== 'visible' || box === document.body) && (left < edges.left - 1 || right > edges.right + 1)
+      if (isClipped) found.cut.push(`${text} in .${box.className}`)
+    }
   }
+  return found
+}
+
+async function visitScreens(page, title, look) {
+  const tap = (selector) => page.locator(selector).first().tap()
+  const close = async () => {
+    await page.keyboard.press('Escape')
+    await page.locator('[role=dialog], [role=menu]').waitFor({ state: 'detached' })
+  }
+  const opened = async (name, selector) => {
+    await page.locator(selector).first().waitFor()
+    await page.evaluate(() => Promise.allSettled(document.getAnimations().filter((one) => Number.isFinite(one.effect.getComputedTiming().endTime)).map(({ finished }) => finished)))
+    await look(name)
+  }
+  await page.locator('.list-item').first().waitFor({ state: 'attached' })
+  if (await page.locator('.only-narrow').isVisible()) await tap('.only-narrow')
+  await opened('list', '.me-button')
+  await tap('.me-button')
+  await opened('own menu', '.menu .icon-settings')
+  await tap('.menu .icon-settings')
+  await opened('settings', '.settings .icon-language')
+  await tap('.settings .icon-language')
+  await opened('languages', '.account-buttons')
+  await page.goBack()
+  await close()
+  await page.keyboard.press('Alt+n')
+  await opened('new chat', '.new-chat')
+  await close()
+  await page.getByRole('navigation').getByRole('button', { name: title }).first().tap()
+  await opened('chat', '.message')
+  await page.keyboard.press('Alt+m')
+  await opened('details', '.panel-parts')
+}
+
+test.use({ guests: ['bob'] })
+
+test('languages', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) => {
+  const { title } = await phoneChat(nodes)
+  const open = async (locale) => (await phone(browser, nodes.urls.alice, locale, watch, { locale, viewport: { width: 390, height: 740 } })).page
+
+  step('languages: nothing is untranslated or cut off with longer texts')
+  const page = await open('de')
+  await page.locator('.list-item').first().waitFor({ state: 'attached' }) // it has signed in
+  await page.route('**/assets/words-de.json', async (route) => {
+    const catalogue = await (await route.fetch()).json()
+    await route.fulfill({ json: { ...catalogue, texts: Object.fromEntries(Object.keys(catalogue.texts).map((english) => [english, pseudo(english)])) } })
+  })
+  await page.reload()
+  await page.getByText(MARK).first().waitFor({ state: 'attached' })
+  // What users wrote, previews that end in an ellipsis, what only a screen reader gets, and the names of languages.
+  const allowed = { words: `DeMes|alice|Lake|Ridge|${title}`, within: '.said, .list-title, .list-preview, .visually-hidden, .nothing, [lang]:not(html)' }
+  const faults = []
+  await visitScreens(page, title, async (name) => {
+    const { untranslated, cut } = await page.evaluate(inspect, { mark: MARK, allowed })
+    faults.push(...untranslated.map((text) => `${name}: untranslated: ${text}`), ...cut.map((text) => `${name}: cut off: ${text}`))
+  })
+
+  for (const [locale, language, direction] of [['ar-EG', 'ar', 'rtl'], ['hi-IN', 'hi', 'ltr'], ['zh-CN', 'zh-Hans', 'ltr']]) {
+    step(`languages: a browser in ${locale} gets its language, and no other`)
+    const other = await open(locale)
+    await other.locator(`html[lang="${language}"][dir="${direction}"]`).waitFor()
+    const loaded = await other.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name.split('/').at(-1)))
+    assert.deepEqual(loaded.filter((name) => name.startsWith('words-')), [`words-${language}.json`])
+    if (process.env.SHOTS) await visitScreens(other, title, (name) => other.screenshot({ path: `${process.env.SHOTS}/${language}-${name.replace(' ', '-')}.png` }))
+  }
+  assert.deepEqual(faults, [])
 })

@@ -18,7 +18,7 @@ interface CrownProps {
 function Label({ chat, me, names }: CrownProps) {
   const { host } = chat
   if (host === null) return <span className="visually-hidden">{t('Who hosts this chat')}</span>
-  if (isSamePerson(chat, me, host.device)) return <span>{t('You host')}</span>
+  if (isSamePerson(chat, me, host.device)) return <span className="bar-host-you" data-short={t('You')}>{t('You host')}</span>
   return <span className="bar-host-other">{tRich('{name} hosts', { name: <Name>{displayName(names, host)}</Name> })}</span>
 }
 

@@ -8,7 +8,7 @@ import { Action } from './Action'
 import { useLab } from './connection'
 import { present, type State } from './state'
 import { useSetting } from './useSetting'
-import { t } from './words'
+import { LAB_LANGUAGES, t } from './words'
 
 function Group({ state }: { state: State }) {
   const lab = useLab()
@@ -45,7 +45,7 @@ export function Header({ state }: { state: State | null }) {
       <p className="lab-about">{state !== null && t('One chat on {n} real nodes, and no server. Try to break it.', { n: present(state).length })}</p>
       {state !== null && !state.load && <Group state={state} />}
       <select className="input" aria-label={t('Language')} value={currentLanguage()} onChange={(event) => chooseLanguage(event.target.value)}>
-        {Object.entries(LANGUAGES).map(([code, name]) => <option key={code} value={code} lang={code}>{name}</option>)}
+        {Object.entries(LANGUAGES).filter(([code]) => LAB_LANGUAGES.includes(code)).map(([code, { name }]) => <option key={code} value={code} lang={code}>{name}</option>)}
       </select>
       <ThemeButton />
     </header>

@@ -1,5 +1,5 @@
-/** The texts of the lab's page, in the form of ../words/catalogue.ts. The stories' are in storyWords.json. */
-import type { Translations } from '../words/words'
+/** The texts of the lab's page. The stories' are in storyWords.json. */
+import type { Translations } from './words'
 
 export const catalogue = {
   // The page

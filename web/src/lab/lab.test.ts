@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { setLanguage, type Translations } from '../words/words'
+import { setLanguage } from '../words/words'
 import { catalogue } from './catalogue'
 import { type Layout, layoutOf } from './layout'
 import type { Member, State } from './state'
 import { keepUnchanged } from './unchanged'
-import { sentenceOf } from './words'
+import { sentenceOf, type Translations } from './words'
 
 afterEach(() => setLanguage('en'))
 

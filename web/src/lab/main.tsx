@@ -2,13 +2,15 @@
 import { createRoot } from 'react-dom/client'
 import { applyTheme } from '../state/theme'
 import { storedLanguage, storedTheme } from '../state/storage'
-import { preferredLanguage, setLanguage } from '../words/words'
+import { matchLanguage } from '../words/match'
+import { setLanguage } from '../words/words'
+import { LAB_LANGUAGES } from './words'
 import { App } from './App'
 import { Connection, ConnectionContext } from './connection'
 import './styles/index.css'
 
 applyTheme(storedTheme.get())
-setLanguage(storedLanguage.get() ?? preferredLanguage(navigator.languages))
+setLanguage(matchLanguage([storedLanguage.get() ?? [], navigator.languages].flat(), LAB_LANGUAGES))
 
 // A browser has six connections to a server, so a hidden tab gives up its own.
 const lab = new Connection()

@@ -2,7 +2,7 @@
 import type { Chat, Device } from '../api/types'
 import { displayName } from '../text/namesakes'
 import { formatList } from '../text/time'
-import { currentLanguage, t } from '../words/words'
+import { currentDirection, t } from '../words/words'
 import { isHostStalled } from './host'
 import { accountOf, isSamePerson } from './people'
 
@@ -81,7 +81,7 @@ function majorityOf(chat: Chat, names: ReadonlyMap<string, string>): { n: number
   const voters = chat.members.filter((member) => member.council)
   if (voters.length <= 2 || new Set(voters.map((member) => displayName(names, member))).size < voters.length) return null
   const others = voters.filter((member) => !isSamePerson(chat, chat.me, member.device)).map((member) => displayName(names, member))
-  const who = others.length === voters.length ? formatList(others) : t('{names} and you', { names: others.join(currentLanguage() === 'fa' ? '، ' : ', ') })
+  const who = others.length === voters.length ? formatList(others) : t('{names} and you', { names: others.join(currentDirection() === 'rtl' ? '، ' : ', ') })
   return { n: Math.floor(voters.length / 2) + 1, who }
 }
 

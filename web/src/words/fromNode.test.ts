@@ -1,29 +1,24 @@
 import { afterEach, expect, it, vi } from 'vitest'
 import { picker } from '../testing/random'
 import { fullTime } from '../text/time'
-import { fromNode, learn, namesFromNode, type NodeWords, switchLanguage } from './fromNode'
-import file from './node.json?raw'
+import { catalogues } from './catalogues'
+import type { Catalogue } from './forms'
+import { fromNode, namesFromNode } from './fromNode'
+import { switchLanguage } from './switch'
 import { currentLanguage, setLanguage } from './words'
 
-const words = JSON.parse(file) as NodeWords
-const rows = Object.entries(words).flatMap(([english, row]) => (row === null ? [] : { english, de: row[0] as string, fa: row[1] as string }))
+const german = catalogues.get('de') as Catalogue
+const rows = Object.entries(german.sentences).map(([english, de]) => ({ english, de: de as string }))
 const visible = (text: string) => text.replace(/[\u2066-\u2069]/gu, '')
 const inLanguage = (language: 'de' | 'fa', text: string) => {
-  learn(words)
   setLanguage(language)
   return fromNode(text)
 }
 
 afterEach(() => {
   setLanguage('en')
-  learn({})
+  catalogues.set('de', german)
   vi.unstubAllGlobals()
-})
-
-it('keeps every value in every language, and leaves no sentence English', () => {
-  const places = (text: string) => [...text.matchAll(/\{(n?\d)(?::(?:time|size|names|list|words|plain))?\}/gu)].map(([, name]) => name).sort().join(' ')
-  const wrong = rows.filter(({ english, de, fa }) => places(de) !== places(english) || places(fa) !== places(english) || !/\p{Script=Arabic}/u.test(fa) || (de === english && de.length > 20))
-  expect(wrong).toEqual([])
 })
 
 it.each([
@@ -36,7 +31,7 @@ it.each([
   ['The p2p port 40001 is taken', 'Der P2P-Port 40001 ist belegt'],
   ['/home/a.b cannot be used: permission denied', '/home/a.b ist nicht verwendbar: keine Berechtigung'],
   ['Waiting for 2 of Ann, Bo, Cy.', 'Warten auf 2 von Ann, Bo und Cy.'],
-  ['Something from a later release. Try again.', 'Something from a later release. Versuch es noch einmal.'],
+  ['Something from a later release. Try again.', 'Something from a later release. Noch einmal versuchen.'],
   ['', ''],
 ])('says %j in German', (english, german) => expect(inLanguage('de', english)).toBe(german))
 
@@ -53,7 +48,6 @@ it('keeps names and commands in one piece among Persian words, with Persian digi
 
 it('translates any sentences in a row, with any names in them', () => {
   const pick = picker(31)
-  learn(words)
   setLanguage('de')
   const plain = rows.filter(({ de }) => !/\{\w+:/u.test(de))
   for (const first of plain) {
@@ -64,15 +58,16 @@ it('translates any sentences in a row, with any names in them', () => {
   }
 })
 
-it('loads the sentences only for another language, and changes the language also without them', async () => {
-  const fetch = vi.fn().mockRejectedValueOnce(new Error('no node')).mockResolvedValue(new Response(file))
+it('loads only the chosen language, and stays as it is without its file', async () => {
+  const fetch = vi.fn().mockRejectedValueOnce(new Error('no node')).mockResolvedValue(new Response(JSON.stringify(german)))
   vi.stubGlobal('fetch', fetch)
+  catalogues.delete('de')
   await switchLanguage('en')
   expect(fetch).not.toHaveBeenCalled()
+  expect([await switchLanguage('de'), currentLanguage(), fromNode('Try again.')]).toEqual([false, 'en', 'Try again.'])
   await switchLanguage('de')
-  expect([currentLanguage(), fromNode('Try again.')]).toEqual(['de', 'Try again.'])
-  await switchLanguage('de')
-  expect(fromNode('Try again.')).toBe('Versuch es noch einmal.')
+  expect(fromNode('Try again.')).toBe('Noch einmal versuchen.')
+  expect(fetch.mock.calls.flat()).toEqual(['/assets/words-de.json', '/assets/words-de.json'])
 })
 
 it('is asked wherever a problem is shown', () => {

@@ -1,22 +1,19 @@
 /**
- * Translates what the node says, which is always English. node.json has each of its sentences, with {1} or {n1} where a text
- * or a number stands; ../../words_test.go compares that file with the Go source. A translation may say what a value is:
- * {1:time}, {1:size}, {1:names}, {1:list}, {1:words} for words of the node, or {n1:plain} for a number that is typed or looked up.
+ * Translates what the node says, which is always English. web/locales has each of its sentences, with {1} or {n1} where a text
+ * or a number stands; ../../words_test.go compares them with the Go source. A note there may give a value a type:
+ * time, size, names, list, words for words of the node, or plain for a number that is typed or looked up.
  */
 import { sizeText } from '../files/size'
 import { formatList, formatNumber, fullTime } from '../text/time'
-import { catalogue, translationsAt } from './catalogue'
-import address from './node.json?url'
-import { currentLanguage, inSentence, type Language, setLanguage, type Translations, translated } from './words'
-
-/** Null: the page cannot meet the sentence. */
-export type NodeWords = Record<string, Translations | null>
+import { catalogues } from './catalogues'
+import type { Forms, Texts } from './forms'
+import { currentLanguage, formOf, inSentence } from './words'
 
 interface Sentence {
   pattern: RegExp
   /** How many characters are no values. */
   weight: number
-  row: Translations
+  forms: Forms
 }
 
 /** The same as in ../../sentences_test.go. */
@@ -27,36 +24,17 @@ const STOPS_LIMIT = 8
 const UNKNOWN = -0.001
 /** The node says nothing this long, and matching would take time. */
 const TEXT_LIMIT = 2_000
-/** The page opens in any case. */
-const LOAD_TIMEOUT_MS = 3_000
 
+let learnt: Texts | undefined
 let sentences: Sentence[] = []
 
-export function learn(words: NodeWords): void {
-  sentences = Object.entries(words).flatMap(([english, row]) => {
+function learn(words: Texts): void {
+  learnt = words
+  sentences = Object.entries(words).map(([english, forms]) => {
     const parts = english.split(/\{(n?\d)\}/u)
     const source = parts.map((part, at) => (at % 2 === 0 ? part.replace(/[$()*+.?[\\\]^{|}]/gu, '\\$&') : `(?<v${part}>${part.startsWith('n') ? '-?\\d+' : '.+'})`))
-    return row === null ? [] : { pattern: new RegExp(`^${source.join('')}$`, 'su'), weight: english.replace(/\{n?\d\}/gu, '').length, row }
+    return { pattern: new RegExp(`^${source.join('')}$`, 'su'), weight: english.replace(/\{n?\d\}/gu, '').length, forms }
   }).sort((a, b) => b.weight - a.weight)
-}
-
-/** Without the file, its words stay English. */
-async function load<T>(from: string | null, take: (words: T) => void): Promise<void> {
-  if (from === null) return
-  await fetch(from, { signal: AbortSignal.timeout(LOAD_TIMEOUT_MS) }).then((answer) => answer.json() as Promise<T>).then(take).catch(() => undefined)
-}
-
-let lacksOwn = true
-
-function learnOwn(words: typeof catalogue): void {
-  Object.assign(catalogue, words)
-  lacksOwn = false
-}
-
-/** Changes the page's language. Its own texts and the node's sentences are only loaded for one that is not English. */
-export async function switchLanguage(next: Language): Promise<void> {
-  if (next !== 'en') await Promise.all([load(sentences.length === 0 ? address : null, learn), load(lacksOwn ? translationsAt : null, learnOwn)])
-  setLanguage(next)
 }
 
 /** Translates whom the node waits for: "Ann and Bo", or "2 of Ann, Bo, Cy". */
@@ -83,9 +61,10 @@ function value(text: string, name: string, kind: string | undefined): string {
 /** A value in a translation, or a command, flag or address. */
 const PLACE = /\{(n?\d)(?::(\w+))?\}|-{0,2}[A-Za-z\d](?:(?:(?!\{n?\d)[ -'*-~])*[\w#])?/gu
 
-function filled({ pattern, row }: Sentence, english: string): string {
+function filled({ pattern, forms }: Sentence, english: string): string {
   const values = pattern.exec(english)?.groups ?? {}
-  return (translated(row) ?? english).replace(PLACE, (latin, name?: string, kind?: string) => (name === undefined ? inSentence(latin) : value(values[`v${name}`] ?? '', name, kind)))
+  const byName = Object.fromEntries(Object.entries(values).map(([group, text]) => [group.slice(1), text]))
+  return formOf(forms, byName).replace(PLACE, (latin, name?: string, kind?: string) => (name === undefined ? inSentence(latin) : value(values[`v${name}`] ?? '', name, kind)))
 }
 
 /** A full stop may end a sentence or stand in a value. This takes the reading that explains the most. */
@@ -107,5 +86,8 @@ function translate(text: string): string {
 
 /** Returns a title, a detail or other words of the node in the page's language. What is not known stays as it is. */
 export function fromNode(text: string): string {
-  return currentLanguage() === 'en' || text.length > TEXT_LIMIT ? text : translate(text)
+  const words = catalogues.get(currentLanguage())?.sentences
+  if (words === undefined || text.length > TEXT_LIMIT) return text
+  if (words !== learnt) learn(words)
+  return translate(text)
 }

@@ -1,29 +1,13 @@
 import { cleanup, render } from '@testing-library/react'
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { formatList } from '../text/time'
-import { catalogue } from './catalogue'
-import { type Forms, preferredLanguage, type Translations, tRich, setLanguage, t } from './words'
+import { catalogues } from './catalogues'
+import { locale, preferredLanguage, tRich, setLanguage, t } from './words'
 
 afterEach(() => {
   cleanup()
+  vi.restoreAllMocks()
   setLanguage('en')
-})
-
-const texts = (forms: Forms | undefined) => (forms === undefined ? [] : typeof forms === 'string' ? [forms] : Object.values(forms))
-const places = (text: string) => [...new Set(text.match(/\{\w+\}/gu))].sort()
-
-describe('the catalogue', () => {
-  it('keeps the places of values in every language', () => {
-    const wrong = Object.entries<Translations>(catalogue).flatMap(([english, row]) =>
-      row.flatMap(texts).filter((text) => {
-        const missing = places(english).filter((place) => !places(text).includes(place) && place !== '{n}')
-        return missing.length > 0 || places(text).some((place) => !places(english).includes(place) && place !== '{n}')
-      }),
-    )
-    expect(wrong).toEqual([])
-  })
-
-  it('leaves nothing empty', () => expect(Object.values<Translations>(catalogue).flatMap((row) => row.flatMap(texts)).filter((text) => text.trim() === '')).toEqual([]))
 })
 
 describe('a text', () => {
@@ -48,7 +32,27 @@ describe('a text', () => {
   })
 
   it('follows the browser where the page speaks its language', () => {
-    expect([preferredLanguage(['pt-BR', 'de-AT', 'en']), preferredLanguage(['pt'])]).toEqual(['de', 'en'])
+    const wanted = [['tlh', 'de-AT', 'en'], ['tlh'], ['pt-PT'], ['zh-CN'], ['zh-TW', 'fr'], ['en-US@posix', 'ru']]
+    expect(wanted.map(preferredLanguage)).toEqual(['de', 'en', 'pt', 'zh-Hans', 'fr', 'ru'])
+  })
+
+  it('has all the plural forms of its language', () => {
+    setLanguage('ru')
+    expect([21, 3, 5].map((n) => t('{n} devices', { n }))).toEqual(['21 устройство', '3 устройства', '5 устройств'])
+  })
+
+  it('falls back to English, with the English plural', () => {
+    vi.spyOn(catalogues, 'get').mockReturnValue({ texts: {}, sentences: {} })
+    setLanguage('ru')
+    expect([1, 21].map((n) => t('{n} devices', { n }))).toEqual(['1 device', '21 devices'])
+  })
+
+  it('keeps the user’s clock in another language', () => {
+    const finnish = new Intl.DateTimeFormat('fi', { hour: 'numeric' }).resolvedOptions()
+    vi.spyOn(navigator, 'languages', 'get').mockReturnValue(['fi', 'en'])
+    vi.spyOn(Intl.DateTimeFormat.prototype, 'resolvedOptions').mockReturnValue(finnish)
+    setLanguage('en')
+    expect(locale()).toBe('en-FI-u-hc-h23')
   })
 
   it('lists names as the language does', () => {

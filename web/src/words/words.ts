@@ -1,12 +1,16 @@
 /**
- * Translates the page. Components pass English texts to `t`, and the catalogue has the other languages. `{name}` in a text is
+ * Translates the page. Components pass English texts to `t`, and web/locales has all languages. `{name}` in a text is
  * replaced by a value; `n` selects the plural form.
  */
 import { Fragment, type ReactNode, createElement } from 'react'
+import { english, languages } from 'virtual:words'
+import type source from '../../locales/en.json'
 import { type Direction, isolate } from '../text/direction'
-import { catalogue } from './catalogue'
+import { catalogues } from './catalogues'
+import type { Forms } from './forms'
+import { isVariantOf, matchLanguage } from './match'
 
-type AnyText = keyof typeof catalogue
+type AnyText = Exclude<keyof typeof source, `@${string}`>
 /** The names of the values in a text: "{n} of {others}" has `n` and `others`. */
 export type ValuesIn<T extends string> = T extends `${string}{${infer Name}}${infer Rest}` ? Name | ValuesIn<Rest> : never
 /** A text without values. */
@@ -14,23 +18,22 @@ export type Text = { [T in AnyText]: ValuesIn<T> extends never ? T : never }[Any
 /** The values that a text needs; nothing if it has none. `n` may also only select the plural form. */
 export type Values<T extends string, V> = [ValuesIn<T>] extends [never] ? [] : [values: Record<ValuesIn<T>, V> & { n?: number }]
 
-export type Language = 'en' | 'de' | 'fa'
+/** The name of a file in web/locales, such as `de`. */
+export type Language = string
 
-/** A text, or one for each plural form. */
-export type Forms = string | (Partial<Record<Intl.LDMLPluralRule, string>> & { other: string })
-/** A text in German and Persian, and in English if it has plural forms. */
-export type Translations = readonly [de: Forms, fa: Forms, en?: Forms]
-const COLUMN = { de: 0, fa: 1, en: 2 } as const satisfies Record<Language, keyof Translations>
-
-export const LANGUAGES: Record<Language, string> = { en: 'English', de: 'Deutsch', fa: 'فارسی' }
-const RIGHT_TO_LEFT = new Set<Language>(['fa'])
+export const LANGUAGES = languages
 
 export function isLanguage(word: string | null | undefined): word is Language {
   return word !== null && word !== undefined && Object.hasOwn(LANGUAGES, word)
 }
 
-/** Returns the user's regional variant of a language, such as en-GB. */
-const regionOf = (language: Language) => navigator.languages?.find((each) => each.split('-')[0] === language) ?? language
+/** Returns the user's regional variant of a language, such as en-GB. Without one, it combines the language with the user's region and clock. */
+function regionOf(language: Language): string {
+  const listed = navigator.languages?.find((each) => each.includes('-') && isVariantOf(each, language))
+  if (listed !== undefined) return listed
+  const { locale: own, hourCycle } = new Intl.DateTimeFormat(undefined, { hour: 'numeric' }).resolvedOptions()
+  return new Intl.Locale(language, { region: new Intl.Locale(own).maximize().region, hourCycle }).toString()
+}
 
 let language: Language = 'en'
 let region = regionOf(language)
@@ -39,9 +42,7 @@ let numbers = new Intl.NumberFormat(region)
 const listeners = new Set<() => void>()
 
 /** Returns the first of the user's languages that is translated. */
-export function preferredLanguage(wanted: readonly string[]): Language {
-  return wanted.map((each) => each.split('-')[0]).find((each) => isLanguage(each)) ?? 'en'
-}
+export const preferredLanguage = (wanted: readonly string[]): Language => matchLanguage(wanted, Object.keys(LANGUAGES))
 
 export function setLanguage(next: Language): void {
   language = next
@@ -55,7 +56,7 @@ export function setLanguage(next: Language): void {
 
 export const currentLanguage = () => language
 
-export const currentDirection = (): Direction => (RIGHT_TO_LEFT.has(language) ? 'rtl' : 'ltr')
+export const currentDirection = (): Direction => LANGUAGES[language]?.direction ?? 'ltr'
 
 /** Prepares a name or another value for a sentence of the page, whose words it must not reorder. */
 export const inSentence = (value: string) => isolate(value, currentDirection())
@@ -68,18 +69,16 @@ export function onLanguageChange(listener: () => void): () => void {
   return () => listeners.delete(listener)
 }
 
-/** Returns a text in the current language, with the names of its values still in it; undefined if English needs no entry. */
-export function translated(row: Translations, n?: unknown): string | undefined {
-  const forms = row[COLUMN[language]]
-  if (typeof forms !== 'object') return forms
-  return forms[plurals.select(typeof n === 'number' ? n : 0)] ?? forms.other
+/** Returns the form of a text for its values, with their names still in it. */
+export function formOf(forms: Forms, values: Record<string, unknown>, rules = plurals): string {
+  return typeof forms === 'string' ? forms : forms[rules.select(Number(values[forms.by ?? 'n'] ?? 0))] ?? forms.other
 }
 
-const rows: Partial<Record<AnyText, Translations>> = catalogue
+const englishPlurals = new Intl.PluralRules('en')
 
-function template(text: AnyText, n: unknown): string {
-  const row = rows[text]
-  return (row && translated(row, n)) ?? text
+function template(text: AnyText, values: Record<string, unknown>): string {
+  const forms = catalogues.get(language)?.texts[text]
+  return forms === undefined ? formOf(english[text] ?? text, values, englishPlurals) : formOf(forms, values)
 }
 
 function format<V>(value: V): V | string {
@@ -96,13 +95,13 @@ export function fill(text: string, values: Record<string, string | number>): str
 /** Translates a text and fills in its values. */
 export function t<T extends AnyText>(text: T, ...[given]: Values<T, string | number>): string {
   const values: Record<string, string | number> = given ?? {}
-  return fill(template(text, values['n']), values)
+  return fill(template(text, values), values)
 }
 
 /** The same with React elements as values. */
 export function tRich<T extends AnyText>(text: T, ...[given]: Values<T, ReactNode>): ReactNode {
   const values: Record<string, ReactNode> = given ?? {}
-  const parts = template(text, values['n']).split(/\{(\w+)\}/u)
+  const parts = template(text, values).split(/\{(\w+)\}/u)
   // oxlint-disable-next-line react/no-array-index-key -- the parts of a sentence never move
   return parts.map((part, at) => createElement(Fragment, { key: at }, at % 2 === 0 ? part : format(values[part])))
 }

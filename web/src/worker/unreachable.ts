@@ -1,5 +1,5 @@
 /** The screen in place of the page while the node cannot be reached. It gives way by itself when the node is back. */
-import { language, say } from './words'
+import { directionOf, language, say } from './words'
 
 const STYLE = `
 html { color-scheme: light dark; background: light-dark(#f5f3ed, #131614); color: light-dark(#1c2320, #e8ebe6); font: 1rem/1.5 system-ui, sans-serif }
@@ -14,7 +14,7 @@ setInterval(() => document.hidden || fetch('/healthz').then((answer) => answer.o
 
 export function unreachableScreen(): Response {
   const nonce = crypto.randomUUID()
-  const page = `<!doctype html><html lang="${language()}" dir="${language() === 'fa' ? 'rtl' : 'ltr'}">
+  const page = `<!doctype html><html lang="${language()}" dir="${directionOf(language())}">
 <meta name="viewport" content="width=device-width, initial-scale=1"><title>DeMes</title><style nonce="${nonce}">${STYLE}</style>
 <main><h1>${say('DeMes can’t be reached')}</h1>
 <p>${say('Your chats are on the computer that runs DeMes. Check that it is running there, and that this device is online.')}</p>

@@ -1,0 +1,73 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import type { Forms } from '../forms'
+import { compile, entriesOf, infoOf, readLocales } from './locales'
+import { tablesOf } from './tables'
+
+const locales = readLocales(join(process.cwd(), 'locales'))
+const places = (text: string) => [...text.matchAll(/\{(\w+)\}/gu)].map(([, name]) => name)
+
+const formsByLanguage = new Map([...locales.messages.keys()].map((language) => {
+  const rules = new Intl.PluralRules(language)
+  return [language, Array.from({ length: 200 }, (_, n): string => rules.select(n + 1))]
+}))
+const formsOfNumbers = (language: string) => formsByLanguage.get(language) ?? []
+
+/** Returns what is wrong with the values and plural forms of a translation. */
+function faultsOf(language: string, key: string, translation: Forms): string[] {
+  const isCounted = typeof compile(locales.messages.get('en')?.[key] ?? key) !== 'string'
+  const known = new Set([...places(key), ...(isCounted ? ['n'] : [])])
+  const { by = 'n', ...forms } = typeof translation === 'string' ? { other: translation, by: undefined } : translation
+  const numbersOf = (form: string) => formsOfNumbers(language).filter((each) => each === form)
+  const faults: string[] = []
+  for (const [form, text] of Object.entries(forms)) {
+    const mayOmitCount = typeof translation !== 'string' && numbersOf(form).length <= 1 // "one device" must not stand for 21
+    faults.push(...places(text).filter((name) => !known.has(name)).map((name) => `{${name}} is unknown`))
+    faults.push(...places(key).filter((name) => !places(text).includes(name) && !(name === by && mayOmitCount)).map((name) => `{${name}} is missing`))
+    if (text.trim() === '') faults.push(`${form} is empty`)
+  }
+  const isSentenceOfNode = locales.notes.get(key)?.context === 'node'
+  if (isSentenceOfNode && Object.values(forms).some((text) => text.endsWith('.'))) faults.push('the node adds the full stop')
+  if (typeof translation === 'string') return faults
+  if (!known.has(by)) faults.push(`{${by}} is no number here`)
+  const categories: string[] = new Intl.PluralRules(language).resolvedOptions().pluralCategories
+  const lacking = categories.filter((form) => numbersOf(form).length > 0 && !(form in forms))
+  const foreign = Object.keys(forms).filter((form) => !categories.includes(form))
+  return [...faults, ...lacking.map((form) => `${form} is missing`), ...foreign.map((form) => `${form} is no form of this language`)]
+}
+
+describe.each([...locales.messages])('locales/%s.json', (language, messages) => {
+  it('has no text that is not in en.json, with a note', () => expect(Object.keys(messages).filter((key) => !locales.notes.get(key)?.description)).toEqual([]))
+
+  it('has the values and plural forms that each text needs', () => {
+    const texts = Object.entries(messages).filter(([key]) => locales.notes.has(key))
+    expect(texts.flatMap(([key, message]) => faultsOf(language, key, compile(message)).map((fault) => `${key}: ${fault}`))).toEqual([])
+  })
+})
+
+it.each([
+  ['Geräte', '{n} is missing'],
+  ['{n} {who}', '{who} is unknown'],
+  ['{n, plural, one {# a} other {# b}}', 'few is missing'],
+  ['{n, plural, one {a} few {# b} many {# c} other {# d}}', '{n} is missing'],
+])('finds the fault in the Russian %j', (message, fault) => expect(faultsOf('ru', '{n} devices', compile(message))).toContain(fault))
+
+it('compiles a plural anywhere in a text, and refuses what the page cannot show', () => {
+  expect(compile('{1}: {n2, plural, one {# file} other {# files}}!', { 1: { type: 'size' } })).toEqual({ one: '{1:size}: {n2} file!', other: '{1:size}: {n2} files!', by: 'n2' })
+  for (const message of ['{n, plural, =0 {none} other {some}}', '{who, select, other {they}}', '{n']) expect(() => compile(message)).toThrow(/./u)
+})
+
+it('reads a file as editors save it, and names the line of a fault', () => {
+  expect(entriesOf('\uFEFF{\r\n"a": "b"\r\n}', 'pl')).toEqual([['a', 'b']])
+  expect(() => entriesOf('{\n"a": "b"\n"c": "d"}', 'pl')).toThrow('locales/pl.json, line 3')
+})
+
+it('derives a language’s name and direction from its code', () => {
+  expect(['es', 'he'].map(infoOf)).toEqual([{ name: 'Español', direction: 'ltr' }, { name: 'עברית', direction: 'rtl' }])
+})
+
+it('has given the desktop and Android their texts: run npm run build', () => {
+  const repository = join(process.cwd(), '..')
+  for (const [path, content] of tablesOf(locales, repository)) expect(readFileSync(join(repository, path), 'utf8')).toBe(content)
+})
