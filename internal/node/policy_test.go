@@ -91,6 +91,7 @@ func (s *gateScene) attempts(cert *wire.DeviceCert) []attempt {
 		one("Frame.call", "rings", &wire.Frame{Kind: &wire.Frame_Call{Call: &wire.CallPresence{Role: wire.CallPresence_IN, Session: 1, Message: wire.PutRef(s.call), NextMs: 1000}}}),
 		one("Amend.delete, his", "messages unread search export backup", amend(s.his, &wire.Amend{Kind: &wire.Amend_Delete{Delete: true}})),
 		one("Amend.delete, hers", "messages search export backup", amend(s.hers, &wire.Amend{Kind: &wire.Amend_Delete{Delete: true}})),
+		one("BoardChange.timer_s", "", board(&wire.BoardChange{Kind: &wire.BoardChange_TimerS{TimerS: 86_400}})), // counts only in a private chat; package featuretest tries that
 		one("BoardChange.admins_post", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_AdminsPost{AdminsPost: true}})),
 	}
 }
@@ -120,6 +121,7 @@ func (s *gateScene) look() map[string]string {
 	}
 	v := ann.chat(s.id)
 	add("unread", v.Desk.Unread)
+	add("timer", v.Settings.DisappearAfterS)
 	add("board", v.Title, v.Description, v.Picture, v.Pins, v.Mailbox, v.Settings.AdminsPost, v.Settings.History, v.WebApp, ann.memberOf(s.id, s.ben.device()).Picture)
 	add("search", slices.Sorted(slices.Values([]byte(ann.finds(demes.SearchQuery{Text: "duck"}))))) // hits of one moment have no order
 	links, linksErr := ann.Gallery(ctx, s.id, demes.GalleryLinks, 0, 100)
