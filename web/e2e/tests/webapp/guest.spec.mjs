@@ -93,7 +93,7 @@ async function getsFiles({ alice, ben, fileOf, step }) {
   await alice.getByRole('menuitem', { name: 'Manage chat' }).click()
   await alice.getByRole('menuitem', { name: /^Import a chat/u }).click()
   const dialog = alice.getByRole('dialog')
-  await dialog.locator('input[type=file]').setInputFiles({ name: 'chat.txt', mimeType: 'text/plain', buffer: Buffer.from('20/03/2024, 10:00 - Mum: Long ago\n') })
+  await dialog.locator('input[type=file]:not([webkitdirectory])').setInputFiles({ name: 'chat.txt', mimeType: 'text/plain', buffer: Buffer.from('20/03/2024, 10:00 - Mum: Long ago\n') })
   await dialog.getByLabel('Share it with the members').check()
   await button(dialog, 'Import').click()
   await button(ben, /1 imported message/u).waitFor()
