@@ -3,12 +3,12 @@ package exportcmd
 import (
 	"cmp"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/platform/desktop"
 )
 
 const pagesFormat = "pages"
@@ -38,10 +38,9 @@ func (p part) askForPages(query url.Values) {
 	}
 }
 
-// shellLanguage returns the language of the POSIX locale if pages can have it, and otherwise English.
+// shellLanguage returns the user's language if pages can have it, and otherwise English.
 func shellLanguage() string {
-	locale := cmp.Or(os.Getenv("LC_ALL"), os.Getenv("LC_MESSAGES"), os.Getenv("LANG"))
-	language, _, _ := strings.Cut(locale, "_")
+	language := string(desktop.UserLanguage())
 	if slices.Contains(transcript.Languages, language) {
 		return language
 	}
