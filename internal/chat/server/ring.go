@@ -36,8 +36,9 @@ func (p *Pushes) Ring(from demes.DeviceID, presence *wire.CallPresence, isLinked
 		s, subscription := p.stored.Subscribers[d], &wire.Subscription{}
 		isCalled := state.AccountOf(d) != state.AccountOf(from) && !slices.Contains(s.Blocked, state.AccountOf(from)) && !isAnswered
 		isReachable := !s.HasLapsed && !p.roster.IsOut(d) && wire.Unmarshal(s.Subscription, subscription) == nil
-		wasRung := s.rung.call == call || s.rung.at != 0 && now.Mono < s.rung.at+minRingInterval
-		if !isCalled || !isReachable || wasRung || isLinked(d) {
+		isTooSoon := s.rung.at != 0 && now.Mono < s.rung.at+minRingInterval
+		needsPush := isCalled && s.rung.call != call && !isLinked(d)
+		if !needsPush || !isReachable || isTooSoon {
 			continue
 		}
 		s.rung = ringing{call, now.Mono}

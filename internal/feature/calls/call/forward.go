@@ -79,7 +79,8 @@ func (c *Call) HandlePacket(now int64, from demes.DeviceID, packet []byte) {
 	p := c.peerOf(from)
 	h, rest, ok := readHeader(packet)
 	stopped := !c.IsActive() && c.lingerUntil == 0
-	if !ok || p == nil || stopped || c.cfg.Browser {
+	acceptsPackets := !stopped && !c.cfg.Browser
+	if !ok || p == nil || !acceptsPackets {
 		return
 	}
 	p.received.add(packet)

@@ -76,7 +76,7 @@ func (c *Call) sendBeats() {
 		fast := p.isBusy(c.now) || p == c.via
 		bothKeepers := !p.isIn() && c.Session() == 0
 		isDue := fast || p.beatsFast || c.now >= p.beatAt+slowBeat
-		if !p.isActive() || p.isBrowser() || bothKeepers || !isDue {
+		if !p.handlesPackets() || bothKeepers || !isDue {
 			continue
 		}
 		p.beatAt, p.beats, p.beatsFast = c.now, p.beats+1, fast

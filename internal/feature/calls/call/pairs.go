@@ -15,6 +15,9 @@ const pairFileRate = 500_000
 
 func (p *peer) isBrowser() bool { return p.presence.GetPairing() == wire.CallPresence_ONLY_PAIRS }
 
+// handlesPackets reports whether p sends, receives or forwards the call's packets.
+func (p *peer) handlesPackets() bool { return p.isActive() && !p.isBrowser() }
+
 // SetTakesPairs says whether the user's page connects to browsers. Call it before Start or Join.
 func (c *Call) SetTakesPairs(takes bool) { c.takesPairs = takes }
 
@@ -44,7 +47,8 @@ func (c *Call) countPacketPeers() (n int) {
 // isPairedWith reports whether this device and p are both in the call, and form a pair.
 func (c *Call) isPairedWith(p *peer) bool {
 	bothTakePairs := c.ownPairing() != wire.CallPresence_NO_PAIRS && p.presence.GetPairing() != wire.CallPresence_NO_PAIRS
-	return c.Session() != 0 && p.isIn() && bothTakePairs && !c.exchangesPackets(p)
+	bothAreIn, oneIsBrowser := c.Session() != 0 && p.isIn(), c.cfg.Browser || p.isBrowser()
+	return bothAreIn && bothTakePairs && oneIsBrowser
 }
 
 // hasBrowser reports whether the call has a browser, or would have one with this device.

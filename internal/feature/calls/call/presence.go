@@ -143,7 +143,7 @@ func (c *Call) relayPresence(about *peer) {
 	}
 	var said *wire.CallPresence
 	for _, p := range c.peers {
-		if p == about || !p.isActive() || p.isBrowser() || p.hears(about.session) {
+		if p == about || !p.handlesPackets() || p.hears(about.session) {
 			continue
 		}
 		if said == nil {

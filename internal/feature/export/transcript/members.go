@@ -35,7 +35,9 @@ func membersOf(archive *zip.Reader) (map[string]*zip.File, error) {
 	members := map[string]*zip.File{}
 	for i, f := range archive.File {
 		isFolder := names[i] == "" || strings.HasSuffix(names[i], "/")
-		if isFolder && f.UncompressedSize64 == 0 || f.Mode().IsRegular() && isSystemFile(names[i], exists) {
+		isFolderEntry := isFolder && f.UncompressedSize64 == 0
+		isAddedBySystem := f.Mode().IsRegular() && isSystemFile(names[i], exists)
+		if isFolderEntry || isAddedBySystem {
 			continue
 		}
 		name, isInside := strings.CutPrefix(names[i], root)
@@ -52,7 +54,8 @@ func isSystemFile(name string, exists map[string]bool) bool {
 	folder, base := path.Split(name)
 	owner, isAttributes := strings.CutPrefix(base, "._")
 	isInMacFolder := strings.Contains("/"+folder, "/__MACOSX/")
-	return slices.Contains(systemFiles, base) || isAttributes && (isInMacFolder || exists[folder+owner])
+	isMacSidecar := isAttributes && (isInMacFolder || exists[folder+owner])
+	return slices.Contains(systemFiles, base) || isMacSidecar
 }
 
 // checkDeclaredSizes bounds the work for a ZIP bomb before anything is unpacked. Package zip fails a read that exceeds

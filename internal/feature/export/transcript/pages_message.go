@@ -55,15 +55,15 @@ func (w *pageWriter) message(it *item, clock string) {
 		w.attachment(f, it.kind)
 	}
 	if it.lacksFile {
-		w.note("Missing file")
+		w.writeNote("Missing file")
 	}
 	switch {
 	case it.Hidden:
-		w.note("This message is not shown.")
+		w.writeNote("This message is not shown.")
 	case it.SharesImport:
-		w.note("Shared an imported chat")
+		w.writeNote("Shared an imported chat")
 	case it.isCall:
-		w.note("Call")
+		w.writeNote("Call")
 	default:
 		w.text(it.Text)
 	}
@@ -72,12 +72,12 @@ func (w *pageWriter) message(it *item, clock string) {
 		w.write(`<span class="reaction"><bdi>%s</bdi> <bdi>%s</bdi></span>`, r.Emoji, strings.Join(r.By, ", "))
 	}
 	if it.Unproven {
-		w.note("Not proven: its files, and what it replies to")
+		w.writeNote("Not proven: its files, and what it replies to")
 	}
 	w.write("<footer>%s</footer></article>\n", w.details(it, clock))
 }
 
-func (w *pageWriter) note(key string) { w.write(`<p class="note">%s</p>`, w.say(key)) }
+func (w *pageWriter) writeNote(key string) { w.write(`<p class="note">%s</p>`, w.say(key)) }
 
 // details returns the line below a message. Only a proven one has a number.
 func (w *pageWriter) details(it *item, clock string) string {
@@ -160,6 +160,6 @@ func (w *pageWriter) attachment(f File, of Kind) {
 		w.write(`<p class="file"><bdi>%s</bdi> <small>%s</small></p>`, f.Name, w.say("Number {1} in the folder “files”", number))
 	}
 	if f.Reduced {
-		w.note("A smaller copy")
+		w.writeNote("A smaller copy")
 	}
 }

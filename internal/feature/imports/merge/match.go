@@ -84,7 +84,7 @@ func (m *matching) matchByLevels(inSecond, inMinute func(level)) {
 	}
 	match(byContent)
 	match(byFile)
-	m.takeStrayCaptions()
+	m.joinStrayCaptions()
 	match(byCaption)
 	match(byOrdinal, byGap)
 }
@@ -197,15 +197,15 @@ func (m *matching) matchOne(i int, by level, shift int16, skew int64, accepts ru
 	if wanted.class == noClass {
 		return
 	}
-	m.entries[i] = m.take(slot{one.minute() + int64(shift) + skew, wanted}, one, accepts)
+	m.entries[i] = m.claim(slot{one.minute() + int64(shift) + skew, wanted}, one, accepts)
 	if m.entries[i] != unmatched {
 		m.shifts[i] = shift
 		m.matched++
 	}
 }
 
-// take marks the first free entry of a slot that can be a copy of the message, and returns it or unmatched.
-func (m *matching) take(key slot, one Fingerprint, accepts rule) int32 {
+// claim marks the first free entry of a slot that can be a copy of the message, and returns it or unmatched.
+func (m *matching) claim(key slot, one Fingerprint, accepts rule) int32 {
 	queue := m.queues[key]
 	if len(queue) == 0 {
 		return unmatched
@@ -228,8 +228,8 @@ func (m *matching) take(key slot, one Fingerprint, accepts rule) int32 {
 	return found
 }
 
-// takeStrayCaptions joins a file and its caption that came in two exports, if this one has both.
-func (m *matching) takeStrayCaptions() {
+// joinStrayCaptions joins a file and its caption that came in two exports, if this one has both.
+func (m *matching) joinStrayCaptions() {
 	for i, entry := range m.entries {
 		if entry == unmatched {
 			continue
@@ -239,7 +239,7 @@ func (m *matching) takeStrayCaptions() {
 		if !bringsCaption {
 			continue
 		}
-		stray := m.take(slot{listed.minute(), trait{captionedMissing, one.text}}, listed, sameName)
+		stray := m.claim(slot{listed.minute(), trait{captionedMissing, one.text}}, listed, sameName)
 		if stray != unmatched {
 			m.strays[stray] = entry
 		}

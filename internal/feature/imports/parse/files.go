@@ -26,8 +26,8 @@ const (
 // Spool stores a large file temporarily, for random access.
 type Spool func(content io.Reader) (_ io.ReaderAt, remove func(), _ error)
 
-// takeFiles chooses the files that fit into an import, the smallest first, and computes their sums.
-func (e *Export) takeFiles(how Reading) error {
+// chooseFiles chooses the files that fit into an import, the smallest first, and computes their sums.
+func (e *Export) chooseFiles(how Reading) error {
 	if len(e.used) == 0 {
 		return nil
 	}

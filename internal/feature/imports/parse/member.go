@@ -25,7 +25,7 @@ type member struct {
 	title   string
 	isVoice bool
 
-	// These are set by takeFiles.
+	// These are set by chooseFiles.
 	sum         merge.FileSum
 	isOverLimit bool
 }

@@ -134,7 +134,7 @@ func Read(file io.ReaderAt, size int64, how Reading) (*Export, error) {
 		if err != nil {
 			return nil, err
 		}
-		return e, e.takeFiles(how)
+		return e, e.chooseFiles(how)
 	}
 	if kind, _, _ := strings.Cut(filetype.Of(file, size, ""), "/"); kind == "image" || kind == "video" {
 		return nil, errNoExport
