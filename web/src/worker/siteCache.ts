@@ -27,15 +27,16 @@ async function fetchVerified(path: string, hash: string): Promise<Response> {
 /** Some hosts redirect /index.html, and a page cannot be served from a redirected response. */
 const addressOf = (file: string) => `/${file}`.replace(/^\/+/u, '/').replace(/^\/index\.html$/u, '/')
 
-/** Caches the files that every visitor of a version needs. It rejects, and keeps none, if one is missing or differs. */
-export async function cacheSite(site: string): Promise<void> {
+/** Caches the files that every visitor of a version needs, and the texts of one language. It rejects, and keeps none, if one is missing or differs. */
+export async function cacheSite(site: string, language: string): Promise<void> {
   const list = await fetchVerified(MANIFEST, site)
   const { files, on_demand: onDemand = [] } = (await list.clone().json()) as Manifest
   const wasCached = await caches.has(PREFIX + site)
   const cache = await caches.open(PREFIX + site)
   const store = async ([file, hash]: [string, string]) => cache.put(addressOf(file), await fetchVerified(addressOf(file), hash))
+  const isNeeded = (file: string) => !onDemand.includes(file) || file === `assets/words-${language}.json`
   try {
-    await Promise.all(Object.entries(files).filter(([file]) => !onDemand.includes(file)).map(store))
+    await Promise.all(Object.entries(files).filter(([file]) => isNeeded(file)).map(store))
     await cache.put(MANIFEST, list)
   } catch (error) {
     if (!wasCached) await caches.delete(PREFIX + site)
