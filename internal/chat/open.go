@@ -117,8 +117,8 @@ func (c *Chat) ifReadable() (*Chat, error) {
 	return c, nil
 }
 
-// restoreChanges loads the chat's system messages. If an older release stored none, it rebuilds them from the log,
-// once.
+// restoreChanges loads the chat's system messages. Those that an older release did not store are derived from the
+// log, once.
 func (c *Chat) restoreChanges(values journal.Values) error {
 	if c.changes.Restore(values) {
 		return nil

@@ -26,10 +26,17 @@ import (
 
 // Keys of the stored values.
 var (
-	// set once the changes of the whole log are stored; older releases did not store them
+	// the records' format, set once the changes of the whole log are stored; older releases did not store them
 	valueComplete = storekey.NewChat("changes", storekey.InBackup, storekey.KeptOnRejoin)
 	// followed by a log index: one record
 	valueRecord = storekey.NewChatPrefix("change:", storekey.InBackup, storekey.KeptOnRejoin)
+)
+
+// Formats of the stored records.
+const (
+	formatNone            = 0 // missing or damaged
+	formatWithoutSettings = 1 // lacks who may invite, and the number of copies
+	formatCurrent         = 2
 )
 
 // Changes holds the membership and settings changes of one chat that this device may see.
@@ -38,7 +45,8 @@ type Changes struct {
 	roster *session.Roster
 	out    *session.Turn
 
-	records []record // by index
+	records  []record // by index
+	restored byte     // the format that Restore found
 }
 
 // record holds the changes that one log entry made.
@@ -112,7 +120,7 @@ func New(facts *session.Facts, roster *session.Roster, out *session.Turn) *Chang
 // Begin starts the stored list of membership and settings changes when this device has just created or joined the
 // chat.
 func (c *Changes) Begin() {
-	c.out.Put(valueComplete, []byte{1})
+	c.out.Put(valueComplete, []byte{formatCurrent})
 	c.recordOwnJoin(c.facts.State())
 }
 
@@ -127,8 +135,13 @@ func (c *Changes) recordOwnJoin(state *ledger.State) {
 // Restore loads the chat's membership and settings changes after a restart. It returns false if they are
 // incomplete or damaged; the caller must then call Rebuild.
 func (c *Changes) Restore(values journal.Values) (complete bool) {
-	c.records, complete = c.read(values)
-	return complete && len(values[valueComplete]) > 0
+	records, intact := c.read(values)
+	c.records = records
+	c.restored = formatNone
+	if format := values[valueComplete]; intact && len(format) > 0 {
+		c.restored = format[0]
+	}
+	return c.restored >= formatCurrent
 }
 
 // read decodes the stored membership and settings changes, sorted by log index. ok is false if one is damaged.

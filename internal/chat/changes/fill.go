@@ -3,6 +3,7 @@ package changes
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/memberlog"
@@ -16,6 +17,8 @@ type Reading struct {
 	snapshot *memberlog.Snapshot // before next
 	next, to uint64
 	position uint64 // of the last message before next
+
+	settingsOnly bool // store only the entries that change who may invite, or the number of copies
 }
 
 // Read returns a cursor with which Backfill scans the log range [from, to] for membership and settings changes.
@@ -45,7 +48,9 @@ func (c *Changes) Backfill(r *Reading, maxEntries int) (done bool, _ error) {
 		for i := range entries[:min(uint64(len(entries)), r.to-r.next+1)] {
 			entry := &entries[i]
 			changes, undo := r.snapshot.Apply(entry, r.position)
-			c.set(c.newRecord(entry, changes, undo))
+			if !r.settingsOnly || slices.ContainsFunc(changes, memberlog.IsSetting) {
+				c.set(c.newRecord(entry, changes, undo))
+			}
 			r.next, r.position = entry.Index+1, max(r.position, entry.Position)
 		}
 		maxEntries -= len(entries)
@@ -54,9 +59,10 @@ func (c *Changes) Backfill(r *Reading, maxEntries int) (done bool, _ error) {
 	return true, nil
 }
 
-// Rebuild derives the membership and settings changes from the whole stored log, and persists them. start is the
+// Rebuild derives from the whole stored log the changes that Restore found missing, and persists them. start is the
 // earliest state that this device has retained.
 func (c *Changes) Rebuild(start *ledger.State) error {
+	settingsOnly := c.restored == formatWithoutSettings
 	head, first := c.facts.State().Head.Index, c.facts.Log().First()
 	var parts []*Reading
 	switch began := start.Head.Index; {
@@ -64,18 +70,20 @@ func (c *Changes) Rebuild(start *ledger.State) error {
 	case first <= 1:
 		parts = append(parts, c.Read(&memberlog.Snapshot{}, 1, head))
 	default:
-		c.recordOwnJoin(start)
-		parts = append(parts,
-			c.Read(&memberlog.Snapshot{}, 1, first-1), // whatever remains of an earlier membership
-			c.Read(Guess(start, first), first, began),
-			c.Read(memberlog.Of(start), max(began+1, first), head))
+		parts = append(parts, c.Read(&memberlog.Snapshot{}, 1, first-1)) // whatever remains of an earlier membership
+		if !settingsOnly {                                               // a guess must not replace a stored record
+			c.recordOwnJoin(start)
+			parts = append(parts, c.Read(Guess(start, first), first, began))
+		}
+		parts = append(parts, c.Read(memberlog.Of(start), max(began+1, first), head))
 	}
 	for _, part := range parts {
+		part.settingsOnly = settingsOnly
 		if _, err := c.Backfill(part, math.MaxInt); err != nil {
 			return err
 		}
 	}
-	c.out.Put(valueComplete, []byte{1})
+	c.out.Put(valueComplete, []byte{formatCurrent})
 	return nil
 }
 

@@ -17,5 +17,10 @@ func (s step) settings() (out []demes.ChangeView) {
 	return out
 }
 
+// IsSetting reports whether a change is about who may invite, or about the number of copies.
+func IsSetting(change demes.ChangeView) bool {
+	return change.Kind == demes.ChangeAdminsInvite || change.Kind == demes.ChangeCopies
+}
+
 // fileCopies returns the number of copies in force, which is the default if none is set.
 func (r Rules) fileCopies() int { return ledger.Settings{Copies: r.Copies}.FileCopies() }
