@@ -6623,8 +6623,8 @@ export interface operations {
                 signed?: boolean;
                 /** @description For pages: an IANA time zone, such as Europe/Berlin. Without it, that of the node. */
                 zone?: string;
-                /** @description For pages: their language. */
-                language?: "en" | "de" | "fa";
+                /** @description For pages: one of the languages of DeMes, such as de or zh-Hans. */
+                language?: string;
             };
             header?: never;
             path: {

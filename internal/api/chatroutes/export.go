@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 	_ "time/tzdata" // Windows and browsers have no zone files
@@ -46,7 +47,7 @@ type transcriptInput struct {
 	Signed bool     `query:"signed" doc:"Ask the members who are online to sign that nothing is missing or changed. That takes up to 10 seconds."`
 
 	Zone     string `query:"zone" maxLength:"64" doc:"For pages: an IANA time zone, such as Europe/Berlin. Without it, that of the node."`
-	Language string `query:"language" enum:"en,de,fa" default:"en" doc:"For pages: their language."`
+	Language string `query:"language" default:"en" doc:"For pages: one of the languages of DeMes, such as de or zh-Hans."`
 }
 
 // file is a response that the browser saves as a download.
@@ -60,6 +61,9 @@ type file struct {
 type exporter struct{ log *slog.Logger }
 
 func (e exporter) exportChat(ctx context.Context, n *node.Node, in *transcriptInput) (*file, error) {
+	if !slices.Contains(transcript.Languages(), in.Language) {
+		return nil, demes.Problem(demes.CodeBadInput, "There is no such language", "Name one like de or zh-Hans.")
+	}
 	part := transcript.Part{From: in.From, To: in.To, Hide: in.Hide, Signed: in.Signed}
 	if in.Format == "zip" {
 		return e.exportArchive(ctx, n, in.ChatID(), part)

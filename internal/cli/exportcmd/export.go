@@ -71,7 +71,7 @@ be proven are marked. --from 1 leaves out the imported ones.`,
 	flags.BoolVar(&part.files, "files", false, "save photos and other files too; FILE.zip implies it")
 	flags.StringVar(&part.format, "format", "", "the `FORMAT` pages makes a ZIP to read and keep; without it, the name of the file decides")
 	flags.StringVar(&part.zone, "zone", "", "the time `ZONE` of the pages, such as Europe/Berlin; without it, that of the node")
-	flags.StringVar(&part.language, "language", "", "the `LANGUAGE` of the pages: en, de or fa; without it, that of your shell, or English")
+	flags.StringVar(&part.language, "language", "", "the `LANGUAGE` of the pages, such as de or zh-Hans; without it, that of your shell, or English")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
 		if account != "" {
 			return exportAccount(ctx, t, account)

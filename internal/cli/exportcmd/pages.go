@@ -24,25 +24,16 @@ func (p part) checkFormat(kind string) error {
 		return console.Usagef("--format takes only pages; for the others, end the name with .zip, .html or .jsonl")
 	case kind != "zip":
 		return console.Usagef("--format pages needs a name that ends with .zip")
-	case p.language != "" && !slices.Contains(transcript.Languages, p.language):
-		return console.Usagef("--language takes one of %s", strings.Join(transcript.Languages, ", "))
+	case p.language != "" && !slices.Contains(transcript.Languages(), p.language):
+		return console.Usagef("--language takes one of %s", strings.Join(transcript.Languages(), ", "))
 	}
 	return nil
 }
 
 func (p part) askForPages(query url.Values) {
 	query.Set("format", pagesFormat)
-	query.Set("language", cmp.Or(p.language, shellLanguage()))
+	query.Set("language", cmp.Or(p.language, string(desktop.UserLanguage())))
 	if p.zone != "" {
 		query.Set("zone", p.zone)
 	}
-}
-
-// shellLanguage returns the user's language if pages can have it, and otherwise English.
-func shellLanguage() string {
-	language := string(desktop.UserLanguage())
-	if slices.Contains(transcript.Languages, language) {
-		return language
-	}
-	return "en"
 }

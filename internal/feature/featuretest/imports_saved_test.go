@@ -120,6 +120,21 @@ func TestEveryFormOfASavedChatIsImported(t *testing.T) {
 	})
 }
 
+func TestPagesInEveryLanguageAreImported(t *testing.T) {
+	inImportWorld(t, func(w *importWorld) {
+		w.Settle(w.chat, w.bo.Say(w.chat, "{1} <b>"), w.ann, w.bo)
+		for _, language := range transcript.Languages() {
+			draft, err := w.ann.DraftExport(ctx, w.chat, transcript.Part{})
+			w.must(err)
+			var out strings.Builder
+			w.must(draft.WritePages(ctx, &out, language, time.UTC))
+			_, err = transcript.Check([]byte(out.String()))
+			w.must(err)
+			w.wantImported(language, out.String(), "Bo: {1} <b>")
+		}
+	})
+}
+
 func TestOnlyPagesLackThePlaceOfAnImportedPhoto(t *testing.T) {
 	inImportWorld(t, func(w *importWorld) {
 		old := []said{{at: time.Date(2024, 3, 20, 9, 0, 0, 0, time.UTC), file: drawPhoto(rand.New(rand.NewPCG(1, 1)), 1)}}

@@ -4,16 +4,13 @@ import { ApiError, nameOf, readProblem, unreachable } from './request'
 import { urlOf } from './routes'
 import type { Transport } from './transport'
 
-const SAVED_LANGUAGES = ['en', 'de', 'fa'] as const
-
 const BAD_INPUT = 400
 
 /** Reads a chat's ZIP while the node makes it. Its size is not known in advance, so the progress is in bytes. */
 export async function fetchExport(transport: Transport, chat: string, onBytes: (total: number) => void, signal: AbortSignal): Promise<{ name: string; content: Blob }> {
   const lost = (): never => { throw signal.aborted ? (signal.reason as Error) : new ApiError(unreachable()) }
   const ask = (zone: string) => {
-    const language = SAVED_LANGUAGES.find((each) => each === currentLanguage()) ?? 'en'
-    const url = urlOf('get', '/chats/{chat}/export', { path: { chat }, query: { format: 'pages', signed: true, language, zone } })
+    const url = urlOf('get', '/chats/{chat}/export', { path: { chat }, query: { format: 'pages', signed: true, language: currentLanguage(), zone } })
     return transport.fetch(url, { signal }).catch(lost)
   }
   let response = await ask(new Intl.DateTimeFormat().resolvedOptions().timeZone)

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -20,7 +19,7 @@ import (
 // Nobody has signed it. So its words must be those of some release, and pages print each offset that they apply.
 type Locale struct {
 	Language string            `json:"language"`
-	Words    map[string]string `json:"words"`   // by the keys of catalogue
+	Words    map[string]string `json:"words"`   // by the keys of words.json
 	Offsets  []offset          `json:"offsets"` // sorted; the first also applies to earlier times
 }
 
@@ -30,11 +29,12 @@ type offset [2]int64
 // maxOffset bounds an offset, in minutes. The local mean times of the 19th century come close.
 const maxOffset = 16 * 60
 
-// Languages are those in which pages can be written.
-var Languages = []string{"en", "de", "fa"}
-
 // newLocale returns the locale for a transcript, with the offsets that its times need.
 func newLocale(m *Transcript, language string, zone *time.Location) (*Locale, error) {
+	words := wordsByLanguage()[language]
+	if words == nil {
+		return nil, fmt.Errorf("pages have no language %q", language)
+	}
 	minutesFrom := map[int64]int64{}
 	err := m.eachItem(func(it *item) error {
 		local := it.time().In(zone)
@@ -43,7 +43,7 @@ func newLocale(m *Transcript, language string, zone *time.Location) (*Locale, er
 		minutesFrom[start.Unix()] = int64(seconds / 60)
 		return nil
 	})
-	l := &Locale{Language: language, Words: wordsIn(language), Offsets: []offset{}}
+	l := &Locale{Language: language, Words: words, Offsets: []offset{}}
 	for _, start := range slices.Sorted(maps.Keys(minutesFrom)) {
 		l.Offsets = append(l.Offsets, offset{start, minutesFrom[start]})
 	}
@@ -51,14 +51,9 @@ func newLocale(m *Transcript, language string, zone *time.Location) (*Locale, er
 	return l, err
 }
 
-// wordsSum identifies a language with its words.
-func (l *Locale) wordsSum() string {
-	return demes.Sum(marshal([]any{l.Language, l.Words})).String()
-}
-
 // check validates an untrusted locale. Unknown words may be those of a later release.
 func (l *Locale) check() error {
-	if !slices.Contains(releasedWords, l.wordsSum()) {
+	if !l.hasKnownWords() {
 		return wire.ErrNewer
 	}
 	isSorted := slices.IsSortedFunc(l.Offsets, func(a, b offset) int { return cmp.Compare(a[0], b[0]) })
@@ -120,29 +115,6 @@ func (l *Locale) digits(value any) string {
 		return persianDigits.Replace(fmt.Sprint(value))
 	}
 	return fmt.Sprint(value)
-}
-
-// say translates a text, and fills its placeholders {1}, {2} and so on.
-func (l *Locale) say(key string, values ...string) string {
-	if len(values) == 0 {
-		return l.Words[key]
-	}
-	var pairs []string
-	for i, value := range values {
-		pairs = append(pairs, fmt.Sprintf("{%d}", i+1), value)
-	}
-	return strings.NewReplacer(pairs...).Replace(l.Words[key])
-}
-
-// nameIn returns one name of a list in the catalogue.
-func (l *Locale) nameIn(list string, i int) string { return strings.Split(l.say(list), ",")[i] }
-
-func (l *Locale) monthName(m month) string { return l.nameIn(monthNames, m.number-1) }
-
-func (l *Locale) monthTitle(m month) string { return l.monthName(m) + " " + l.digits(m.year) }
-
-func (l *Locale) dayTitle(d day) string {
-	return l.say("{1}, {2} {3} {4}", l.nameIn(weekdayNames, int(d.weekday)), l.digits(d.number), l.monthName(d.month), l.digits(d.year))
 }
 
 // offsetName returns a text such as UTC+5:30.

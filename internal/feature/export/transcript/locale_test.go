@@ -5,15 +5,6 @@ import (
 	"time"
 )
 
-func TestTheCatalogueIsReleased(t *testing.T) {
-	for _, language := range Languages {
-		l := &Locale{Language: language, Words: wordsIn(language)}
-		if l.check() != nil {
-			t.Errorf("add to releasedWords: %q, // %s", l.wordsSum(), language)
-		}
-	}
-}
-
 func TestPersianDates(t *testing.T) {
 	for date, want := range map[string][3]int{
 		"1970-01-01": {1348, 10, 11}, "2024-03-19": {1402, 12, 29}, "2024-03-20": {1403, 1, 1}, "2024-09-21": {1403, 6, 31},

@@ -61,11 +61,11 @@ func (w *pageWriter) duration(seconds int64) string {
 	const minute, hour, day = 60, 3600, 86_400
 	switch {
 	case seconds%day == 0 && seconds > day:
-		return w.say("{1} days", w.digits(seconds/day))
+		return w.sayCount("{1} days", seconds/day)
 	case seconds%hour == 0:
-		return w.say("{1} h", w.digits(seconds/hour))
+		return w.sayCount("{1} h", seconds/hour)
 	case seconds%minute == 0:
-		return w.say("{1} min", w.digits(seconds/minute))
+		return w.sayCount("{1} min", seconds/minute)
 	}
-	return w.say("{1} s", w.digits(seconds))
+	return w.sayCount("{1} s", seconds)
 }

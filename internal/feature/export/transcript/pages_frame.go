@@ -13,7 +13,7 @@ var pagesStyle string
 // beginDocument writes the head of a page or of the index. They run nothing, and load only the files of their archive.
 func (w *pageWriter) beginDocument(b *htmlBuffer, title string) {
 	direction := "ltr"
-	if w.isPersian() {
+	if w.isRightToLeft() {
 		direction = "rtl"
 	}
 	b.write(`<!doctype html>
@@ -93,12 +93,9 @@ func (w *pageWriter) year(b *htmlBuffer, pages []*page) {
 		name := w.monthName(p.month)
 		isSplit := p.part > 1 || i+1 < len(pages) && pages[i+1].part > 1
 		if isSplit {
-			name += " " + w.digits(p.firstDay)
+			name = w.daysTitle(p.month, p.firstDay, p.lastDay)
 		}
-		if isSplit && p.lastDay != p.firstDay {
-			name += "–" + w.digits(p.lastDay)
-		}
-		b.write("<li><a href=\"%s\">%s <small>%s</small></a></li>\n", pagesFolder+p.name, name, w.say("Messages: {1}", w.digits(p.messages)))
+		b.write("<li><a href=\"%s\">%s <small>%s</small></a></li>\n", pagesFolder+p.name, name, w.sayCount("Messages: {1}", int64(p.messages)))
 	}
 	b.write("</ul>\n")
 }
@@ -107,7 +104,7 @@ func (w *pageWriter) year(b *htmlBuffer, pages []*page) {
 func (w *pageWriter) gaps(b *htmlBuffer) {
 	add := func(key string, n int) {
 		if n != 0 {
-			b.write("<p class=\"gap\">%s</p>\n", w.say(key, w.digits(n)))
+			b.write("<p class=\"gap\">%s</p>\n", w.sayCount(key, int64(n)))
 		}
 	}
 	count := w.of.NotProven()

@@ -67,7 +67,7 @@ it('derives a language’s name and direction from its code', () => {
   expect(['es', 'he'].map(infoOf)).toEqual([{ name: 'Español', direction: 'ltr' }, { name: 'עברית', direction: 'rtl' }])
 })
 
-it('has given the desktop and Android their texts: run npm run build', () => {
+it('has given the other programs their texts: run npm run build', () => {
   const repository = join(process.cwd(), '..')
   for (const [path, content] of tablesOf(locales, repository)) expect(readFileSync(join(repository, path), 'utf8')).toBe(content)
 })
