@@ -52,7 +52,8 @@ func Open(archive []byte, fileName string) (*App, error) {
 	if err != nil {
 		return nil, err
 	}
-	a := &App{Own: isOwn(archive), files: files}
+	a := &App{files: files}
+	a.Own = a.isOwn()
 	if IsName(fileName) {
 		fileName = fileName[:len(fileName)-len(Extension)]
 	}

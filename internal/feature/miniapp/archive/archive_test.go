@@ -178,7 +178,7 @@ func TestOwnAppsCanBeSent(t *testing.T) {
 		zipped := archive.Own(name)
 		app, err := archive.Open(zipped, "Unsere Liste.xdc")
 		if err != nil || app.Name != "Unsere Liste" || app.Icon() == nil || !app.Own {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: %v; after a change of the app, run npm run build in web", name, err)
 		}
 		if !bytes.Equal(zipped, archive.Own(name)) {
 			t.Errorf("%s is another file each time", name)

@@ -5,7 +5,7 @@ import { isArgumentElement, isLiteralElement, isPluralElement, isPoundElement, t
 import type { Catalogue, Forms, LanguageInfo, Texts } from '../forms.ts'
 
 /** Who shows a text. */
-export type Context = 'page' | 'node' | 'worker' | 'desktop' | 'android' | 'saved'
+export type Context = 'page' | 'node' | 'worker' | 'desktop' | 'android' | 'saved' | 'app'
 
 /** What en.json says about a text, under its key with an @ in front. */
 interface Note {

@@ -1,7 +1,8 @@
-/** Makes the tables of the programs that cannot load the page's texts: the desktop's, Android's resources, and the words of saved chats. */
+/** Makes the tables of the programs that cannot load the page's texts: the desktop's, Android's resources, and the words of saved chats and mini apps. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Forms } from '../forms.ts'
+import { appTables } from './apps.ts'
 import { type Locales, textsOf } from './locales.ts'
 import { savedTables } from './saved.ts'
 
@@ -36,7 +37,7 @@ const androidFolder = (language: string) => (language.includes('-') ? `values-b+
 /** Returns the contents of the generated files, by their paths in the repository. */
 export function tablesOf(locales: Locales, repository: string): Map<string, string> {
   const english = readFileSync(join(repository, 'android/res/values/strings.xml'), 'utf8')
-  const tables = new Map([['internal/platform/desktop/words.json', desktopTable(locales)], ...savedTables(locales, repository)])
+  const tables = new Map([['internal/platform/desktop/words.json', desktopTable(locales)], ...savedTables(locales, repository), ...appTables(locales, repository)])
   for (const language of locales.messages.keys()) {
     if (language !== 'en') tables.set(`android/res/${androidFolder(language)}/strings.xml`, androidResources(english, locales, language))
   }

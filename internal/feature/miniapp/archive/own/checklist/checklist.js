@@ -1,11 +1,11 @@
 import { together, wordsOf } from './together.js'
 
 const words = wordsOf({
-  add: ['Add', 'Hinzufügen', 'افزودن'],
-  what: ['What is to be done or bought?', 'Was ist zu tun oder zu kaufen?', 'چه کاری یا چه خریدی؟'],
-  remove: ['Remove {what}', '{what} entfernen', 'حذف {what}'],
-  empty: ['Nothing on the list yet', 'Noch nichts auf der Liste', 'هنوز چیزی در فهرست نیست'],
-  done: ['{done} of {all} done', '{done} von {all} erledigt', '{done} از {all} انجام شد'],
+  add: 'Add',
+  what: 'What is to be done or bought?',
+  remove: 'Remove {what}',
+  empty: 'Nothing on the list yet',
+  done: '{done} of {all} done',
 })
 const fill = (text, values) => text.replace(/\{(\w+)\}/gu, (_, name) => values[name])
 const number = new Intl.NumberFormat(navigator.language)

@@ -1,11 +1,15 @@
-// What the apps of DeMes share: one state that is the same for everybody, and words in three languages.
+// What the apps of DeMes share: one state that is the same for everybody, and words in the user's language.
+import { languages } from './words.js'
 
-/** Returns the words in the user's language. They are listed in English, German and Persian. */
+/** Translates the English texts of a table. Each needs the context "app" in web/locales/en.json. */
 export function wordsOf(table) {
-  const column = Math.max(0, ['en', 'de', 'fa'].indexOf(navigator.language.slice(0, 2)))
-  document.documentElement.lang = ['en', 'de', 'fa'][column]
-  document.documentElement.dir = column === 2 ? 'rtl' : 'ltr'
-  return Object.fromEntries(Object.entries(table).map(([key, row]) => [key, row[column]]))
+  const baseOf = (tag) => tag.split('-')[0]
+  const known = Object.keys(languages)
+  const language = known.find((tag) => tag === navigator.language) ?? known.find((tag) => baseOf(tag) === baseOf(navigator.language)) ?? 'en'
+  const { direction, texts } = languages[language]
+  document.documentElement.lang = language
+  document.documentElement.dir = direction
+  return Object.fromEntries(Object.entries(table).map(([key, english]) => [key, texts[english] ?? english]))
 }
 
 export const me = window.webxdc.selfAddr

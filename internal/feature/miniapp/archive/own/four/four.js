@@ -1,19 +1,19 @@
 import { me, together, wordsOf } from './together.js'
 
 const words = wordsOf({
-  begin: ['Who drops the first disc begins', 'Wer den ersten Stein setzt, beginnt', 'هر که مهرهٔ اول را بیندازد شروع می‌کند'],
-  join: ['Somebody else can play against {name}', 'Jemand anderes kann gegen {name} spielen', 'یک نفر دیگر می‌تواند با {name} بازی کند'],
-  yours: ['Your turn', 'Du bist dran', 'نوبت شماست'],
-  theirs: ['{name} is next', '{name} ist dran', 'نوبت {name} است'],
-  won: ['You have won!', 'Du hast gewonnen!', 'شما بردید!'],
-  wins: ['{name} has won', '{name} hat gewonnen', '{name} برد'],
-  draw: ['The board is full: nobody has won', 'Das Brett ist voll: niemand hat gewonnen', 'صفحه پر شد: کسی نبرد'],
-  again: ['New game', 'Neues Spiel', 'بازی جدید'],
-  board: ['Board', 'Spielbrett', 'صفحهٔ بازی'],
-  column: ['Column {n}', 'Spalte {n}', 'ستون {n}'],
-  red: ['red', 'rot', 'قرمز'],
-  yellow: ['yellow', 'gelb', 'زرد'],
-  free: ['empty', 'leer', 'خالی'],
+  begin: 'Who drops the first disc begins',
+  join: 'Somebody else can play against {name}',
+  yours: 'Your turn',
+  theirs: '{name} is next',
+  won: 'You have won!',
+  wins: '{name} has won',
+  draw: 'The board is full: nobody has won',
+  again: 'New game',
+  board: 'Board',
+  column: 'Column {n}',
+  red: 'red',
+  yellow: 'yellow',
+  free: 'empty',
 })
 const fill = (text, values) => text.replace(/\{(\w+)\}/gu, (_, name) => values[name])
 
