@@ -30,7 +30,7 @@ import (
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
-// proxies wrap the lines of docs/server.md in what that page leaves to its reader. They listen
+// proxies wrap the lines of docs/remote.md in what that page leaves to its reader. They listen
 // on loopback only, and fetch no certificate.
 var proxies = []struct {
 	command, begins string
@@ -97,9 +97,9 @@ func TestThePageWorksBehindTheDocumentedProxies(t *testing.T) {
 	}
 }
 
-// documented returns the block of docs/server.md that begins with some text.
+// documented returns the block of docs/remote.md that begins with some text.
 func documented(t *testing.T, begins string) string {
-	page, err := os.ReadFile("../docs/server.md")
+	page, err := os.ReadFile("../docs/remote.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +108,7 @@ func documented(t *testing.T, begins string) string {
 			return block
 		}
 	}
-	t.Fatalf("docs/server.md has no block that begins with %q", begins)
+	t.Fatalf("docs/remote.md has no block that begins with %q", begins)
 	return ""
 }
 
