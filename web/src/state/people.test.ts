@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { chat, member, message } from '../testing/samples'
 import { authorOf, isOwn, people } from './people'
-import { rightsFor } from './rights'
+import { canRemove, rightsFor } from './rights'
 
 it('lets the user change what they wrote on a device that is gone', () => {
   const now = chat()
@@ -24,4 +24,10 @@ it('takes somebody for asleep only if no device of theirs is awake, and never th
     member('dmitri', { online: false }),
   ]
   expect(people({ members }, 'dev-alice').map(({ online, asleep }) => [online, asleep])).toEqual([[true, false], [true, true], [true, false], [false, false]])
+})
+
+it('lets only a higher role remove a member, as the node does', () => {
+  const members = [member('ann', { role: 'founder' }), member('bo', { role: 'admin' }), member('cy', { role: 'admin' }), member('di', { role: 'member' })]
+  const removable = (me: string) => members.filter((other) => canRemove(chat({ members }), me, other)).map(({ device }) => device)
+  expect(['ann', 'bo', 'di'].map(removable)).toEqual([['bo', 'cy', 'di'], ['di'], []])
 })

@@ -48,9 +48,10 @@ export function rightsFor(chat: Chat, me: string, message: Message): Rights {
   return { reply: readable && canPost(chat, me), react: readable, edit: own && readable && message.poll === undefined && message.call === undefined, remove: own || canManage(chat, me) }
 }
 
-/** Whether the user can remove a member: the founder and admins can, but not the founder or themselves. */
+/** Whether the user can remove a member: that needs a higher role than the member has. */
 export function canRemove(chat: Chat, me: string, member: Member): boolean {
-  return canManage(chat, me) && member.role !== 'founder' && !isSamePerson(chat, me, member.device)
+  const outranks = member.role === 'member' || (member.role === 'admin' && memberOf(chat, me)?.role === 'founder')
+  return canManage(chat, me) && outranks && !isSamePerson(chat, me, member.device)
 }
 
 /** Whether the user can make a member an admin, or undo that: only the founder can. */
