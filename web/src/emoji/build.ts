@@ -1,5 +1,7 @@
 /** Makes the page's emoji files from emojibase and Unicode's CLDR. It runs in the build, not in the page. */
+import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { dirname, join } from 'node:path'
 import type { EmojiRow, NameRows } from './rows.ts'
 
 interface Source {
@@ -36,20 +38,30 @@ export function emojiRows(): EmojiRow[] {
   ])
 }
 
-export const germanNames = (): NameRows => Object.fromEntries(sources('de').map((source) => [typed(source), [source.label, keywords(source.label, source.tags)]]))
+const hasFile = (library: string, path: string) => existsSync(join(dirname(read.resolve(`${library}/package.json`)), path))
 
-/** emojibase has no Persian. CLDR names a sequence such as a family by its parts, and the page names the flags. */
-export function persianNames(): NameRows {
+const emojibaseNames = (language: string): NameRows => Object.fromEntries(sources(language).map((source) => [typed(source), [source.label, keywords(source.label, source.tags)]]))
+
+/** CLDR names a sequence such as a family by its parts, and the page names the flags. */
+function cldrNames(language: string): NameRows {
   type Annotations = Record<string, { tts?: string[]; default?: string[] }>
-  const { annotations } = (read('cldr-annotations-full/annotations/fa/annotations.json') as { annotations: { annotations: Annotations } }).annotations
+  const { annotations } = (read(`cldr-annotations-full/annotations/${language}/annotations.json`) as { annotations: { annotations: Annotations } }).annotations
+  const comma = new Intl.Locale(language).maximize().script === 'Arab' ? '، ' : ', '
   return Object.fromEntries(sources('en').flatMap((source) => {
     const bare = source.emoji.replaceAll('\uFE0F', '')
     const parts = (bare in annotations ? [bare] : bare.split('\u200D')).flatMap((part) => annotations[part] ?? [])
-    const name = parts.flatMap((part) => part.tts ?? []).join('، ')
+    const name = parts.flatMap((part) => part.tts ?? []).join(comma)
     return name === '' ? [] : [[typed(source), [name, keywords(name, parts.flatMap((part) => part.default ?? []))]]]
   }))
 }
 
-/** The files by their paths in the page. */
-export const emojiFiles = Object.entries({ en: emojiRows, de: germanNames, fa: persianNames })
-  .map(([language, make]) => [`assets/emoji-${language}.json`, () => JSON.stringify(make())] as const)
+/** Returns the names of emoji in a language: emojibase's, or else CLDR's, which has more languages. */
+export function namesIn(language: string): NameRows {
+  const base = language === 'zh-Hans' ? 'zh' : language
+  if (hasFile('emojibase-data', `${base.toLowerCase()}/data.json`)) return emojibaseNames(base.toLowerCase())
+  return hasFile('cldr-annotations-full', `annotations/${base}/annotations.json`) ? cldrNames(base) : {}
+}
+
+/** Returns the files by their paths in the page. */
+export const emojiFiles = (languages: Iterable<string>) => [...languages]
+  .map((language) => [`assets/emoji-${language}.json`, () => JSON.stringify(language === 'en' ? emojiRows() : namesIn(language))] as const)

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest'
-import { emojiRows, germanNames, persianNames } from './build'
+import { emojiRows, namesIn } from './build'
 import { COMMON } from './common'
 import { placeAfter, type Place } from './EmojiGrid'
 import { recentEmoji, rememberEmoji, setSkinTone, toned, tonedSign } from './habits'
@@ -7,7 +7,7 @@ import { emojiCalled, findEmoji } from './search'
 import { emojiOf } from './set'
 
 const rows = emojiRows()
-const sets = { en: emojiOf(rows, 'en'), de: emojiOf(rows, 'de', germanNames()), fa: emojiOf(rows, 'fa', persianNames()) }
+const sets = { en: emojiOf(rows, 'en'), de: emojiOf(rows, 'de', namesIn('de')), fa: emojiOf(rows, 'fa', namesIn('fa')) }
 
 afterEach(() => localStorage.clear())
 
@@ -40,3 +40,6 @@ it.each<[string, Place, Place | undefined]>([
   ['ArrowRight', [0, 5], [1, 0]], ['ArrowLeft', [1, 0], [0, 5]], ['ArrowLeft', [0, 0], [0, 0]], ['ArrowDown', [0, 3], [0, 5]], ['ArrowDown', [0, 5], [1, 1]],
   ['ArrowDown', [1, 2], [1, 2]], ['ArrowUp', [1, 2], [0, 5]], ['ArrowUp', [0, 2], undefined], ['PageDown', [0, 2], [1, 0]], ['End', [0, 0], [1, 2]],
 ])('%s leads from %j to %j', (key, from, to) => expect(placeAfter(key, from, [6, 3], 4)).toEqual(to))
+
+it.each([['es', 'gato'], ['fr', 'chat'], ['pt', 'gato'], ['ru', 'кошка'], ['zh-Hans', '猫'], ['ar', 'قطة'], ['hi', 'बिल्ली'], ['xx', undefined]])(
+  'names the cat in %s', (language, name) => expect(namesIn(language)['🐈']?.[0]).toBe(name))

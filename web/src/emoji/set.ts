@@ -26,9 +26,6 @@ export interface EmojiSet {
 const common = [...COMMON].map(([emoji, codes]): Emoji => ({ emoji, group: 0, name: codes[0] ?? '', keywords: '', codes, skins: [] }))
 const LOADING: EmojiSet = { state: 'loading', all: common }
 
-/** The languages whose names of emoji are shipped: see build.ts. Others get the English ones. */
-const NAMED = new Set(['de', 'fa'])
-
 const sets = new Map<Language, EmojiSet>()
 const listeners = new Set<() => void>()
 
@@ -76,7 +73,7 @@ async function load(language: Language): Promise<void> {
   }
   put(LOADING)
   try {
-    const [rows, names] = await Promise.all([fetchFile<EmojiRow[]>('en'), NAMED.has(language) ? fetchFile<NameRows>(language) : undefined])
+    const [rows, names] = await Promise.all([fetchFile<EmojiRow[]>('en'), language === 'en' ? undefined : fetchFile<NameRows>(language)])
     put({ state: 'whole', all: emojiOf(drawable(rows), language, names) })
   } catch {
     put({ state: 'failed', all: common })

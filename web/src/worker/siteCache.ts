@@ -34,7 +34,8 @@ export async function cacheSite(site: string, language: string): Promise<void> {
   const wasCached = await caches.has(PREFIX + site)
   const cache = await caches.open(PREFIX + site)
   const store = async ([file, hash]: [string, string]) => cache.put(addressOf(file), await fetchVerified(addressOf(file), hash))
-  const isNeeded = (file: string) => !onDemand.includes(file) || file === `assets/words-${language}.json`
+  const ofLanguage = new Set([`assets/words-${language}.json`, `assets/emoji-${language}.json`, 'assets/emoji-en.json'])
+  const isNeeded = (file: string) => !onDemand.includes(file) || ofLanguage.has(file)
   try {
     await Promise.all(Object.entries(files).filter(([file]) => isNeeded(file)).map(store))
     await cache.put(MANIFEST, list)
