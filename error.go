@@ -64,6 +64,9 @@ type Error struct {
 	Title  string // one short sentence: what is wrong
 	Detail string // what to do about it
 	Cause  error  // for the log; never shown to a user
+
+	// CodedTitle and CodedDetail may be empty. Read them with TitleWords and DetailWords.
+	CodedTitle, CodedDetail Words
 }
 
 func (e *Error) Error() string {
@@ -90,6 +93,24 @@ func Problem(code Code, title, detail string) *Error {
 	return &Error{Code: code, Title: title, Detail: detail}
 }
 
+// ProblemOf makes an Error whose texts may have values.
+func ProblemOf(code Code, title, detail Words) *Error {
+	return &Error{Code: code, Title: title.String(), Detail: detail.String(), CodedTitle: title, CodedDetail: detail}
+}
+
+// WithCause returns a copy of the error with another cause.
+func (e *Error) WithCause(cause error) *Error {
+	caused := *e
+	caused.Cause = cause
+	return &caused
+}
+
+// TitleWords returns the title with its values.
+func (e *Error) TitleWords() Words { return wordsOf(e.Title, e.CodedTitle) }
+
+// DetailWords returns the detail with its values.
+func (e *Error) DetailWords() Words { return wordsOf(e.Detail, e.CodedDetail) }
+
 // ShuttingDown is what every call returns once the program is closing.
 func ShuttingDown() *Error {
 	return Problem(CodeShuttingDown, "DeMes is closing", "Start it again.")
@@ -97,5 +118,19 @@ func ShuttingDown() *Error {
 
 // View is the error as the API shows it.
 func (e *Error) View() *ProblemView {
-	return &ProblemView{Code: e.Code, Title: e.Title, Detail: e.Detail}
+	return &ProblemView{Code: e.Code, Title: e.Title, Detail: e.Detail, CodedTitle: e.TitleWords(), CodedDetail: e.DetailWords()}
+}
+
+// TitleWords returns the title with its values.
+func (p ProblemView) TitleWords() Words { return wordsOf(p.Title, p.CodedTitle) }
+
+// DetailWords returns the detail with its values.
+func (p ProblemView) DetailWords() Words { return wordsOf(p.Detail, p.CodedDetail) }
+
+// WithCodes returns a copy that has its codes, also if an earlier release has stored the problem. Nil stays nil.
+func (p *ProblemView) WithCodes() *ProblemView {
+	if p == nil {
+		return nil
+	}
+	return ProblemOf(p.Code, p.TitleWords(), p.DetailWords()).View()
 }

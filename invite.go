@@ -26,6 +26,8 @@ const (
 type Attempt struct {
 	Address string `json:"address"`
 	Result  string `json:"result"`
+
+	CodedResult Words `json:"coded_result,omitempty" doc:"The result as codes and values, for translation."`
 }
 
 // JoinView is a join as this device sees it.
@@ -38,6 +40,8 @@ type JoinView struct {
 	Problem *ProblemView `json:"problem,omitempty"`   // why it failed, or why it does not go on yet
 	Waits   string       `json:"waits_for,omitempty"` // who has to be online before the members can admit: "1 of Ann, Bo"
 	Tried   []Attempt    `json:"tried"`
+
+	CodedWaits Words `json:"coded_waits_for,omitempty" doc:"waits_for as codes and values, for translation."`
 
 	InvitedBy  string     `json:"invited_by,omitempty" doc:"The name that the link gives for its maker."`
 	ExpiresAt  *time.Time `json:"expires_at,omitempty" doc:"When the link expires. The join waits until then, also across restarts."`

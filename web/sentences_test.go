@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"errors"
 	"go/ast"
 	"go/build"
@@ -18,12 +19,14 @@ import (
 )
 
 // This file finds the sentences that a program can put into certain fields. It follows
-// strings backwards through variables, parameters, results, + and fmt.Sprintf.
+// strings backwards through variables, parameters, results, +, fmt.Sprintf and Wordsf.
 
 // Marks for what is only known at run time.
 const (
-	anyText   = "\x00"
-	anyNumber = "\x01"
+	anyText     = "\x00"
+	anyNumber   = "\x01"
+	valueText   = "\x02" // a value of Wordsf, which the page gets beside the sentence's code
+	valueNumber = "\x03"
 )
 
 // program is the source of some packages of one module.
@@ -40,6 +43,7 @@ type program struct {
 	data   []string // what holds values and no words: "function.parameter", or "function" for its result
 	values map[types.Object][]string
 	found  map[string]bool
+	inline map[string]bool // the found sentences in which a value is part of the string, so that they have no code
 }
 
 // readProgram reads a package of the module at root, and those of the module that it imports.
@@ -48,7 +52,7 @@ func readProgram(module, root, main string, data []string) (*program, error) {
 		module: module, root: root, data: data, files: token.NewFileSet(), packages: map[string]*types.Package{},
 		info:     &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}},
 		assigned: map[types.Object][]ast.Expr{}, forwarded: map[types.Object][]types.Object{}, literals: map[types.Object]*ast.FuncLit{},
-		values: map[types.Object][]string{}, found: map[string]bool{},
+		values: map[types.Object][]string{}, found: map[string]bool{}, inline: map[string]bool{},
 	}
 	if _, err := p.Import(module + main); err != nil {
 		return nil, err
@@ -236,14 +240,17 @@ func (p *program) field(name string) types.Object {
 	if in == nil || in.Scope().Lookup(parts[1]) == nil {
 		return nil
 	}
+	if function, is := in.Scope().Lookup(parts[1]).(*types.Func); is {
+		return function.Scope().Lookup(parts[2])
+	}
 	field, _, _ := types.LookupFieldOrMethod(in.Scope().Lookup(parts[1]).Type(), true, in, parts[2])
 	return field
 }
 
-// sentenceEnd is the same as in src/words/fromNode.ts.
+// sentenceEnd is where Words.Sentences splits a text.
 var sentenceEnd = regexp.MustCompile(`\.(?: +|$)`)
 
-var valueMark = regexp.MustCompile("[" + anyText + anyNumber + "]")
+var valueMark = regexp.MustCompile("[" + anyText + anyNumber + valueText + valueNumber + "]")
 
 func (p *program) note(texts []string) {
 	for _, text := range texts {
@@ -252,10 +259,12 @@ func (p *program) note(texts []string) {
 				continue
 			}
 			count := 0
-			p.found[valueMark.ReplaceAllStringFunc(strings.TrimSpace(sentence), func(mark string) string {
+			code := valueMark.ReplaceAllStringFunc(strings.TrimSpace(sentence), func(mark string) string {
 				count++
-				return map[string]string{anyText: "{", anyNumber: "{n"}[mark] + strconv.Itoa(count) + "}"
-			})] = true
+				return map[string]string{anyText: "{", anyNumber: "{n", valueText: "{", valueNumber: "{n"}[mark] + strconv.Itoa(count) + "}"
+			})
+			p.found[code] = true
+			p.inline[code] = p.inline[code] || strings.ContainsAny(sentence, anyText+anyNumber)
 		}
 	}
 }
@@ -336,6 +345,15 @@ func (p *program) part(e ast.Expr) []string {
 var verb = regexp.MustCompile(`%[-+# 0-9.]*[a-zA-Z%]`)
 
 func (p *program) results(call *ast.CallExpr) []string {
+	if p.info.Types[call.Fun].IsType() {
+		return p.texts(call.Args[0])
+	}
+	switch name := types.ExprString(call.Fun); {
+	case strings.HasSuffix(name, ".DetailWords"):
+		return []string{"."} // whole sentences, which are found where they are written
+	case strings.HasSuffix(name, "Wordsf"):
+		return p.withValues(call)
+	}
 	switch types.ExprString(call.Fun) {
 	case "fmt.Sprintf":
 		var all []string
@@ -345,13 +363,26 @@ func (p *program) results(call *ast.CallExpr) []string {
 		return all
 	case "strconv.Itoa":
 		return []string{anyNumber}
-	case "cmp.Or", "string":
+	case "cmp.Or":
 		return p.texts(&ast.CompositeLit{Elts: call.Args})
 	}
 	if called := p.signature(call); called != nil && called.Results().Len() > 0 && !slices.Contains(p.data, p.object(call.Fun).Name()) {
 		return p.valuesOf(called.Results().At(0))
 	}
 	return []string{anyText}
+}
+
+// withValues returns what a call of Wordsf can be. An argument that is a text itself is noted on its own.
+func (p *program) withValues(call *ast.CallExpr) (all []string) {
+	for _, arg := range call.Args[1:] {
+		p.note(p.texts(arg))
+	}
+	for _, format := range p.texts(call.Args[0]) {
+		all = append(all, verb.ReplaceAllStringFunc(format, func(v string) string {
+			return cmp.Or(map[string]string{"%%": "%", "%d": valueNumber}[v], valueText)
+		}))
+	}
+	return all
 }
 
 func (p *program) formatted(format string, args []ast.Expr) []string {

@@ -16,12 +16,13 @@ const (
 	neverShown = "testdata/sentences-never-shown.json"
 )
 
-// shownFields are the fields in which the node sends words that the page shows.
+// shownFields are the fields and parameters in which the node sends words that the page shows.
 var shownFields = []string{
-	".Error.Title", ".Error.Detail", ".ProblemView.Title", ".ProblemView.Detail",
+	".Error.Title", ".Error.Detail",
 	"/internal/api/problem.Problem.Title", "/internal/api/problem.Problem.Detail",
-	".Attempt.Result", ".JoinView.Waits", ".RelayView.Detail",
-	"/internal/feature/mailbox/nostr.relayError.detail", "/internal/feature/mailbox/nostr.RelayState.Detail", "/internal/wire.JoinAnswer.Detail",
+	".ProblemOf.title", ".ProblemOf.detail", "/internal/api/problem.Problem.CodedDetail",
+	".Attempt.CodedResult", ".JoinView.CodedWaits", ".ChatView.CodedWaiting", ".RelayView.CodedDetail",
+	"/internal/feature/mailbox/nostr.relayError.detail", "/internal/feature/mailbox/nostr.RelayState.Detail",
 }
 
 // values are no words to translate: what came from outside, the name of a field of the API, and a size.
@@ -31,6 +32,7 @@ var values = []string{"Shown.text", "BadField.location", "SizeText"}
 // the states of a wire.JoinAnswer, and the usual errors of a disk.
 var librarySentences = []string{
 	"knocking", "waiting", "refused", "permission denied", "read-only file system", "no space left on device", "input/output error",
+	"{sentence}.", // the page ends each sentence with it
 	"{1} expected length <= {n2}", "{1} expected length >= {n2}", "{1} expected number <= {n2}", "{1} expected number >= {n2}",
 	"{1} expected array length <= {n2}", "{1} expected array length >= {n2}", "request body is too large limit={n1} bytes",
 }
@@ -41,13 +43,17 @@ func TestEverySentenceOfTheNodeIsTranslated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if literals, err := node.sentences([]string{".ProblemView.Title", ".ProblemView.Detail"}); err != nil || len(literals) > 0 {
+		t.Errorf("%q have no codes: make a ProblemView with Error.View (%v)", literals, err)
+	}
 	said, err := node.sentences(shownFields)
 	if err != nil {
 		t.Fatal(err)
 	}
 	said = append(said, librarySentences...)
 
-	listed := listedSentences(t)
+	translated, hidden := listedSentences(t)
+	listed := slices.Concat(translated, hidden)
 	for _, sentence := range said {
 		if !slices.Contains(listed, sentence) {
 			t.Errorf("missing: %q", sentence)
@@ -58,14 +64,19 @@ func TestEverySentenceOfTheNodeIsTranslated(t *testing.T) {
 			t.Errorf("unused: %q", sentence)
 		}
 	}
+	for _, sentence := range translated {
+		if node.inline[sentence] {
+			t.Errorf("%q has no code: build it with demes.Wordsf", sentence)
+		}
+	}
 	if t.Failed() {
 		t.Logf(`Add each missing sentence to web/%s with the context "node", or to web/%s. Remove the unused ones.`, englishWords, neverShown)
 	}
 }
 
-func listedSentences(t *testing.T) (listed []string) {
+func listedSentences(t *testing.T) (translated, hidden []string) {
 	var english map[string]any
-	for path, into := range map[string]any{englishWords: &english, neverShown: &listed} {
+	for path, into := range map[string]any{englishWords: &english, neverShown: &hidden} {
 		file, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -77,20 +88,20 @@ func listedSentences(t *testing.T) (listed []string) {
 	for _, key := range slices.Sorted(maps.Keys(english)) {
 		note, _ := english["@"+key].(map[string]any)
 		if contexts, _ := note["context"].(string); slices.Contains(strings.Fields(contexts), "node") {
-			listed = append(listed, key)
+			translated = append(translated, key)
 		}
 	}
-	return listed
+	return translated, hidden
 }
 
-// src/state/dissent.ts and the shell's wording.RepeatsDissent recognise these notices by their words.
+// src/state/dissent.ts and the shell's wording.RepeatsDissent recognise these notices by their codes or words.
 func TestNoticesOfTwoOrdersKeepTheirWords(t *testing.T) {
 	t.Parallel()
 	core, err := readProgram("github.com/demes-chat/demes", "..", "/internal/chat", values)
 	if err != nil {
 		t.Fatal(err)
 	}
-	said, err := core.sentences([]string{"/internal/chat/session.Notice.Text"})
+	said, err := core.sentences([]string{"/internal/chat/session.Notice.Text", "/internal/chat/session.Notice.Words"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -68,6 +68,8 @@ type ChatEvent struct {
 	Chat   string          `json:"chat"`
 	Detail *demes.ChatView `json:"detail,omitempty"`
 	Text   string          `json:"text,omitempty" doc:"A line to show in the chat."`
+
+	CodedText demes.Words `json:"coded_text,omitempty" doc:"The text as codes and values, if it is about two orders of the chat."`
 }
 
 // KnockEvent tells that somebody knocks at a lobby.

@@ -17,13 +17,13 @@ func Guarded(port int, page fs.FS, calls *http.ServeMux) *http.Server {
 	handler := func(w http.ResponseWriter, r *http.Request) {
 		site.Secure(w.Header())
 		if refusal := g.Place(r); refusal != nil {
-			refusal.Detail = "Open the address that demes printed when it started."
+			refusal.SetDetail("Open the address that demes printed when it started.")
 			problem.Write(w, refusal)
 		} else if !site.IsCall(r.URL.Path) {
 			files.ServeHTTP(w, r)
 		} else if refusal := route.Unroutable(calls, w, r); refusal != nil {
 			if refusal.Code == problem.CodeNotFound {
-				refusal.Detail = "Open the page at /."
+				refusal.SetDetail("Open the page at /.")
 			}
 			problem.Write(w, refusal)
 		} else {

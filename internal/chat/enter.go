@@ -17,8 +17,8 @@ import (
 // Create creates a new chat that has not started yet, with this device as its founder and Raft leader.
 func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byte, addresses []string) (*Chat, error) {
 	if title != "" && !wire.ValidTitle(title) || !wire.ValidName(name) {
-		return nil, demes.Problem(demes.CodeBadInput, "The title or the name cannot be used",
-			fmt.Sprintf("A title has at most %d characters and a name 1 to %d, on one line.", demes.MaxTitle, demes.MaxName))
+		return nil, demes.ProblemOf(demes.CodeBadInput, "The title or the name cannot be used",
+			demes.Wordsf("A title has at most %d characters and a name 1 to %d, on one line.", demes.MaxTitle, demes.MaxName))
 	}
 	self := demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey))
 	if cfg.Suite == 0 {

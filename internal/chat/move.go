@@ -184,7 +184,6 @@ func (mv *mover) leaveOutrankedOrder() {
 	mv.voting.RestartAtFork()
 	mv.replication.TrustAgain()
 	mv.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages have new places
-	mv.out.Notify(session.Notice{
-		Kind: session.NoticeHost, Text: "The members had this chat in two different orders. This device has taken the other one",
-	})
+	const line = "The members had this chat in two different orders. This device has taken the other one"
+	mv.out.Notify(session.Notice{Kind: session.NoticeHost, Text: line, Words: line})
 }

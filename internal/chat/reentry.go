@@ -149,8 +149,8 @@ func (c *Chat) HandleInviteState(now demes.Now, from demes.DeviceID, sent *Chat)
 	switch anew := here.SinceIndex != there.SinceIndex || here.SinceMs != there.SinceMs; {
 	case !c.IsAlone():
 	case senderIsOut():
-		return false, demes.Problem(demes.CodeWrongPhase, door.Name+" is no longer in this chat",
-			"This invite does not lead to the other members. To write to "+door.Name+", start another chat.")
+		return false, demes.ProblemOf(demes.CodeWrongPhase, demes.Wordsf("%s is no longer in this chat", door.Name),
+			demes.Wordsf("This invite does not lead to the other members. To write to %s, start another chat.", door.Name))
 	case !c.facts.State().IsMember(from):
 		// The sender is unknown: schedule another contact, so that the user can decide.
 		c.recovery.Introduce(from, door.Addresses)

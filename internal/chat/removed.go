@@ -2,7 +2,6 @@ package chat
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/membership"
@@ -90,8 +89,6 @@ func (rw *removalWatch) lingerProblem() *demes.ProblemView {
 	if len(names) == 0 {
 		return nil
 	}
-	return &demes.ProblemView{
-		Code: demes.CodeNotAllowed, Title: "Removed, but still listed: " + strings.Join(names, ", "),
-		Detail: "They get nothing that you write. The removal is finished when the founder or an admin comes online. Until then, others get your messages only while they are online together with somebody who has them. If no founder or admin comes back, start a new chat.",
-	}
+	return demes.ProblemOf(demes.CodeNotAllowed, demes.Wordsf("Removed, but still listed: %s", demes.ListValue(names, ", ")),
+		"They get nothing that you write. The removal is finished when the founder or an admin comes online. Until then, others get your messages only while they are online together with somebody who has them. If no founder or admin comes back, start a new chat.").View()
 }

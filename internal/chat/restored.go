@@ -30,11 +30,11 @@ func (c *Chat) explainRestored(stored []byte) {
 	switch {
 	case !c.isRestored():
 	case stored[0] == restoredOut:
-		c.owner.SetFatalError(&demes.ProblemView{Code: demes.CodeRestored, Title: "You are no longer in this chat",
-			Detail: "You left or were removed after the backup was made. You can still read and search it. To come back, ask a member for an invite link."})
+		c.owner.SetFatalError(demes.Problem(demes.CodeRestored, "You are no longer in this chat",
+			"You left or were removed after the backup was made. You can still read and search it. To come back, ask a member for an invite link.").View())
 	case c.IsNotes():
-		c.owner.SetFatalError(&demes.ProblemView{Code: demes.CodeRestored, Title: "These notes were restored from a backup",
-			Detail: "To write here again, start DeMes on your other device. If that is lost, revoke it in the list of your devices."})
+		c.owner.SetFatalError(demes.Problem(demes.CodeRestored, "These notes were restored from a backup",
+			"To write here again, start DeMes on your other device. If that is lost, revoke it in the list of your devices.").View())
 	default:
 		c.owner.SetFatalError(session.RestoredProblem())
 	}
@@ -59,12 +59,12 @@ func (c *Chat) SetOut(out bool) {
 
 // ExplainReturn replaces the advice that a restored chat shows while it waits for a member to admit this device, and
 // notifies the UI. An empty detail brings the general advice back. It is not persisted.
-func (c *Chat) ExplainReturn(detail string) {
+func (c *Chat) ExplainReturn(detail demes.Words) {
 	why := session.RestoredProblem()
 	if !c.isRestored() || c.facts.FatalError().Title != why.Title {
 		return
 	}
-	why.Detail = cmp.Or(detail, why.Detail)
+	why = demes.ProblemOf(why.Code, why.TitleWords(), cmp.Or(detail, why.DetailWords())).View()
 	c.owner.SetFatalError(why)
 	c.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }

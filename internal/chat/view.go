@@ -40,10 +40,8 @@ func (c *Chat) View() demes.ChatView {
 		}
 	}
 	if v.Problem == nil && v.Apart != nil && c.recovery.LeftBehind() {
-		v.Problem = &demes.ProblemView{
-			Code: demes.CodeWrongPhase, Title: "The others continue without this device",
-			Detail: "It is not a member in their copy of the chat. Ask a member for a new invite. What you wrote stays here.",
-		}
+		v.Problem = demes.Problem(demes.CodeWrongPhase, "The others continue without this device",
+			"It is not a member in their copy of the chat. Ask a member for a new invite. What you wrote stays here.").View()
 	}
 	shown.Show(&v)
 	relays := c.mailbox.ProvisionalRelays(shown.Unsettled)
@@ -80,6 +78,7 @@ func (c *Chat) View() demes.ChatView {
 	if c.facts.Mode() == demes.ModeProvisional && !c.facts.IsOutdated() && !c.facts.Gone() {
 		absent := c.hosts.WaitsFor()
 		v.WaitingFor, v.WaitingCount, v.WaitingText = absent.Names, absent.Needed, cmp.Or(absent.String(), "the election of a host")
+		v.CodedWaiting = absent.Words()
 		v.Joining, v.Removing = joiningPeople(c), removedPeople(c)
 		v.MembersChanging = len(v.Removing) > 0 || membersChanging(c)
 		v.DecidesByMail, v.AwaitsMember = c.mailbox.CanDecide(), c.mailbox.AwaitsMember()

@@ -52,8 +52,8 @@ func announce(dir, token string, port int) (withdraw func(), err error) {
 		if system, is := errors.AsType[syscall.Errno](err); is {
 			reason = system // without the names of files
 		}
-		err = &demes.Error{Code: demes.CodeStorage, Title: "DeMes cannot write to the data folder " + dir + ": " + reason.Error(), Cause: err,
-			Detail: "Check that the folder belongs to you and that the disk is not full, or choose another folder with --data FOLDER."}
+		err = demes.ProblemOf(demes.CodeStorage, demes.Wordsf("DeMes cannot write to the data folder %s: %s", dir, demes.Words(reason.Error())),
+			"Check that the folder belongs to you and that the disk is not full, or choose another folder with --data FOLDER.").WithCause(err)
 	}
 	return withdraw, err
 }

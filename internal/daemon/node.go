@@ -192,9 +192,8 @@ func explainPort(err error, port int) error {
 	if !errors.Is(err, &demes.Error{Code: demes.CodePortTaken}) {
 		return err
 	}
-	return &demes.Error{Code: demes.CodePortTaken, Cause: err,
-		Title:  fmt.Sprintf("The p2p port %d is taken", port),
-		Detail: "Choose another one with --p2p-port, or leave --p2p-port out to use any free port."}
+	return demes.ProblemOf(demes.CodePortTaken, demes.Wordsf("The p2p port %d is taken", port),
+		"Choose another one with --p2p-port, or leave --p2p-port out to use any free port.").WithCause(err)
 }
 
 // storedPort returns the p2p port of the last start, or 0.

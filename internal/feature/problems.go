@@ -1,7 +1,6 @@
 package feature
 
 import (
-	"fmt"
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
@@ -13,8 +12,8 @@ func CheckText(text string) error {
 	case text == "":
 		return demes.Problem(demes.CodeTextEmpty, "The message is empty", "Write something first.")
 	case len(text) > demes.MaxText:
-		return demes.Problem(demes.CodeTextTooLong, "The message is too long",
-			fmt.Sprintf("It has %d bytes, and %d is the most. Send it in parts.", len(text), demes.MaxText))
+		return demes.ProblemOf(demes.CodeTextTooLong, "The message is too long",
+			demes.Wordsf("It has %d bytes, and %d is the most. Send it in parts.", len(text), demes.MaxText))
 	case !utf8.ValidString(text):
 		return demes.Problem(demes.CodeBadInput, "The message is not valid UTF-8", "Send text encoded as UTF-8.")
 	}

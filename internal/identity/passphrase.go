@@ -2,13 +2,14 @@ package identity
 
 import (
 	"encoding/binary"
-	"fmt"
 	"slices"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/demes-chat/demes"
 )
 
 const (
@@ -25,9 +26,9 @@ func CheckPassphrase(text string) error {
 	case !utf8.ValidString(text):
 		return badSealed("The passphrase is not UTF-8 text", "Type it again.")
 	case len(text) > MaxPassphrase:
-		return badSealed("The passphrase is too long", fmt.Sprintf("Use up to %d bytes.", MaxPassphrase))
+		return badSealed("The passphrase is too long", demes.Wordsf("Use up to %d bytes.", MaxPassphrase))
 	case utf8.RuneCountInString(cleanPassphrase(text)) < MinPassphrase:
-		return badSealed("The passphrase is too short", fmt.Sprintf("Use at least %d characters. Four or five random words are best.", MinPassphrase))
+		return badSealed("The passphrase is too short", demes.Wordsf("Use at least %d characters. Four or five random words are best.", MinPassphrase))
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package identity
 
 import (
 	"encoding/hex"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -258,11 +257,11 @@ func bestRun(words []word) []word {
 // whatIsWrong explains why these words are no phrase.
 func whatIsWrong(words []word) error {
 	if i := slices.IndexFunc(words, isUnknown); i >= 0 {
-		return badPhrase(fmt.Sprintf("Word %d, %q, is not one of the words that DeMes uses", i+1, shorten(words[i].typed)),
+		return badPhrase(demes.Wordsf("Word %d, %q, is not one of the words that DeMes uses", i+1, shorten(words[i].typed)),
 			"Check your notes. Each of the 24 is a plain English word.")
 	}
 	if len(words) != PhraseWords {
-		return badPhrase(fmt.Sprintf("These are %d words instead of %d", len(words), PhraseWords), "Check whether one is missing or appears twice.")
+		return badPhrase(demes.Wordsf("These are %d words instead of %d", len(words), PhraseWords), "Check whether one is missing or appears twice.")
 	}
 	return badPhrase("These 24 words do not belong to an account", "One of them is wrong, or their order is. Compare them with your notes, one by one.")
 }
@@ -271,7 +270,9 @@ func tooManyWords() error {
 	return badPhrase("This is more than 24 words", "Enter only the 24 words of your account.")
 }
 
-func badPhrase(title, detail string) error { return demes.Problem(demes.CodeBadInput, title, detail) }
+func badPhrase(title, detail demes.Words) error {
+	return demes.ProblemOf(demes.CodeBadInput, title, detail)
+}
 
 // shorten keeps an error on one line.
 func shorten(word string) string {

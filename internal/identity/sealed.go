@@ -166,13 +166,15 @@ func readHeader(purpose Purpose, sealed []byte) (c cost, err error) {
 	return c, nil
 }
 
-func badSealed(title, detail string) error { return demes.Problem(demes.CodeBadInput, title, detail) }
+func badSealed(title, detail demes.Words) error {
+	return demes.ProblemOf(demes.CodeBadInput, title, detail)
+}
 
 // derive makes the cipher of a passphrase. Keyboards write the same letter with an
 // accent as one character or as two; both are the same passphrase (NFC).
 func derive(passphrase string, salt []byte, c cost) (cipher.AEAD, error) {
 	if len(passphrase) > MaxPassphrase {
-		return nil, demes.Problem(demes.CodeBadInput, "The passphrase is too long", fmt.Sprintf("Use up to %d bytes.", MaxPassphrase))
+		return nil, demes.ProblemOf(demes.CodeBadInput, "The passphrase is too long", demes.Wordsf("Use up to %d bytes.", MaxPassphrase))
 	}
 	block, err := aes.NewCipher(argon2.IDKey(norm.NFC.Bytes([]byte(passphrase)), salt, c.passes, c.memoryKiB, c.lanes, 32))
 	if err != nil {

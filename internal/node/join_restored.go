@@ -41,7 +41,7 @@ func (e *joinChats) SetOut(ctx context.Context, id demes.ChatID, out bool) {
 
 // ExplainReturn sets the advice that a chat restored from a backup shows until this device is admitted. It does
 // nothing for any other chat.
-func (e *joinChats) ExplainReturn(ctx context.Context, id demes.ChatID, detail string) {
+func (e *joinChats) ExplainReturn(ctx context.Context, id demes.ChatID, detail demes.Words) {
 	if r := e.runner(id); r != nil {
 		_ = r.mutate(ctx, func(c *chat.Chat, now demes.Now) error { // nothing is persisted, so it fails only when the chat stops
 			c.At(now).ExplainReturn(detail)

@@ -171,7 +171,7 @@ func (cs *chats) ContinueChat(ctx context.Context, id demes.ChatID, without []de
 			return demes.Problem(demes.CodeBadInput, "The chat can go on as it is",
 				"Enough members use the mailbox to let people join and to remove them. To take a member out, remove it.")
 		default:
-			return demes.Problem(demes.CodeBadInput, "The chat waits for "+name+" too",
+			return demes.ProblemOf(demes.CodeBadInput, demes.Wordsf("The chat waits for %s too", name),
 				"Name only the devices that are gone for good. If one is only offline, try again when it is online.")
 		}
 	})

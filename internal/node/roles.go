@@ -27,9 +27,9 @@ func (r *runner) adviseOnRole(err error) error {
 	why := refusal.Problem
 	switch {
 	case len(holders) == 0:
-		return demes.Problem(why.Code, why.Title, "Nobody who may do this has been here for a month. If they are gone for good, start a new group with the others.")
+		return demes.ProblemOf(why.Code, why.TitleWords(), "Nobody who may do this has been here for a month. If they are gone for good, start a new group with the others.")
 	case !slices.ContainsFunc(holders, func(m demes.MemberView) bool { return m.Online }):
-		return demes.Problem(why.Code, why.Title, why.Detail+" If they are gone for good, start a new group with the others.")
+		return demes.ProblemOf(why.Code, why.TitleWords(), why.DetailWords()+" If they are gone for good, start a new group with the others.")
 	}
 	return why
 }

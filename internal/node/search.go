@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"slices"
 
@@ -52,7 +51,7 @@ func (cs *chats) awaitIndex(ctx context.Context) error {
 
 // indexingProgress reports that a search of chat id, or of all chats if id is zero, waits for the index.
 func indexingProgress(id demes.ChatID, left int) demes.Skipped {
-	problem := demes.Problem(demes.CodeIndexing, "The search is being prepared", fmt.Sprintf("%d messages are left.", left))
+	problem := demes.ProblemOf(demes.CodeIndexing, "The search is being prepared", demes.Wordsf("%d messages are left.", left))
 	skipped := demes.Skipped{Problem: *problem.View()}
 	if !id.IsZero() {
 		skipped.Chat = id.String()

@@ -82,7 +82,7 @@ func prepareProfile(dir string) (*profile, error) {
 
 // inUseError returns the error for a profile that another process has locked.
 func inUseError(dir string) error {
-	return demes.Problem(demes.CodeProfileInUse, "DeMes is already running in the data folder "+dir,
+	return demes.ProblemOf(demes.CodeProfileInUse, demes.Wordsf("DeMes is already running in the data folder %s", dir),
 		"Use it, or choose another folder with --data FOLDER.")
 }
 
@@ -98,7 +98,7 @@ func (p *profile) inspect() error {
 	p.initialized = err == nil
 	// The file profile.txt proves that an earlier start created the database.
 	if p.initialized && !p.hasDatabase {
-		return datadir.Damaged("the database "+p.database()+" is missing or empty", nil)
+		return datadir.Damaged(demes.Wordsf("the database %s is missing or empty", p.database()), nil)
 	}
 	// A missing write-ahead log is an error only after a crash.
 	return p.checkWALPresent()
@@ -119,7 +119,7 @@ func (p *profile) checkWALPresent() error {
 
 // missingLogError returns the user-facing error for a missing write-ahead or redo log at path.
 func missingLogError(path string) error {
-	return lostLogError("the file "+path+" with the latest messages is missing", "delete demes.db-shm too", nil)
+	return lostLogError(demes.Wordsf("the file %s with the latest messages is missing", path), "delete demes.db-shm too", nil)
 }
 
 // removeEmptyLog deletes SQLite's -wal and -shm files if the -wal file is empty and the last run did not crash. A
@@ -133,7 +133,7 @@ func (p *profile) removeEmptyLog() {
 
 // lostLogError returns the user-facing error for a missing or unreadable write-ahead or redo log. The workaround
 // text tells the user how to start without that log.
-func lostLogError(description, workaround string, cause error) error {
+func lostLogError(description demes.Words, workaround string, cause error) error {
 	problem := datadir.Damaged(description, cause)
 	problem.Detail = "Restore that file. Or " + workaround + ", to start without the latest messages: " +
 		"other members send you what you missed."
@@ -170,13 +170,13 @@ func (p *profile) database() string        { return p.file(databaseFile) }
 func (p *profile) key(source keystore.KeySource) ([]byte, error) {
 	key, err := source.Key(p.dir, !p.hasDatabase)
 	if errors.Is(err, keystore.ErrNoKey) {
-		return nil, datadir.Damaged("the key of "+p.database()+" is missing", err)
+		return nil, datadir.Damaged(demes.Wordsf("the key of %s is missing", p.database()), err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("get profile key: %w", err)
 	}
 	if len(key) != keystore.KeySize {
-		return nil, datadir.Damaged(fmt.Sprintf("the key of %s has %d bytes, not %d", p.database(), len(key), keystore.KeySize), nil)
+		return nil, datadir.Damaged(demes.Wordsf("the key of %s has %d bytes, not %d", p.database(), len(key), keystore.KeySize), nil)
 	}
 	return key, nil
 }

@@ -13585,9 +13585,12 @@ type JoinAnswer struct {
 	Out    bool         `protobuf:"varint,12,opt,name=out,proto3" json:"out,omitempty"`    // REFUSED to a device that returns: its person has left or was removed. To others, also with WELCOME: they left after began_ms
 	Cert   *DeviceCert  `protobuf:"bytes,13,opt,name=cert,proto3" json:"cert,omitempty"`   // of the sender, in answer to a letter with believes_accounts
 	// WAITING without a host, to a further device of a member (spec/members.md#revocations):
-	OwnVoters     []*DeviceCert `protobuf:"bytes,14,rep,name=own_voters,json=ownVoters,proto3" json:"own_voters,omitempty"` // the voters of its account
-	NeedsOwn      bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
-	Server        *ServerOffer  `protobuf:"bytes,16,opt,name=server,proto3" json:"server,omitempty"`                        // in answer to a ServeAsk, without a pass
+	OwnVoters []*DeviceCert `protobuf:"bytes,14,rep,name=own_voters,json=ownVoters,proto3" json:"own_voters,omitempty"` // the voters of its account
+	NeedsOwn  bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
+	Server    *ServerOffer  `protobuf:"bytes,16,opt,name=server,proto3" json:"server,omitempty"`                        // in answer to a ServeAsk, without a pass
+	// WAITING: what detail says in English, for a receiver that translates it. Earlier releases send only detail.
+	Awaited       []string `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"` // the names of members who are offline
+	Needed        uint32   `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`  // how many of them have to come online
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -13732,6 +13735,20 @@ func (x *JoinAnswer) GetServer() *ServerOffer {
 		return x.Server
 	}
 	return nil
+}
+
+func (x *JoinAnswer) GetAwaited() []string {
+	if x != nil {
+		return x.Awaited
+	}
+	return nil
+}
+
+func (x *JoinAnswer) GetNeeded() uint32 {
+	if x != nil {
+		return x.Needed
+	}
+	return 0
 }
 
 // DeviceAdded makes the receiver a device of the sender's account.
@@ -16578,7 +16595,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12!\n" +
-	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\x80\x05\n" +
+	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xb2\x05\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -16598,7 +16615,9 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"own_voters\x18\x0e \x03(\v2\x14.demes.v1.DeviceCertR\townVoters\x12\x1b\n" +
 	"\tneeds_own\x18\x0f \x01(\bR\bneedsOwn\x12-\n" +
-	"\x06server\x18\x10 \x01(\v2\x15.demes.v1.ServerOfferR\x06server\"[\n" +
+	"\x06server\x18\x10 \x01(\v2\x15.demes.v1.ServerOfferR\x06server\x12\x18\n" +
+	"\aawaited\x18\x11 \x03(\tR\aawaited\x12\x16\n" +
+	"\x06needed\x18\x12 \x01(\rR\x06needed\"[\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +

@@ -2,7 +2,6 @@ package wire
 
 import (
 	"bytes"
-	"fmt"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -61,7 +60,7 @@ func CleanLine(what, text string, limit int) (string, error) {
 	default:
 		return clean, nil
 	}
-	return "", demes.Problem(demes.CodeBadInput, "The "+what+" "+wrong, fmt.Sprintf("Use 1 to %d characters on one line.", limit))
+	return "", demes.ProblemOf(demes.CodeBadInput, demes.Words("The "+what+" "+wrong), demes.Wordsf("Use 1 to %d characters on one line.", limit))
 }
 
 const zeroWidthSpace = '\u200b'

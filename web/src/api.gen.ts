@@ -2290,6 +2290,8 @@ export interface components {
         };
         Attempt: {
             address: string;
+            /** @description The result as codes and values, for translation. */
+            coded_result?: components["schemas"]["Sentence"][];
             result: string;
         };
         Backup: {
@@ -2546,6 +2548,7 @@ export interface components {
             catching_up?: components["schemas"]["Progress"];
             /** Format: int64 */
             cleared?: number;
+            coded_waiting_text?: components["schemas"]["Sentence"][];
             /** @description Those in waiting_for need not be online together: they can open DeMes in turns. */
             decides_by_mail?: boolean;
             /** @description Plain text, in one or more lines. */
@@ -2665,6 +2668,8 @@ export interface components {
         };
         ChatEvent: {
             chat: string;
+            /** @description The text as codes and values, if it is about two orders of the chat. */
+            coded_text?: components["schemas"]["Sentence"][];
             detail?: components["schemas"]["Chat"];
             /** @description Identifies one start of the node. Sequence numbers are only valid in their own run. */
             run: string;
@@ -3366,6 +3371,8 @@ export interface components {
             awaited_devices?: string[];
             chat?: string;
             code?: string;
+            /** @description waits_for as codes and values, for translation. */
+            coded_waits_for?: components["schemas"]["Sentence"][];
             /**
              * Format: date-time
              * @description When the link expires. The join waits until then, also across restarts.
@@ -4150,6 +4157,10 @@ export interface components {
         Problem: {
             /** @description The stable name of the problem. Use it in programs. */
             code: string;
+            /** @description The detail as codes and values, for translation. */
+            coded_detail?: components["schemas"]["Sentence"][];
+            /** @description The title as codes and values, for translation. */
+            coded_title?: components["schemas"]["Sentence"][];
             /** @description What to do about it. */
             detail: string;
             /** @description The fields that are wrong. */
@@ -4163,6 +4174,10 @@ export interface components {
         };
         ProblemNote: {
             code: string;
+            /** @description The detail as codes and values, for translation. */
+            coded_detail?: components["schemas"]["Sentence"][];
+            /** @description The title as codes and values, for translation. */
+            coded_title?: components["schemas"]["Sentence"][];
             detail: string;
             title: string;
         };
@@ -4289,6 +4304,8 @@ export interface components {
             size: number;
         };
         Relay: {
+            /** @description The detail as codes and values, for translation. */
+            coded_detail?: components["schemas"]["Sentence"][];
             /** @description Why it is in that state. It may quote the relay. */
             detail?: string;
             /** @description Only after a test: the proxy through which the node reaches it. */
@@ -4480,6 +4497,13 @@ export interface components {
             waveform?: string;
             /** Format: int32 */
             width?: number;
+        };
+        Sentence: {
+            /** @description The sentence in English, without its full stop. {1} or {n1} stands for the first value, and n marks a number. It is the sentence's key in the language files, and changes when the words do. */
+            code: string;
+            /** @description The sentence ends with a full stop. */
+            stop?: boolean;
+            values?: components["schemas"]["Value"][];
         };
         Server: {
             /**
@@ -4794,6 +4818,22 @@ export interface components {
             payload: unknown;
             /** @description How things stand now, in a few words. */
             summary?: string;
+        };
+        Value: {
+            /**
+             * Format: int64
+             * @description A size.
+             */
+            bytes?: number;
+            list?: string[];
+            /** Format: int64 */
+            number?: number;
+            /** @description The value as it stands in the English sentence. */
+            text: string;
+            /** Format: date-time */
+            time?: string;
+            /** @description The value is a text that can be translated too. */
+            words?: components["schemas"]["Sentence"][];
         };
         VerifiedExport: {
             chat: string;

@@ -1,7 +1,6 @@
 package chatroutes
 
 import (
-	"fmt"
 	"strings"
 	"unicode"
 
@@ -37,8 +36,8 @@ func messageText(text string) error {
 	case blank(text):
 		return demes.Problem(demes.CodeTextEmpty, "The message is empty", "Write something first.")
 	case len(text) > demes.MaxText:
-		return demes.Problem(demes.CodeTextTooLong, "The message is too long",
-			fmt.Sprintf("It has %d bytes, and the limit is %d. Send it in parts.", len(text), demes.MaxText))
+		return demes.ProblemOf(demes.CodeTextTooLong, "The message is too long",
+			demes.Wordsf("It has %d bytes, and the limit is %d. Send it in parts.", len(text), demes.MaxText))
 	}
 	return nil
 }

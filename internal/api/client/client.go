@@ -262,5 +262,6 @@ func (c *Client) responseError(status int, raw []byte) error {
 	if json.Unmarshal(raw, &problem) != nil || problem.Code == "" || status == http.StatusUnauthorized {
 		return c.unreachableError(fmt.Errorf("another program answers, with HTTP status %d", status))
 	}
-	return &demes.Error{Code: problem.Code, Title: problem.Title, Detail: problem.Detail, Cause: Status(status)}
+	return &demes.Error{Code: problem.Code, Title: problem.Title, Detail: problem.Detail, Cause: Status(status),
+		CodedTitle: problem.CodedTitle, CodedDetail: problem.CodedDetail}
 }

@@ -7,8 +7,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
+	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -95,6 +98,9 @@ type Problem struct {
 	Detail string       `json:"detail" doc:"What to do about it."`
 	Code   demes.Code   `json:"code" doc:"The stable name of the problem. Use it in programs."`
 	Errors []FieldError `json:"errors,omitempty" doc:"The fields that are wrong."`
+
+	CodedTitle  demes.Words `json:"coded_title,omitempty" doc:"The title as codes and values, for translation."`
+	CodedDetail demes.Words `json:"coded_detail,omitempty" doc:"The detail as codes and values, for translation."`
 }
 
 // FieldError is one wrong field of a request.
@@ -116,7 +122,18 @@ func (p *Problem) ContentType(string) string { return "application/problem+json"
 
 // New makes a problem. The title says what is wrong, and the detail what to do.
 func New(status int, code demes.Code, title, detail string) *Problem {
-	return &Problem{Type: "about:blank", Title: title, Status: status, Detail: detail, Code: code}
+	return From(status, demes.Problem(code, title, detail))
+}
+
+// From makes the problem that answers with an error of the node.
+func From(status int, e *demes.Error) *Problem {
+	return &Problem{Type: "about:blank", Title: e.Title, Status: status, Detail: e.Detail, Code: e.Code, CodedTitle: e.TitleWords(), CodedDetail: e.DetailWords()}
+}
+
+// SetDetail replaces the advice.
+func (p *Problem) SetDetail(detail demes.Words) {
+	p.Detail = detail.String()
+	p.CodedDetail = detail
 }
 
 // Internal answers for a mistake of the node.
@@ -127,7 +144,8 @@ func Internal() *Problem {
 
 // BadField says which field of a request is wrong.
 func BadField(location, message string) *Problem {
-	p := New(http.StatusBadRequest, demes.CodeBadInput, "The request is not valid", location+" "+message+".")
+	p := New(http.StatusBadRequest, demes.CodeBadInput, "The request is not valid", "")
+	p.SetDetail(demes.Wordsf("%s ", location) + demes.Words(message) + ".")
 	p.Errors = []FieldError{{location, message}}
 	return p
 }
@@ -159,7 +177,7 @@ func Of(log *slog.Logger, operation string, err error) *Problem {
 		if status >= 500 {
 			log.Error("a call failed", "call", operation, "error", err)
 		}
-		return New(status, coded.Code, coded.Title, coded.Detail)
+		return From(status, coded)
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return New(http.StatusGatewayTimeout, codeSlow, "The node did not finish in time",
 			"It may have done what you asked. Check before you try again. A message with the same Idempotency-Key is stored only once.")
@@ -173,7 +191,7 @@ func Of(log *slog.Logger, operation string, err error) *Problem {
 func FromHuma(status int, message string, errs ...error) huma.StatusError {
 	switch {
 	case status == http.StatusRequestEntityTooLarge:
-		return New(status, CodeTooLarge, "The request is too large", "Send less at a time: "+message+".")
+		return From(status, demes.ProblemOf(CodeTooLarge, "The request is too large", demes.Wordsf("Send less at a time: %s.", humaWords(message))))
 	case status == http.StatusUnsupportedMediaType:
 		return New(status, CodeMediaType, "The node accepts only JSON", "Send Content-Type: application/json.")
 	case status == http.StatusRequestTimeout:
@@ -188,9 +206,20 @@ func FromHuma(status int, message string, errs ...error) huma.StatusError {
 		p.Errors = append(p.Errors, fieldError(err))
 	}
 	if len(p.Errors) > 0 {
-		p.Detail = p.Errors[0].Location + " " + p.Errors[0].Message + "."
+		p.SetDetail(demes.Wordsf("%s ", p.Errors[0].Location) + humaWords(p.Errors[0].Message) + ".")
 	}
 	return p
+}
+
+// humaWords makes a value of the limit in a message of huma, which reports only finished text.
+func humaWords(message string) demes.Words {
+	before, after, hasLimit := strings.Cut(message, "=")
+	var limit int64
+	if _, err := fmt.Sscan(after, &limit); !hasLimit || err != nil {
+		return demes.Words(message)
+	}
+	space, unit, _ := strings.Cut(after, strconv.FormatInt(limit, 10))
+	return demes.Words(before+"="+space) + demes.Wordsf("%d", limit) + demes.Words(unit)
 }
 
 func fieldError(err error) FieldError {
@@ -218,7 +247,7 @@ func Shown(text string, limit int) string {
 func WriteError(w http.ResponseWriter, err error) {
 	refusal := New(http.StatusInternalServerError, demes.CodeInternal, err.Error(), "")
 	if coded, is := errors.AsType[*demes.Error](err); is {
-		refusal = New(cmp.Or(Statuses[coded.Code], refusal.Status), coded.Code, coded.Title, coded.Detail)
+		refusal = From(cmp.Or(Statuses[coded.Code], refusal.Status), coded)
 	}
 	Write(w, refusal)
 }

@@ -66,7 +66,7 @@ func CleanLine(what, text string, limit int) (string, error) {
 	if !is {
 		return text, err
 	}
-	p := problem.New(http.StatusBadRequest, wrong.Code, wrong.Title, wrong.Detail)
+	p := problem.From(http.StatusBadRequest, wrong)
 	p.Errors = []problem.FieldError{{Location: "body." + what, Message: strings.TrimPrefix(wrong.Title, "The "+what+" ")}}
 	return "", p
 }

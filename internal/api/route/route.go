@@ -18,6 +18,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/problem"
 	"github.com/demes-chat/demes/internal/node"
 )
@@ -68,6 +69,7 @@ func NewRegistry(mux *http.ServeMux, current func() *node.Node, withReserve func
 	config.CreateHooks = nil
 	config.Formats = map[string]huma.Format{"application/json": wellEncoded(huma.DefaultJSONFormat), "json": wellEncoded(huma.DefaultJSONFormat)}
 	config.OpenAPIPath, config.DocsPath, config.SchemasPath = "", "", ""
+	config.Components.Schemas.RegisterTypeAlias(reflect.TypeFor[demes.Words](), reflect.TypeFor[[]demes.Sentence]())
 	return &Registry{humago.NewWithPrefix(mux, BasePath, config), current, withReserve, log}
 }
 

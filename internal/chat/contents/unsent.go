@@ -61,7 +61,7 @@ func (as *Aside) showUnsent(v *demes.MessageView, e *demes.Event) {
 	isOther := func(d demes.DeviceID) bool { return !as.roster.IsMine(d) }
 	if e.Chat == noChat && !v.Deleted && slices.ContainsFunc(demes.SortedDevices(as.facts.State().Members), isOther) {
 		v.State = demes.StateFailed
-		v.Problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "This message was still waiting when the backup was made", Detail: "If the others do not have it, send it again."}
+		v.Problem = demes.Problem(demes.CodeUnreachable, "This message was still waiting when the backup was made", "If the others do not have it, send it again.").View()
 	}
 }
 
@@ -85,7 +85,7 @@ func (as *Aside) followsRemoval(id demes.EventID) bool {
 func (as *Aside) showTooLate(v *demes.MessageView, e *demes.Event) {
 	if as.followsRemoval(e.ID) && !v.Deleted && !as.HadSettled(e) {
 		v.State = demes.StateFailed
-		v.Problem = &demes.ProblemView{Code: demes.CodeWrongPhase, Title: "You are no longer in this chat", Detail: "The others do not have this message."}
+		v.Problem = demes.Problem(demes.CodeWrongPhase, "You are no longer in this chat", "The others do not have this message.").View()
 	}
 }
 
@@ -94,6 +94,6 @@ func (as *Aside) showTooLate(v *demes.MessageView, e *demes.Event) {
 func (as *Aside) showStranded(v *demes.MessageView) {
 	if as.facts.Expelled() && v.State == demes.StatePending {
 		v.State = demes.StateFailed
-		v.Problem = &demes.ProblemView{Code: demes.CodeWrongPhase, Title: "You are no longer in this chat", Detail: "The others may not have this message."}
+		v.Problem = demes.Problem(demes.CodeWrongPhase, "You are no longer in this chat", "The others may not have this message.").View()
 	}
 }

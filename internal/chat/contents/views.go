@@ -84,12 +84,12 @@ func (vs *Views) fillContent(v *demes.MessageView, e *demes.Event, index uint64)
 	amends := vs.relevantAmends(e.ID, content)
 	switch {
 	case vs.facts.IsKeeper():
-		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "Only members can read this message", Detail: "This device is a server: it has no keys."}
+		v.Problem = demes.Problem(demes.CodeNoKeys, "Only members can read this message", "This device is a server: it has no keys.").View()
 	case vs.contents.IsWithheld(e, index):
 		v.Deleted, v.Discarded = true, true
 	case plain == nil:
-		v.Problem = &demes.ProblemView{Code: demes.CodeNoKeys, Title: "This message cannot be opened yet",
-			Detail: "Wait until a member who can read it is online."}
+		v.Problem = demes.Problem(demes.CodeNoKeys, "This message cannot be opened yet",
+			"Wait until a member who can read it is online.").View()
 	case IsGone(plain):
 		v.Deleted, v.DeletedHere = true, isTombstone(plain, dropped)
 		if isTombstone(plain, expired) { // the exact time is not stored
@@ -98,9 +98,9 @@ func (vs *Views) fillContent(v *demes.MessageView, e *demes.Event, index uint64)
 		}
 	case errors.Is(err, wire.ErrNewer):
 		v.Newer = true
-		v.Problem = &demes.ProblemView{Code: demes.CodeNeedsUpdate, Title: "This message needs a newer version of DeMes", Detail: "It is kept, and you can read it after the update."}
+		v.Problem = demes.Problem(demes.CodeNeedsUpdate, "This message needs a newer version of DeMes", "It is kept, and you can read it after the update.").View()
 	case err != nil:
-		v.Problem = &demes.ProblemView{Code: demes.CodeBadInput, Title: "This message cannot be read", Detail: "Its author sent something that is not a message. Ask them to send it again."}
+		v.Problem = demes.Problem(demes.CodeBadInput, "This message cannot be read", "Its author sent something that is not a message. Ask them to send it again.").View()
 	default:
 		v.Text, v.Newer, v.Forwarded = wire.TextOf(content), wire.HasNewer(content), content.GetForwarded()
 		for _, file := range wire.Files(content) {
@@ -238,7 +238,7 @@ func (vs *Views) Find(id demes.EventID) (demes.MessageView, bool) {
 }
 
 // voidProblems explain why a settled message had no effect.
-var voidProblems = map[string]demes.ProblemView{
+var voidProblems = map[string]demes.Error{
 	ledger.VoidLobby:     {Code: demes.CodeWrongPhase, Title: "The chat had not started", Detail: "Send it again now."},
 	ledger.VoidKind:      {Code: demes.CodeBadInput, Title: "This kind of message needs a newer version of DeMes", Detail: "Update DeMes on all devices."},
 	ledger.VoidRight:     {Code: demes.CodeNotAllowed, Title: "Its author was not allowed to do this", Detail: "Ask the founder."},
@@ -252,9 +252,9 @@ var voidProblems = map[string]demes.ProblemView{
 func voidProblem(reason string) *demes.ProblemView {
 	p, known := voidProblems[reason]
 	if !known {
-		p = demes.ProblemView{Code: demes.CodeBadInput, Title: "The message had no effect", Detail: "Send it again."}
+		p = demes.Error{Code: demes.CodeBadInput, Title: "The message had no effect", Detail: "Send it again."}
 	}
-	return &p
+	return p.View()
 }
 
 // showRefused marks the user's own message as failed if it was committed while only admins could post. Other

@@ -57,7 +57,7 @@ func (h *Hosting) Handover(target *demes.DeviceID) error {
 	case target != nil && *target == host:
 		return nil
 	case target != nil && !h.hosts.Online(*target):
-		return demes.Problem(demes.CodeUnreachable, h.roster.Name(*target)+" is offline", "A host has to be online. Choose somebody else, or try again later.")
+		return demes.ProblemOf(demes.CodeUnreachable, demes.Wordsf("%s is offline", h.roster.Name(*target)), "A host has to be online. Choose somebody else, or try again later.")
 	case target != nil && h.checkHostCandidate(*target, host) != nil:
 		return h.checkHostCandidate(*target, host)
 	case host != h.facts.Self():
@@ -81,7 +81,7 @@ func (h *Hosting) handoverAsHost(target *demes.DeviceID) error {
 		return demes.Problem(demes.CodeUnreachable, "Nobody can take over now", "Try again when another member is online.")
 	}
 	if !h.voters.mayVote(*target, true) {
-		return demes.Problem(demes.CodeUnreachable, h.roster.Name(*target)+" cannot be host now", "This device has just connected, or is still catching up. Try again in a moment.")
+		return demes.ProblemOf(demes.CodeUnreachable, demes.Wordsf("%s cannot be host now", h.roster.Name(*target)), "This device has just connected, or is still catching up. Try again in a moment.")
 	}
 	h.startHandover(*target, wire.HostRecord_REQUESTED)
 	h.steering.Moved(h.facts.Now().Mono)

@@ -146,7 +146,7 @@ func (h *Hosting) checkHostCandidate(candidate, leader demes.DeviceID) error {
 	if h.peers.StandingOf(candidate) <= h.peers.StandingOf(leader) && (!h.hosts.IsAsleep(candidate) || !h.isFit(leader)) {
 		return nil
 	}
-	return demes.Problem(demes.CodeUnreachable, h.roster.Name(candidate)+" cannot be host now",
+	return demes.ProblemOf(demes.CodeUnreachable, demes.Wordsf("%s cannot be host now", h.roster.Name(candidate)),
 		"A device that sleeps, has just woken or is a phone hosts only while no other can. Choose somebody else.")
 }
 

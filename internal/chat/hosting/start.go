@@ -18,8 +18,8 @@ func (h *Hosting) Start() error {
 		return demes.Problem(demes.CodeWrongPhase, "The chat has already started", "You can write messages now.")
 	}
 	if h.facts.Self() != h.facts.State().Founder {
-		return demes.Problem(demes.CodeNotAllowed, "Only the founder can start the chat",
-			"Ask "+h.roster.Name(h.facts.State().Founder)+" to press Start chat.")
+		return demes.ProblemOf(demes.CodeNotAllowed, "Only the founder can start the chat",
+			demes.Wordsf("Ask %s to press Start chat.", h.roster.Name(h.facts.State().Founder)))
 	}
 	if h.starting.requestedAt == 0 {
 		h.starting.requestedAt = h.facts.Now().Mono

@@ -2,7 +2,6 @@ package mailbox
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -176,7 +175,7 @@ func (m *Mailbox) SetRelays(relays []string, spares ...string) error {
 // CheckRelays returns an error if relays is not a valid list of relay addresses for a mailbox.
 func CheckRelays(relays []string) error {
 	if !wire.ValidRelays(relays) {
-		return demes.Problem(demes.CodeBadInput, "These relays cannot be used", fmt.Sprintf("A mailbox has at most %d relays, with addresses of up to 200 characters.", demes.MaxRelays))
+		return demes.ProblemOf(demes.CodeBadInput, "These relays cannot be used", demes.Wordsf("A mailbox has at most %d relays, with addresses of up to 200 characters.", demes.MaxRelays))
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func (m *Membership) CancelInvite(invite Invite) error {
 		return err
 	}
 	if !m.MayRevoke(m.facts.Self(), invite.Author) {
-		return demes.Problem(demes.CodeNotAllowed, "You may not cancel this link", "Cancel it on the device of "+m.roster.Name(invite.Author)+" that made it, or ask the founder or an admin.")
+		return demes.ProblemOf(demes.CodeNotAllowed, "You may not cancel this link", demes.Wordsf("Cancel it on the device of %s that made it, or ask the founder or an admin.", m.roster.Name(invite.Author)))
 	}
 	m.cancel(invite.Key, false)
 	m.revokeCancelled()

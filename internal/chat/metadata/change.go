@@ -15,7 +15,7 @@ import (
 // Describe changes the description of the chat. An empty one removes it.
 func (md *Metadata) Describe(text string) error {
 	if !wire.ValidDescription(text) {
-		return demes.Problem(demes.CodeBadInput, "The description cannot be used", fmt.Sprintf("A description is plain text of at most %d characters.", demes.MaxDescription))
+		return demes.ProblemOf(demes.CodeBadInput, "The description cannot be used", demes.Wordsf("A description is plain text of at most %d characters.", demes.MaxDescription))
 	}
 	fallback := "I removed the description of this chat."
 	if text != "" {
@@ -78,7 +78,7 @@ func (md *Metadata) Retitle(title string) error {
 	me := md.facts.State().Members[md.facts.Self()]
 	switch {
 	case !wire.ValidTitle(title):
-		return demes.Problem(demes.CodeBadInput, "The title cannot be used", fmt.Sprintf("A title has 1 to %d characters on one line.", demes.MaxTitle))
+		return demes.ProblemOf(demes.CodeBadInput, "The title cannot be used", demes.Wordsf("A title has 1 to %d characters on one line.", demes.MaxTitle))
 	case me == nil || me.Role == demes.RoleMember:
 		return feature.AdminsOnly()
 	}

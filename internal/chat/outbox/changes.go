@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"crypto/ed25519"
-	"fmt"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -67,7 +66,7 @@ func (o *Outbox) SetRole(account demes.AccountID, role demes.Role) error {
 	case role != demes.RoleAdmin && role != demes.RoleMember:
 		return demes.Problem(demes.CodeBadInput, "There is no such role", `Choose "admin" or "member".`)
 	case me == nil || me.Role != demes.RoleFounder:
-		return feature.NeedsRole(demes.RoleFounder, demes.Problem(demes.CodeNotAllowed, "Only the founder can change roles", "Ask "+o.roster.Name(o.facts.State().Founder)+"."))
+		return feature.NeedsRole(demes.RoleFounder, demes.ProblemOf(demes.CodeNotAllowed, "Only the founder can change roles", demes.Wordsf("Ask %s.", o.roster.Name(o.facts.State().Founder))))
 	case account == me.Account:
 		return demes.Problem(demes.CodeBadInput, "The founder's own role cannot change", "Choose another member.")
 	case o.facts.State().DevicesOf(account) == 0:
@@ -116,7 +115,7 @@ func CheckSettings(v demes.SettingsView) error {
 	case v.DisappearAfterS < 0 || v.DisappearAfterS > ledger.MaxDisappear/1000:
 		return demes.Problem(demes.CodeBadInput, "The time cannot be used", "Choose at most one year, or 0 to keep messages.")
 	case v.Copies < 0 || v.Copies == 1 || v.Copies > ledger.BaseMembers:
-		return demes.Problem(demes.CodeBadInput, "The number of copies cannot be used", fmt.Sprintf("Choose a number from 2 to %d.", ledger.BaseMembers))
+		return demes.ProblemOf(demes.CodeBadInput, "The number of copies cannot be used", demes.Wordsf("Choose a number from 2 to %d.", ledger.BaseMembers))
 	}
 	return nil
 }
@@ -159,8 +158,8 @@ func (o *Outbox) invite(invite *wire.Invite, validForMs int64) (notAfter int64, 
 	usesInRange := uses > 0 && uses <= ledger.MaxInviteUses
 	ttlInRange := validForMs > 0 && validForMs <= InviteMaxTTL
 	if !usesInRange || !ttlInRange {
-		return 0, demes.Problem(demes.CodeBadInput, "The invite's limits are out of range",
-			fmt.Sprintf("Choose 1 to %d uses and at most one year.", ledger.MaxInviteUses))
+		return 0, demes.ProblemOf(demes.CodeBadInput, "The invite's limits are out of range",
+			demes.Wordsf("Choose 1 to %d uses and at most one year.", ledger.MaxInviteUses))
 	}
 	if o.facts.State().Members[o.facts.Self()] != nil && !o.facts.State().MayInvite(o.facts.Self()) {
 		return 0, feature.AdminsOnly()
@@ -176,8 +175,8 @@ func (o *Outbox) Rename(name string, addresses []string) error {
 		return nil
 	}
 	if !wire.ValidName(name) {
-		return demes.Problem(demes.CodeBadInput, "The name cannot be used",
-			fmt.Sprintf("A name has 1 to %d characters on one line.", demes.MaxName))
+		return demes.ProblemOf(demes.CodeBadInput, "The name cannot be used",
+			demes.Wordsf("A name has 1 to %d characters on one line.", demes.MaxName))
 	}
 	_, err := o.Submit(demes.KindProfile, wire.Marshal(&wire.Profile{Name: name, Addresses: addresses}), "")
 	return err

@@ -11,7 +11,6 @@ package outbox
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -250,9 +249,9 @@ func (o *Outbox) submitMessage(content *wire.MessageContent, replyTo *demes.Even
 func (o *Outbox) SendFiles(files []*wire.File, app, text string, replyTo *demes.EventID, key string, options ...Option) (demes.EventID, error) {
 	content := &wire.MessageContent{Text: text, File: files[0], MoreFiles: files[1:]}
 	if err := wire.CheckFiles(content); err != nil {
-		return demes.EventID{}, &demes.Error{Code: demes.CodeBadInput, Title: "These files cannot be sent like this", Cause: err,
-			Detail: fmt.Sprintf("A message has at most %d files. Their names have at most %d characters, and the caption and the previews %d bytes together.",
-				demes.MaxFiles, demes.MaxFileName, demes.MaxText)}
+		return demes.EventID{}, demes.ProblemOf(demes.CodeBadInput, "These files cannot be sent like this",
+			demes.Wordsf("A message has at most %d files. Their names have at most %d characters, and the caption and the previews %d bytes together.",
+				demes.MaxFiles, demes.MaxFileName, demes.MaxText)).WithCause(err)
 	}
 	if app != "" {
 		content.Activity = &wire.Activity{Kind: &wire.Activity_App{App: &wire.App{Name: app}}}

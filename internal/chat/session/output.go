@@ -64,6 +64,7 @@ type Notice struct {
 	Ids   []demes.EventID // the messages, for NoticeSettled
 	Peer  demes.DeviceID  // the new host, for NoticeHost; who is typing, for NoticeTyping
 	Text  string          // a line to show in the chat; empty: none
+	Words demes.Words     // Text with its values, for a line that the page translates
 	// Changes holds the new system messages, for NoticeChanges. If it is empty, any of them may have been added or
 	// removed.
 	Changes []demes.ChangeView

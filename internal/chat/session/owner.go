@@ -53,7 +53,7 @@ func (o Owner) Restore(values journal.Values) error {
 	s.Facts.dismissed, s.Hosts.lies = len(values[ValueDismissed]) > 0, readLies(values[valueLies])
 	o.BeginAfter(wire.GetHead(first))
 	if detail := values[ValueStale]; len(detail) > 0 {
-		s.Facts.fatalError = OldCopyProblem(string(detail))
+		s.Facts.fatalError = OldCopyProblem(demes.Words(detail))
 	}
 	if len(values[ValueRestored]) > 0 {
 		s.Facts.fatalError = RestoredProblem()

@@ -1,10 +1,8 @@
 package session
 
 import (
-	"fmt"
 	"iter"
 	"maps"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/planted"
@@ -75,11 +73,27 @@ type Absent struct {
 }
 
 // String returns a summary for the user, such as "2 of Ann, Bo, Cy".
-func (a Absent) String() string {
-	if a.Needed == len(a.Names) {
-		return strings.Join(a.Names, " and ")
+func (a Absent) String() string { return a.Words().String() }
+
+// Words is String with its values.
+func (a Absent) Words() demes.Words {
+	if len(a.Names) == 0 {
+		return ""
 	}
-	return fmt.Sprintf("%d of %s", a.Needed, strings.Join(a.Names, ", "))
+	if a.Needed == len(a.Names) {
+		return demes.Wordsf("%s", demes.ListValue(a.Names, " and "))
+	}
+	if a.Needed == 1 {
+		return demes.Wordsf("1 of %s", demes.ListValue(a.Names, ", "))
+	}
+	return demes.Wordsf("%d of %s", a.Needed, demes.ListValue(a.Names, ", "))
+}
+
+// Tell names the members in the answer to a join.
+func (a Absent) Tell(answer *wire.JoinAnswer) {
+	answer.Detail = a.String()
+	answer.Awaited = a.Names
+	answer.Needed = uint32(a.Needed)
 }
 
 // ActingVoters returns the voters to show to the user. The settled log names a new council before Raft changes to it.

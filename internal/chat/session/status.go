@@ -1,8 +1,6 @@
 package session
 
 import (
-	"fmt"
-
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
@@ -54,10 +52,8 @@ func (s *Status) Dismiss() {
 // Halt stops the chat on this device because its data is inconsistent, as described by err, and notifies the UI.
 func (s *Status) Halt(err error) {
 	s.facts.moving = false
-	s.facts.fatalError = &demes.ProblemView{
-		Code: demes.CodeInternal, Title: "This chat cannot continue on this device",
-		Detail: "Its data does not match what the other members agreed on (" + err.Error() + "). Leave the chat and ask a member for a new invite.",
-	}
+	s.facts.fatalError = demes.ProblemOf(demes.CodeInternal, "This chat cannot continue on this device",
+		demes.Wordsf("Its data does not match what the other members agreed on (%s). Leave the chat and ask a member for a new invite.", err.Error())).View()
 	s.out.Notify(Notice{Kind: NoticeMembers})
 }
 
@@ -71,11 +67,11 @@ func (s *Status) StopAsOldCopy(from demes.DeviceID, e *demes.Event) {
 		return
 	}
 	s.facts.checked = false
-	who := "The chat"
+	var who any = demes.Words("The chat")
 	if !from.IsZero() {
 		who = s.roster.Name(from)
 	}
-	s.facts.fatalError = OldCopyProblem(fmt.Sprintf("%s has something that this device wrote (number %d) but does not remember. Either a backup was restored, or a second copy is running. Stop the other copy, then run: demes device renew. That makes this a new device of yours, and keeps the messages.",
+	s.facts.fatalError = OldCopyProblem(demes.Wordsf("%s has something that this device wrote (number %d) but does not remember. Either a backup was restored, or a second copy is running. Stop the other copy, then run: demes device renew. That makes this a new device of yours, and keeps the messages.",
 		who, e.ID.Seq))
 	s.out.Put(ValueStale, []byte(s.facts.fatalError.Detail)) // otherwise undetectable after a restart: the event is stored by then, and its message key is usable again
 	if s.facts.raft.group != nil {
@@ -85,15 +81,15 @@ func (s *Status) StopAsOldCopy(from demes.DeviceID, e *demes.Event) {
 }
 
 // OldCopyProblem returns the user-facing error for a device whose data is an old copy, such as a restored backup.
-func OldCopyProblem(detail string) *demes.ProblemView {
-	return &demes.ProblemView{Code: demes.CodeStaleCopy, Title: "This device's copy of the chat is old", Detail: detail}
+func OldCopyProblem(detail demes.Words) *demes.ProblemView {
+	return demes.ProblemOf(demes.CodeStaleCopy, "This device's copy of the chat is old", detail).View()
 }
 
 // RestoredProblem returns the user-facing error for a chat that was restored from a backup. It is shown until a
 // member readmits this device.
 func RestoredProblem() *demes.ProblemView {
-	return &demes.ProblemView{Code: demes.CodeRestored, Title: "This chat was restored from a backup",
-		Detail: "You can write here again as soon as a member lets this device back in. If that does not happen, ask one for an invite link. If your old device is lost, revoke it: a chat of two may be waiting for it. If nobody is left, you can still read and search it."}
+	return demes.Problem(demes.CodeRestored, "This chat was restored from a backup",
+		"You can write here again as soon as a member lets this device back in. If that does not happen, ask one for an invite link. If your old device is lost, revoke it: a chat of two may be waiting for it. If nobody is left, you can still read and search it.").View()
 }
 
 // SetFirst sets and persists the index of the first entry in the local log.

@@ -113,8 +113,8 @@ func ReplayInto(f *ledger.State, entries []journal.Entry) error {
 			return err
 		}
 		if out, _ := f.Apply(s); out != ledger.Consumed || f.Head.Hash != entry.Hash {
-			return demes.Problem(demes.CodeProfileDamaged, "The settled log of a chat is damaged",
-				fmt.Sprintf("Entry %d does not have the hash that was written with it. Keep the data folder and ask for help.", entry.Index))
+			return demes.ProblemOf(demes.CodeProfileDamaged, "The settled log of a chat is damaged",
+				demes.Wordsf("Entry %d does not have the hash that was written with it. Keep the data folder and ask for help.", entry.Index))
 		}
 	}
 	return nil

@@ -1,7 +1,6 @@
 package calls
 
 import (
-	"fmt"
 	"strconv"
 
 	"github.com/demes-chat/demes"
@@ -14,18 +13,18 @@ import (
 // that the page has stopped.
 const leaseTimeout = 15_000
 
-func errTooManyPictures(advice string) error {
-	limit := fmt.Sprintf("While a browser takes part, a call has at most %d cameras.", demes.MaxPicturesWithBrowser)
-	return demes.Problem(demes.CodeTooMany, "Too many cameras are on", limit+" "+advice)
+func errTooManyPictures(advice demes.Words) error {
+	limit := demes.Wordsf("While a browser takes part, a call has at most %d cameras.", demes.MaxPicturesWithBrowser)
+	return demes.ProblemOf(demes.CodeTooMany, "Too many cameras are on", limit+" "+advice)
 }
 
 // checkRoomIn returns an error if a call has no room for this device.
 func checkRoomIn(c *call.Call) error {
 	switch limit := c.MaxDevices(); {
 	case c.IsFull() && limit < demes.MaxInCall:
-		return demes.Problem(demes.CodeTooMany, "This call is full", fmt.Sprintf("While a browser takes part, a call has at most %d devices.", limit))
+		return demes.ProblemOf(demes.CodeTooMany, "This call is full", demes.Wordsf("While a browser takes part, a call has at most %d devices.", limit))
 	case c.IsFull():
-		return demes.Problem(demes.CodeTooMany, "This call is full", fmt.Sprintf("A call has at most %d devices.", limit))
+		return demes.ProblemOf(demes.CodeTooMany, "This call is full", demes.Wordsf("A call has at most %d devices.", limit))
 	case c.HasTooManyPictures():
 		return errTooManyPictures("Ask some to turn theirs off, then join.")
 	}

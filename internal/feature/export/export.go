@@ -115,7 +115,7 @@ func (ex *Exports) prove(ctx context.Context, header transcript.Header, found *e
 	if problem := (*demes.Error)(nil); errors.As(err, &problem) || ctx.Err() != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	} else if err != nil {
-		return nil, demes.Problem(demes.CodeInternal, "The messages do not prove themselves: "+err.Error(), "Choose messages from after the chat was continued.")
+		return nil, demes.ProblemOf(demes.CodeInternal, demes.Wordsf("The messages do not prove themselves: %s", err.Error()), "Choose messages from after the chat was continued.")
 	}
 	if part.Signed {
 		return m, ex.sign(ctx, id, m)

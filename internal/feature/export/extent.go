@@ -3,7 +3,6 @@ package export
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -104,6 +103,6 @@ func (x *extent) checkGap(ctx context.Context) error {
 	if endsBeforeGap {
 		return nil
 	}
-	return demes.Problem(demes.CodeBadInput, "This device was out of the chat between these messages",
-		fmt.Sprintf("One file cannot prove both parts. Export one with --to %d, and one with --from %d.", x.lastPosition, later[0].Position))
+	return demes.ProblemOf(demes.CodeBadInput, "This device was out of the chat between these messages",
+		demes.Wordsf("One file cannot prove both parts. Export one with --to %d, and one with --from %d.", x.lastPosition, later[0].Position))
 }

@@ -143,7 +143,7 @@ func (im *Imports) awaitIndex(ctx context.Context, chat demes.ChatID, one item, 
 	if err != nil {
 		return err
 	}
-	return demes.Problem(demes.CodeIndexing, "Its older messages are still being read", fmt.Sprintf("%d%% are done.", 100*state.Pages/one.manifest.PageCount()))
+	return demes.ProblemOf(demes.CodeIndexing, "Its older messages are still being read", demes.Wordsf("%d%% are done.", 100*state.Pages/one.manifest.PageCount()))
 }
 
 // buildIndex adds the pages of an import that its index lacks.

@@ -112,11 +112,11 @@ func (im *Imports) describe(ctx context.Context, chat demes.ChatID, one *item) {
 		}
 		said.LastMessage = demes.EventID{Device: one.origin().Device(), Seq: uint64(said.Messages)}.String()
 	case errors.As(err, &known) && (one.isHere || known.Code != demes.CodeUnreachable):
-		said.Problem = &demes.ProblemView{Code: known.Code, Title: known.Title, Detail: known.Detail}
+		said.Problem = known.View()
 	case one.byMail:
-		said.Problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "This import is not on this device yet", Detail: "It arrives by mailbox."}
+		said.Problem = demes.Problem(demes.CodeUnreachable, "This import is not on this device yet", "It arrives by mailbox.").View()
 	default:
-		said.Problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "This import is not on this device yet", Detail: "It comes when a member who has it can connect."}
+		said.Problem = demes.Problem(demes.CodeUnreachable, "This import is not on this device yet", "It comes when a member who has it can connect.").View()
 	}
 	said.ID, said.By, said.Mine, said.Message = one.ID, one.By, one.Mine, one.Message
 	said.Size = one.size

@@ -3,7 +3,6 @@ package mailbox
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -41,7 +40,8 @@ func (o Operations) applyAndView(ctx context.Context, id demes.ChatID, do func(*
 			case !o.ms.mayContact(url):
 				one.State = demes.RelayOff
 			case awaitsMembers(c, slices.Contains(inUse, url), testResults != nil):
-				one.Detail = "It is used once the members have heard of the change, which can take a day, a meeting or a new invite link."
+				one.CodedDetail = "It is used once the members have heard of the change, which can take a day, a meeting or a new invite link."
+				one.Detail = one.CodedDetail.String()
 			case at >= 0:
 				one = known[at]
 			}
@@ -115,7 +115,7 @@ func (ms *Mailboxes) RelaysToInherit(id demes.ChatID) (relays, spares []string) 
 }
 
 func viewOf(s nostr.RelayState) demes.RelayView {
-	return demes.RelayView{URL: s.URL, State: demes.RelayState(s.State), Detail: s.Detail}
+	return demes.RelayView{URL: s.URL, State: demes.RelayState(s.State), Detail: s.Detail.String(), CodedDetail: s.Detail}
 }
 
 // SetMailbox turns on a chat's mailbox at the given Nostr relays. If relays is empty, it keeps the chat's current
@@ -219,7 +219,7 @@ func (o Operations) checkNamed(ctx context.Context, typed []string) ([]demes.Rel
 	for _, one := range typed {
 		url, err := o.ms.client.NormalizeURL(one)
 		if err != nil {
-			return nil, demes.Problem(demes.CodeBadInput, "This address of a relay cannot be used", fmt.Sprintf("%.100q: %v.", one, err))
+			return nil, demes.ProblemOf(demes.CodeBadInput, "This address of a relay cannot be used", demes.Wordsf("%.100q: %v.", one, err))
 		}
 		if !slices.Contains(urls, url) {
 			urls = append(urls, url)
@@ -236,7 +236,7 @@ func (o Operations) checkNamed(ctx context.Context, typed []string) ([]demes.Rel
 	if checked[0].State == demes.RelayRefused {
 		code = demes.CodeBadInput
 	}
-	return nil, demes.Problem(code, "None of these relays takes messages", checked[0].URL+": "+checked[0].Detail)
+	return nil, demes.ProblemOf(code, "None of these relays takes messages", demes.Wordsf("%s: %s", checked[0].URL, checked[0].CodedDetail))
 }
 
 // check tests the relays concurrently and returns their states. Without the user's consent it contacts none and

@@ -154,8 +154,8 @@ func (o Operations) checkServer(ctx context.Context, id demes.ChatID, keeper dem
 	}
 	checked := o.check(ctx, []string{url})[0]
 	if checked.State != demes.RelayReady {
-		return checked, demes.Problem(demes.CodeUnreachable, "The server's mailbox does not work yet",
-			"Nothing was changed. To find the cause, run demes node doctor on the server. "+checked.Detail)
+		return checked, demes.ProblemOf(demes.CodeUnreachable, "The server's mailbox does not work yet",
+			"Nothing was changed. To find the cause, run demes node doctor on the server. "+checked.CodedDetail)
 	}
 	return checked, nil
 }

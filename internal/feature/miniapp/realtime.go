@@ -2,7 +2,6 @@ package miniapp
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -21,7 +20,7 @@ import (
 func (ma *MiniApps) SendRealtime(ctx context.Context, id demes.ChatID, target demes.EventID, packets [][]byte) error {
 	for _, data := range packets {
 		if len(data) > wire.MaxRealtime {
-			return demes.Problem(demes.CodeBadInput, "The app's data cannot be sent", fmt.Sprintf("A packet has at most %d bytes.", wire.MaxRealtime))
+			return demes.ProblemOf(demes.CodeBadInput, "The app's data cannot be sent", demes.Wordsf("A packet has at most %d bytes.", wire.MaxRealtime))
 		}
 	}
 	return ma.withApp(ctx, id, target, func(c *chat.Chat) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -79,7 +78,7 @@ func (ma *MiniApps) KeepAppDatabases(ctx context.Context, id demes.ChatID, targe
 
 // quotaError returns the user-facing error for a mini app that exceeds a storage quota of limit bytes.
 func quotaError(limit int) error {
-	return demes.Problem(demes.CodeTooMany, "This app stores too much", fmt.Sprintf("It can store %d MB on each device. What it stored before is still there.", limit>>20))
+	return demes.ProblemOf(demes.CodeTooMany, "This app stores too much", demes.Wordsf("It can store %d MB on each device. What it stored before is still there.", limit>>20))
 }
 
 // setAppValue persists a mini app's data under the key name. It does nothing if target, the message that carries

@@ -3,7 +3,6 @@
 package polls
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -44,17 +43,19 @@ func checkPoll(question string, options []string) error {
 	if err := feature.CheckText(question); err != nil {
 		return err
 	}
-	bad := func(detail string) error { return demes.Problem(demes.CodeBadInput, "The poll cannot be used", detail) }
+	bad := func(detail demes.Words) error {
+		return demes.ProblemOf(demes.CodeBadInput, "The poll cannot be used", detail)
+	}
 	if strings.TrimSpace(question) == "" || utf8.RuneCountInString(question) > wire.MaxQuestion {
-		return bad(fmt.Sprintf("The question can have 1 to %d characters.", wire.MaxQuestion))
+		return bad(demes.Wordsf("The question can have 1 to %d characters.", wire.MaxQuestion))
 	}
 	if len(options) == 0 || len(options) > wire.MaxOptions {
-		return bad(fmt.Sprintf("Give it 1 to %d options.", wire.MaxOptions))
+		return bad(demes.Wordsf("Give it 1 to %d options.", wire.MaxOptions))
 	}
 	for i, option := range options {
 		switch {
 		case !wire.ValidOption(option):
-			return bad(fmt.Sprintf("An option has 1 to %d characters on one line.", wire.MaxOption))
+			return bad(demes.Wordsf("An option has 1 to %d characters on one line.", wire.MaxOption))
 		case slices.Contains(options[:i], option):
 			return bad("Two options are the same.")
 		}

@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"fmt"
 	"sync"
 	"time"
 
@@ -77,20 +76,20 @@ func (s *Scheduler) viewOf(c *chat.Chat, id string, l preferences.Later) demes.M
 	self := c.Facts().Self()
 	v := demes.MessageView{
 		ID: id, Chat: c.Facts().ChatID().String(), Author: demes.Peer{Device: self.String(), Name: c.Roster().Name(self), Account: c.Roster().PersonOf(self).String()}, Mine: true, State: demes.StatePending, Members: len(c.Facts().State().Members),
-		Text: l.Text, ReplyTo: l.ReplyTo, SentAt: l.SendAt, SendAt: &l.SendAt, Elsewhere: l.Device != self.String(), Problem: l.Refused,
+		Text: l.Text, ReplyTo: l.ReplyTo, SentAt: l.SendAt, SendAt: &l.SendAt, Elsewhere: l.Device != self.String(), Problem: l.Refused.WithCodes(),
 	}
 	switch {
 	case l.Over:
 		v.State = demes.StateSent
 	case v.Problem != nil:
 	case isOrphan(c, l):
-		v.Problem = &demes.ProblemView{Code: demes.CodeOverdue, Title: "The device that was to send this is gone", Detail: "Give it a time again, or cancel it."}
+		v.Problem = demes.Problem(demes.CodeOverdue, "The device that was to send this is gone", "Give it a time again, or cancel it.").View()
 	case s.now().Sub(l.SendAt) > OverdueAfter && v.Elsewhere:
-		v.Problem = &demes.ProblemView{Code: demes.CodeOverdue, Title: "Your other device has not said that it has sent this", Detail: "Open DeMes there."}
+		v.Problem = demes.Problem(demes.CodeOverdue, "Your other device has not said that it has sent this", "Open DeMes there.").View()
 	case s.now().Sub(l.SendAt) > OverdueAfter:
-		v.Problem = &demes.ProblemView{Code: demes.CodeOverdue, Title: "DeMes was not running at this time", Detail: "Send it now, give it another time, or cancel it."}
+		v.Problem = demes.Problem(demes.CodeOverdue, "DeMes was not running at this time", "Send it now, give it another time, or cancel it.").View()
 		if failure, failed := s.failures.Load(id); failed {
-			v.Problem.Title = failure.(*demes.Error).Title
+			v.Problem = demes.ProblemOf(v.Problem.Code, failure.(*demes.Error).TitleWords(), v.Problem.DetailWords()).View()
 		}
 	}
 	return v
@@ -151,7 +150,7 @@ func (s *Scheduler) Schedule(ctx context.Context, id demes.ChatID, text string, 
 			return nil
 		}
 		if len(d.Scheduled()) >= preferences.MaxScheduled {
-			return demes.Problem(demes.CodeTooMany, "This chat has too many scheduled messages", fmt.Sprintf("It can have %d.", preferences.MaxScheduled))
+			return demes.ProblemOf(demes.CodeTooMany, "This chat has too many scheduled messages", demes.Wordsf("It can have %d.", preferences.MaxScheduled))
 		}
 		*l = (preferences.Later{Device: c.Facts().Self().String(), SendAt: at.UTC(), Text: text})
 		if replyTo != nil {

@@ -3,7 +3,6 @@ package picture
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 	"image"
 	"image/color"
 	_ "image/gif" // for image.Decode
@@ -178,8 +177,8 @@ func (b Budget) decodeWhole(photo []byte, fit layout) (decoded, error) {
 
 // TooLarge returns the error for a photo with too many bytes or pixels.
 func TooLarge() error {
-	return demes.Problem(demes.CodeBadInput, "The picture is too large",
-		fmt.Sprintf("Choose one of at most %d MB and %d megapixels.", demes.MaxPhoto>>20, MaxPixels/1_000_000))
+	return demes.ProblemOf(demes.CodeBadInput, "The picture is too large",
+		demes.Wordsf("Choose one of at most %d MB and %d megapixels.", demes.MaxPhoto>>20, MaxPixels/1_000_000))
 }
 
 var (

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -335,8 +334,9 @@ func (d *Drive) MaxFileSize() int64 {
 // the disk.
 func (d *Drive) CheckSpace(size int64) error {
 	if size > d.MaxFileSize() {
-		return demes.Problem(demes.CodeStorageFull, "There is not enough space for this file",
-			fmt.Sprintf("All files together can take %s here. Delete messages with files, and try again.", humanparse.SizeText(d.Limits.Total)))
+		return demes.ProblemOf(demes.CodeStorageFull, "There is not enough space for this file",
+			demes.Wordsf("All files together can take %s here. Delete messages with files, and try again.",
+				demes.Value{Text: humanparse.SizeText(d.Limits.Total), Bytes: new(d.Limits.Total)}))
 	}
 	free, err := d.Blobs.Free()
 	if err != nil || free-size >= d.Limits.MinFree {

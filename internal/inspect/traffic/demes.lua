@@ -1077,6 +1077,8 @@ schema = {
     [14] = { name = "own_voters", form = "message", encoding = 2, repeated = true, inner = "device_cert" },
     [15] = { name = "needs_own", form = "bool", encoding = 0 },
     [16] = { name = "server", form = "message", encoding = 2, inner = "server_offer" },
+    [17] = { name = "awaited", form = "size", encoding = 2, repeated = true },
+    [18] = { name = "needed", form = "uint", encoding = 0 },
   },
   ["join_ask"] = {
     [1] = { name = "request", form = "message", encoding = 2, inner = "join_request" },

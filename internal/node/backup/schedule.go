@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"sync"
@@ -231,7 +230,7 @@ func (b *Backups) SetSchedule(wanted demes.BackupSchedule, passphrase string) er
 		return demes.Problem(demes.CodeBadInput, "Backups can be made daily or weekly", "Choose one of these.")
 	}
 	if wanted.Keep < 1 || wanted.Keep > demes.MaxBackupsKept {
-		return demes.Problem(demes.CodeBadInput, "So many backups cannot be kept", fmt.Sprintf("Choose a number from 1 to %d.", demes.MaxBackupsKept))
+		return demes.ProblemOf(demes.CodeBadInput, "So many backups cannot be kept", demes.Wordsf("Choose a number from 1 to %d.", demes.MaxBackupsKept))
 	}
 	key, err := NewKey(passphrase)
 	if err != nil {

@@ -1,12 +1,12 @@
 package join
 
 import (
-	"fmt"
 	"slices"
 	"time"
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -40,9 +40,9 @@ const (
 // answer is one member's response, or the best response of a round.
 type answer struct {
 	verdict verdict
-	code    demes.Code // of a refusal
-	out     bool       // of a refusal: the person has left or was removed
-	waits   string     // names of those who have to be online before the admission settles
+	code    demes.Code  // of a refusal
+	out     bool        // of a refusal: the person has left or was removed
+	waits   demes.Words // names of those who have to be online before the admission settles
 }
 
 // parseAnswer classifies a member's response to a join request.
@@ -54,7 +54,7 @@ func parseAnswer(a *wire.JoinAnswer) answer {
 		if a.GetDetail() == wire.NotReady {
 			return answer{verdict: unready}
 		}
-		return answer{verdict: admitted, waits: sanitizeNames(a.GetDetail())}
+		return answer{verdict: admitted, waits: awaitedIn(a)}
 	case wire.JoinAnswer_KNOCKING:
 		return answer{verdict: knocking}
 	case wire.JoinAnswer_REFUSED:
@@ -64,6 +64,30 @@ func parseAnswer(a *wire.JoinAnswer) answer {
 		return answer{verdict: busy}
 	}
 	return answer{}
+}
+
+// awaitedIn returns the members for whom an answer says to wait. Of an earlier release, that is one English value.
+func awaitedIn(a *wire.JoinAnswer) demes.Words {
+	english := sanitizeNames(a.GetDetail())
+	listed := session.Absent{Names: a.GetAwaited(), Needed: int(a.GetNeeded())}
+	if listed.String() == english {
+		return listed.Words()
+	}
+	return asValue(english)
+}
+
+// asValue returns names as a text that is not translated.
+func asValue(names string) demes.Words {
+	if names == "" {
+		return ""
+	}
+	return demes.Wordsf("%s", names)
+}
+
+// setWaits sets whom a join waits for.
+func setWaits(v *demes.JoinView, names demes.Words) {
+	v.Waits = names.String()
+	v.CodedWaits = names
 }
 
 // sanitizeNames returns detail, a peer-supplied list of member names, or "" if it is too long or not valid UTF-8.
@@ -147,12 +171,12 @@ func (m *responseTracker) status(best answer) (state demes.JoinState, why *demes
 	if state == "" {
 		state = demes.JoinConnecting
 	}
-	problem := func(code demes.Code, title, detail string) *demes.ProblemView {
-		return &demes.ProblemView{Code: code, Title: title, Detail: detail}
+	problem := func(code demes.Code, title, detail demes.Words) *demes.ProblemView {
+		return demes.ProblemOf(code, title, detail).View()
 	}
 	switch {
 	case best.verdict == silent && m.best.verdict == admitted && m.best.waits != "":
-		return state, problem(demes.CodeUnreachable, "No member who can let you in is online", "You were let in, and will join as soon as enough members are online. Waiting for "+m.best.waits+".")
+		return state, problem(demes.CodeUnreachable, "No member who can let you in is online", demes.Wordsf("You were let in, and will join as soon as enough members are online. Waiting for %s.", m.best.waits))
 	case best.verdict == silent && len(m.positive) > 0:
 		return state, problem(demes.CodeUnreachable, "No member who can let you in is online", "You will join as soon as one of them is back.")
 	case best.verdict == silent:
@@ -171,13 +195,12 @@ func (m *responseTracker) status(best answer) (state demes.JoinState, why *demes
 
 // unansweredProblem returns the user-facing notice that no member is reachable and the join is still being
 // retried. people names the awaited members, and may be empty.
-func unansweredProblem(people string) *demes.ProblemView {
-	detail := "You will join as soon as a member is online."
+func unansweredProblem(people demes.Words) *demes.ProblemView {
+	detail := demes.Words("You will join as soon as a member is online.")
 	if people != "" {
-		detail = "Waiting for " + people + ". " + detail
+		detail = demes.Wordsf("Waiting for %s. ", people) + detail
 	}
-	return &demes.ProblemView{Code: demes.CodeUnreachable, Title: "No member of this chat can be reached",
-		Detail: detail + " If one is online now, try another Wi-Fi."}
+	return demes.ProblemOf(demes.CodeUnreachable, "No member of this chat can be reached", detail+" If one is online now, try another Wi-Fi.").View()
 }
 
 // isMemberUnreachable reports whether nobody answered the last round although a member is online, whose network cannot
@@ -198,7 +221,7 @@ func (j *join) unreachableProblem(hasMailbox bool) *demes.ProblemView {
 	case !hasMailbox && !j.returns:
 		detail = "Try another Wi-Fi, or ask whoever invited you to turn on the chat's mailbox and send a new link."
 	}
-	return &demes.ProblemView{Code: demes.CodeUnreachable, Title: "A member is online, but your networks cannot connect", Detail: detail}
+	return demes.Problem(demes.CodeUnreachable, "A member is online, but your networks cannot connect", detail).View()
 }
 
 // refusalError returns the user-facing error that explains a member's refusal of the join.
@@ -206,8 +229,8 @@ func (j *join) refusalError(said answer) error {
 	code := said.code
 	switch {
 	case code == demes.CodeChatFull:
-		return demes.Problem(demes.CodeChatFull, "The chat is full",
-			fmt.Sprintf("A chat has at most %d devices, or %d until all its members have updated DeMes, and %d of one person.", ledger.MaxMembers, ledger.BaseMembers, ledger.MaxDevices))
+		return demes.ProblemOf(demes.CodeChatFull, "The chat is full",
+			demes.Wordsf("A chat has at most %d devices, or %d until all its members have updated DeMes, and %d of one person.", ledger.MaxMembers, ledger.BaseMembers, ledger.MaxDevices))
 	case code == demes.CodeNeedsUpdate:
 		return demes.Problem(code, "Update DeMes to join this chat", "Its members use a newer version. The same link works after the update.")
 	case j.returns:
@@ -219,8 +242,8 @@ func (j *join) refusalError(said answer) error {
 		return demes.Problem(demes.CodeRefused, "Your request was declined",
 			"A member can still send you an invite link.")
 	case j.joins.cfg.Now().Wall > j.link.GetNotAfterMs():
-		return demes.Problem(demes.CodeInviteExpired, "This invite link has expired",
-			"It was valid until "+formatTime(j.link.GetNotAfterMs())+". Ask for a new link.")
+		return demes.ProblemOf(demes.CodeInviteExpired, "This invite link has expired",
+			demes.Wordsf("It was valid until %s. Ask for a new link.", timeValue(j.link.GetNotAfterMs())))
 	}
 	return demes.Problem(demes.CodeRefused, "This invite link no longer works",
 		"It was cancelled, it was used too often, it has expired, or the member who created it has left, or went offline before the others heard of it. Ask for a new link.")

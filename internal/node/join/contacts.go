@@ -2,9 +2,9 @@ package join
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -80,17 +80,14 @@ func (all contacts) targets(self demes.DeviceID, limit int) (out []wire.Target) 
 
 // names formats the members' names to complete the UI text "Waiting for …", for example as "1 of Ann, Bo". It
 // returns "" if no name is known.
-func (all contacts) names() string {
+func (all contacts) names() demes.Words {
 	var names []string
 	for _, c := range all {
 		if c.GetName() != "" && !c.GetKeeper() && !slices.Contains(names, c.GetName()) {
 			names = append(names, c.GetName())
 		}
 	}
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return "1 of " + strings.Join(names, ", ")
+	return session.Absent{Names: names, Needed: 1}.Words()
 }
 
 // currentContacts returns the devices that the join can send requests to.

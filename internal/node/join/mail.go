@@ -3,7 +3,6 @@ package join
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -144,21 +143,21 @@ func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 		detail += " If nothing happens, the chat may use other servers by now: ask a member for an invite link."
 	case j.offered: // the user has never seen a link
 	case j.joins.cfg.Now().Wall > j.until+wire.InviteBoxMs: // no member reads the box any more
-		return &demes.ProblemView{Code: demes.CodeInviteExpired, Title: expiredTitle, Detail: expiredDetail}
+		return demes.Problem(demes.CodeInviteExpired, expiredTitle, expiredDetail).View()
 	case j.orphaned.Load():
 		detail = "This link waits for the device that made it. If that is lost or stays offline, ask a member for a new link."
 	case j.own.Load().GetNeedsOwn(): // a member has seen the request in time
 	case j.joins.cfg.Now().Wall > j.until:
 		detail = "The link has expired. If a member has seen your request before that, you will join when a member next opens DeMes."
 	default:
-		detail += " One member has to open it before the link expires, on " + formatTime(j.until) + "."
+		detail += demes.Wordsf(" One member has to open it before the link expires, on %s.", timeValue(j.until))
 	}
-	return &demes.ProblemView{Code: demes.CodeUnreachable, Title: "Your request is in the mailbox", Detail: detail + " You can close DeMes."}
+	return demes.ProblemOf(demes.CodeUnreachable, "Your request is in the mailbox", detail+" You can close DeMes.").View()
 }
 
 // awaitedByMail returns the sentence that names who has to come online. A link of an earlier release names no voters,
 // and only its maker answers. j.mu must be held.
-func (j *join) awaitedByMail(inviter string) string {
+func (j *join) awaitedByMail(inviter string) demes.Words {
 	var others []string // the user's other device may be lost, and most of the remaining two or four are still a quorum
 	for _, c := range j.withoutOwn(j.voters) {
 		others = append(others, c.GetName())
@@ -172,14 +171,17 @@ func (j *join) awaitedByMail(inviter string) string {
 	case needsOwn:
 		return "This chat seems to wait for your other device. If it is lost, look here again after a member has opened DeMes, or ask one to go on without it."
 	case len(others) > 1:
-		return "You will join when most of these members have opened DeMes, some of them more than once: " + strings.Join(others, ", ") + "."
+		return demes.Wordsf("You will join when most of these members have opened DeMes, some of them more than once: %s.", demes.ListValue(others, ", "))
 	case len(others) == 1:
-		return "You will join when " + others[0] + " next opens DeMes."
+		return demes.Wordsf("You will join when %s next opens DeMes.", others[0])
 	case inviter != "":
-		return "You will join when " + inviter + " next opens DeMes."
+		return demes.Wordsf("You will join when %s next opens DeMes.", inviter)
 	}
 	return "You will join when a member next opens DeMes."
 }
 
-// formatTime formats a time in Unix ms for a user-facing sentence.
-func formatTime(ms int64) string { return time.UnixMilli(ms).UTC().Format("2 January 2006 15:04 UTC") }
+// timeValue returns a time in Unix ms as the value of a sentence.
+func timeValue(ms int64) demes.Value {
+	at := time.UnixMilli(ms).UTC()
+	return demes.Value{Text: at.Format("2 January 2006 15:04 UTC"), Time: &at}
+}

@@ -158,12 +158,12 @@ func (j *join) returnRoute(one profile.Return) wire.MailRoute {
 func (j *join) explainReturn(ctx context.Context) {
 	j.explaining.Lock()
 	defer j.explaining.Unlock()
-	v, detail := j.state(), ""
+	v, detail := j.state(), demes.Words("")
 	if !j.returns || !v.Mailbox {
 		return
 	}
 	if v.Problem != nil && !isTerminal(v) {
-		detail = v.Problem.Detail
+		detail = v.Problem.DetailWords()
 	}
 	if detail != j.explained {
 		j.explained = detail
@@ -173,6 +173,6 @@ func (j *join) explainReturn(ctx context.Context) {
 
 // unagreedProblem returns the user-facing notice that a return could use the chat's mailbox, if the user agreed.
 func unagreedProblem() *demes.ProblemView {
-	return &demes.ProblemView{Code: demes.CodeUnreachable, Title: "A member has to be online",
-		Detail: "You will join when a member is online. To join while all are offline, allow mailboxes in the network settings."}
+	return demes.Problem(demes.CodeUnreachable, "A member has to be online",
+		"You will join when a member is online. To join while all are offline, allow mailboxes in the network settings.").View()
 }

@@ -96,13 +96,13 @@ func (j *join) awaitedDevices() (devices []string) {
 // give only its name.
 func (j *join) awaitsOwn() bool {
 	best := j.responses.best
-	return best.verdict == admitted && (j.own.Load().GetNeedsOwn() || j.isOwnName(best.waits))
+	return best.verdict == admitted && (j.own.Load().GetNeedsOwn() || j.isOwnName(best.waits.String()))
 }
 
 // ownDeviceProblem returns the user-facing advice for a join that waits for a device of the user, or nil once that is
 // revoked.
 func (j *join) ownDeviceProblem() *demes.ProblemView {
-	why := &demes.ProblemView{Code: demes.CodeUnreachable, Title: "Your other device has to be online"}
+	why := &demes.Error{Code: demes.CodeUnreachable, Title: "Your other device has to be online"}
 	isNamed := j.own.Load().GetNeedsOwn()
 	switch {
 	case isNamed && len(j.awaitedDevices()) == 0:
@@ -112,7 +112,7 @@ func (j *join) ownDeviceProblem() *demes.ProblemView {
 	default:
 		why.Detail = "Start DeMes there. If it is lost, ask a member of this chat to go on without it."
 	}
-	return why
+	return why.View()
 }
 
 // revocations returns the newest revocations of the user's devices, to attach to the request: the members may have no

@@ -73,7 +73,8 @@ func (s *Joins) newReturn(one profile.Return) (*join, error) {
 		j.replaces, _ = demes.ParseDeviceID(one.Replaces)
 	}
 	j.contacts = contactsOf(one)
-	j.view.Chat, j.view.Title, j.view.Waits = one.Chat, one.Title, j.contacts.names()
+	j.view.Chat, j.view.Title = one.Chat, one.Title
+	setWaits(&j.view, j.contacts.names())
 	if s.canReturnByMail(one) {
 		j.setRelays(one.Relays, !one.Offered)
 	}
@@ -198,11 +199,11 @@ func (j *join) updateReturnView(ctx context.Context, best answer) {
 	case all.best.verdict == admitted:
 		state, waits = demes.JoinWaiting, all.best.waits
 	case best.verdict == declined:
-		problem = &demes.ProblemView{Code: demes.CodeRefused, Title: "Not let in yet",
-			Detail: "The members who answered do not know you. The others are asked too."}
+		problem = demes.Problem(demes.CodeRefused, "Not let in yet",
+			"The members who answered do not know you. The others are asked too.").View()
 	case others == "":
-		problem = &demes.ProblemView{Code: demes.CodeUnreachable, Title: "Nobody else is in this chat",
-			Detail: "Only your other device has it: start DeMes there, and the chat comes here too. If that device is lost, so is the chat."}
+		problem = demes.Problem(demes.CodeUnreachable, "Nobody else is in this chat",
+			"Only your other device has it: start DeMes there, and the chat comes here too. If that device is lost, so is the chat.").View()
 	}
 	isUnreachable := j.isMemberUnreachable(best)
 	j.updateView(func(v *demes.JoinView) {
@@ -217,7 +218,8 @@ func (j *join) updateReturnView(ctx context.Context, best answer) {
 			problem = j.mailedProblem("")
 		}
 		if v.State != demes.JoinJoined { // a welcome by mail may have come during the round
-			v.State, v.Waits, v.Problem = state, waits, problem
+			v.State, v.Problem = state, problem
+			setWaits(v, waits)
 		}
 	})
 	j.explainReturn(ctx)

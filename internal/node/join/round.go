@@ -136,7 +136,7 @@ func (j *join) sendRequest(ctx context.Context, target wire.Target) answer {
 		j.recordOwnVoters(a)
 	}
 	if said.verdict != welcomed {
-		j.recordAttempt(target, strings.ToLower(a.GetState().String()))
+		j.recordAttempt(target, demes.Words(strings.ToLower(a.GetState().String())))
 		return said
 	}
 	return j.handleWelcome(ctx, target, from, a)
@@ -193,32 +193,33 @@ func (j *join) enter(ctx context.Context, from demes.DeviceID, base *wire.Base) 
 }
 
 // recordAttempt records the result of the latest join request to an address, for display in the UI.
-func (j *join) recordAttempt(target wire.Target, result string) {
+func (j *join) recordAttempt(target wire.Target, result demes.Words) {
 	address := target.Address
 	if address == "" {
 		address = wire.Device(target.Device).String()
 	}
+	attempt := demes.Attempt{Address: address, Result: result.String(), CodedResult: result}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for i := range j.view.Tried {
 		if j.view.Tried[i].Address == address {
-			j.view.Tried[i].Result = result
+			j.view.Tried[i] = attempt
 			return
 		}
 	}
 	if len(j.view.Tried) < maxTargets {
-		j.view.Tried = append(j.view.Tried, demes.Attempt{Address: address, Result: result})
+		j.view.Tried = append(j.view.Tried, attempt)
 	}
 }
 
 // describeFailure returns a short user-facing description of why a join request failed.
-func describeFailure(err error) string {
+func describeFailure(err error) demes.Words {
 	if errors.Is(err, wire.ErrBusy) {
 		return "is there, but too busy to answer"
 	}
 	var coded *demes.Error
 	if errors.As(err, &coded) {
-		return strings.TrimSuffix(coded.Title, ".")
+		return demes.Words(strings.TrimSuffix(string(coded.TitleWords()), "."))
 	}
 	return "no answer"
 }

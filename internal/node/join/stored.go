@@ -45,6 +45,8 @@ type record struct {
 	State   string   `json:"state"`
 	Waits   string   `json:"waits,omitempty"`
 	Own     []byte   `json:"own,omitempty"` // a wire.JoinAnswer with the user's voters
+
+	CodedWaits demes.Words `json:"coded_waits,omitempty"` // earlier releases stored only Waits
 }
 
 // save persists the state of the join attempt, if it has changed since the last save.
@@ -52,7 +54,8 @@ func (j *join) save() error {
 	me, v := j.joins.cfg.Profile, j.state()
 	r := record{
 		Account: me.Account.String(), Device: me.Device.String(), Keys: j.secrets, Name: j.name, Address: j.address,
-		Offered: j.offered, WasMember: j.wasMember, Since: j.requestedAt(), Until: j.until, Code: v.Code, State: string(v.State), Waits: j.responses.best.waits,
+		Offered: j.offered, WasMember: j.wasMember, Since: j.requestedAt(), Until: j.until, Code: v.Code, State: string(v.State),
+		Waits: j.responses.best.waits.String(), CodedWaits: j.responses.best.waits,
 		Known: wire.Marshal(&wire.Link{Chat: j.chat[:], Suite: j.suite, Contacts: j.currentContacts()}), Mailed: j.mailedInTime.Load(),
 	}
 	if own := j.own.Load(); own != nil {
@@ -164,12 +167,15 @@ func (s *Joins) restore(id string, r record) (*join, error) {
 			j.responses.positive[d] = true
 		}
 	}
-	j.view.State, j.view.Code, j.view.Waits = demes.JoinConnecting, r.Code, cmp.Or(r.Waits, j.withoutOwn(j.contacts).names())
+	j.view.State, j.view.Code = demes.JoinConnecting, r.Code
+	waits := cmp.Or(r.CodedWaits, asValue(r.Waits))
+	setWaits(&j.view, cmp.Or(waits, j.withoutOwn(j.contacts).names()))
 	if verdict, hoped := map[demes.JoinState]verdict{demes.JoinKnocking: knocking, demes.JoinWaiting: admitted}[demes.JoinState(r.State)]; hoped {
-		j.view.State, j.responses.best = demes.JoinState(r.State), answer{verdict: verdict, waits: r.Waits}
+		j.view.State, j.responses.best = demes.JoinState(r.State), answer{verdict: verdict, waits: waits}
 	}
 	if j.awaitsOwn() {
-		j.view.Waits, j.view.Problem = "", j.ownDeviceProblem()
+		j.view.Problem = j.ownDeviceProblem()
+		setWaits(&j.view, "")
 	}
 	hasOwnKeys := len(r.Keys) > 0 && r.Device == s.cfg.Profile.Device.String()
 	if hasOwnKeys && !s.cfg.Restored && !s.cfg.Keeper {

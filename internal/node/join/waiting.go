@@ -222,7 +222,8 @@ func (j *join) updateProgress(best answer, unreachable bool) {
 			problem = j.unreachableProblem(v.Mailbox)
 		}
 		if !isTerminal(*v) {
-			v.State, v.Problem, v.Waits, v.Unanswered = state, problem, waits, unreachable
+			v.State, v.Problem, v.Unanswered = state, problem, unreachable
+			setWaits(v, waits)
 		}
 	})
 }

@@ -9,7 +9,6 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"os/user"
 	"runtime"
 	"strings"
@@ -157,14 +156,14 @@ func accountOf(seed []byte) demes.AccountID {
 	return demes.AccountID(ed25519.NewKeyFromSeed(seed).Public().(ed25519.PublicKey))
 }
 
-func damagedKeysError(what string, cause error) error {
-	return &demes.Error{Code: demes.CodeProfileDamaged, Title: "The profile's keys are damaged", Cause: cause,
-		Detail: what + " Keep the data folder. Start with a new --profile, or restore your account from its 24 words: demes account recover"}
+func damagedKeysError(what demes.Words, cause error) error {
+	return demes.ProblemOf(demes.CodeProfileDamaged, "The profile's keys are damaged",
+		what+" Keep the data folder. Start with a new --profile, or restore your account from its 24 words: demes account recover").WithCause(cause)
 }
 
 // openKey loads an Ed25519 key from its stored seed, or generates and persists one if there is none. value is the
 // seed's name in the store, and whose names the key in an error.
-func openKey(values Values, value storekey.Profile, whose string) (ed25519.PrivateKey, error) {
+func openKey(values Values, value storekey.Profile, whose demes.Words) (ed25519.PrivateKey, error) {
 	seed, err := values.Value(value)
 	if err != nil {
 		return nil, err
@@ -173,7 +172,7 @@ func openKey(values Values, value storekey.Profile, whose string) (ed25519.Priva
 		return ed25519.NewKeyFromSeed(seed), nil
 	}
 	if len(seed) != 0 {
-		return nil, damagedKeysError(fmt.Sprintf("The %s key has %d bytes.", whose, len(seed)), nil)
+		return nil, damagedKeysError("The "+whose+demes.Wordsf(" key has %d bytes.", len(seed)), nil)
 	}
 	seed = newSeed()
 	return ed25519.NewKeyFromSeed(seed), values.SetValue(value, seed)

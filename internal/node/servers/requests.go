@@ -233,7 +233,7 @@ func (rs *Requests) View(id demes.ChatID) *demes.ServerRequestView {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	if r := rs.all[id.String()]; r != nil {
-		return &demes.ServerRequestView{Origin: r.Origin, Problem: r.Problem}
+		return &demes.ServerRequestView{Origin: r.Origin, Problem: r.Problem.WithCodes()}
 	}
 	return nil
 }

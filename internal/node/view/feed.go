@@ -120,13 +120,13 @@ func (f *Feed) Publish(c *chat.Chat, out *session.Output) {
 		case session.NoticeTyping:
 			f.ShowTyping(c, notice.Peer)
 		case session.NoticeRemoved:
-			f.publishChat(c, session.NoticeMembers, notice.Text)
+			f.publishChat(c, session.NoticeMembers, notice)
 		case session.NoticeCleared:
 			f.cfg.Hub.ForgetMessages(f.id.String())
 			f.held, f.shown.notices = held{}, nil
-			f.publishChat(c, notice.Kind, "")
+			f.publishChat(c, notice.Kind, session.Notice{})
 		default:
-			f.publishChat(c, notice.Kind, notice.Text)
+			f.publishChat(c, notice.Kind, notice)
 		}
 	}
 }
@@ -162,7 +162,7 @@ func (f *Feed) publish(e demes.LiveEvent) {
 
 // ShowMembers rebuilds the chat's UI state, including the member list, and sends it to the UI. It is called when
 // displayed data that is stored outside the chat has changed.
-func (f *Feed) ShowMembers(c *chat.Chat) { f.publishChat(c, session.NoticeMembers, "") }
+func (f *Feed) ShowMembers(c *chat.Chat) { f.publishChat(c, session.NoticeMembers, session.Notice{}) }
 
 // ShowFiles republishes a message to the UI after the set of devices holding its files has changed.
 func (f *Feed) ShowFiles(c *chat.Chat, id demes.EventID) {
@@ -171,9 +171,9 @@ func (f *Feed) ShowFiles(c *chat.Chat, id demes.EventID) {
 	}
 }
 
-// publishChat rebuilds the chat's UI state and publishes it as an update of the given kind.
-func (f *Feed) publishChat(c *chat.Chat, kind session.NoticeKind, text string) {
-	f.send(c, demes.LiveEvent{Type: string(kind), Detail: f.Build(c), Text: text})
+// publishChat rebuilds the chat's UI state and publishes it as an update of the given kind, with the text of a notice.
+func (f *Feed) publishChat(c *chat.Chat, kind session.NoticeKind, notice session.Notice) {
+	f.send(c, demes.LiveEvent{Type: string(kind), Detail: f.Build(c), Text: notice.Text, CodedText: notice.Words})
 }
 
 // ShowNew sends the UI the newly received, uncommitted messages listed in out.Notices, and removes them from that

@@ -20,7 +20,7 @@ func Problem(doing string, err error) error {
 	}
 	cause := fmt.Errorf("%s: %w", doing, err)
 	if known := (*demes.Error)(nil); errors.As(err, &known) {
-		return &demes.Error{Code: known.Code, Title: known.Title, Detail: known.Detail, Cause: cause}
+		return known.WithCause(cause)
 	}
 	if IsFull(err) {
 		return Full(cause)
@@ -65,20 +65,13 @@ func Unusable(dir string, err error) error {
 	if at := (*fs.PathError)(nil); errors.As(err, &at) {
 		where = at.Path
 	}
-	return &demes.Error{
-		Code: known.Code, Title: where + " cannot be used: " + system.Error(), Cause: err,
-		Detail: "Check that the data folder " + dir + " and everything in it belong to you, " +
-			"or choose another folder with --data FOLDER.",
-	}
+	return demes.ProblemOf(known.Code, demes.Wordsf("%s cannot be used: %s", where, demes.Words(system.Error())),
+		demes.Wordsf("Check that the data folder %s and everything in it belong to you, or choose another folder with --data FOLDER.", dir)).WithCause(err)
 }
 
 // Damaged is the error of a profile whose files are not what they were. The
 // files stay as they are: they may be all that is left.
-func Damaged(what string, cause error) *demes.Error {
-	return &demes.Error{
-		Code: demes.CodeProfileDamaged, Title: "The profile is damaged: " + what,
-		Detail: "Nothing was deleted. Restore the whole data folder from a backup. Or start with a new one " +
-			"(--data FOLDER) and join your chats again.",
-		Cause: cause,
-	}
+func Damaged(what demes.Words, cause error) *demes.Error {
+	return demes.ProblemOf(demes.CodeProfileDamaged, "The profile is damaged: "+what,
+		"Nothing was deleted. Restore the whole data folder from a backup. Or start with a new one (--data FOLDER) and join your chats again.").WithCause(cause)
 }

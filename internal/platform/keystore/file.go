@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/atomicfile"
 	"github.com/demes-chat/demes/internal/platform/datadir"
 )
@@ -38,7 +39,7 @@ func (KeyFile) Key(dir string, create bool) ([]byte, error) {
 	}
 	key, err := hex.DecodeString(strings.TrimSpace(string(text)))
 	if err != nil || len(key) != KeySize {
-		return nil, datadir.Damaged("the key file "+path+" does not hold a key", nil)
+		return nil, datadir.Damaged(demes.Wordsf("the key file %s does not hold a key", path), nil)
 	}
 	return key, nil
 }

@@ -69,7 +69,7 @@ func (k Keychain) Key(dir string, create bool) ([]byte, error) {
 	}
 	key, err := hex.DecodeString(text)
 	if err != nil || len(key) != KeySize {
-		return nil, datadir.Damaged("the entry "+name+" of "+keychainService+" in the system's keychain does not hold a key", nil)
+		return nil, datadir.Damaged(demes.Wordsf("the entry %s of "+keychainService+" in the system's keychain does not hold a key", name), nil)
 	}
 	return key, nil
 }
@@ -162,7 +162,7 @@ func keychainName(dir string) (string, error) {
 	}
 	name := strings.TrimSpace(string(text))
 	if !keychainNames.MatchString(name) {
-		return "", datadir.Damaged("the file "+path+" does not name a key", nil)
+		return "", datadir.Damaged(demes.Wordsf("the file %s does not name a key", path), nil)
 	}
 	return name, nil
 }

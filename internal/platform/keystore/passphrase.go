@@ -80,7 +80,7 @@ func openKeyFile(dir, passphrase string, sealed []byte) ([]byte, error) {
 	badFile := errors.Is(err, &demes.Error{Code: demes.CodeBadInput}) && len(passphrase) <= identity.MaxPassphrase
 	wrongSize := err == nil && len(key) != KeySize
 	if badFile || wrongSize {
-		return nil, datadir.Damaged("the file "+filepath.Join(dir, passphraseFile)+" does not hold a sealed key", err)
+		return nil, datadir.Damaged(demes.Wordsf("the file %s does not hold a sealed key", filepath.Join(dir, passphraseFile)), err)
 	}
 	return key, err
 }

@@ -113,6 +113,8 @@ export type BriefEvent = Schemas['LiveEvent']
 export type LiveEvent = Exclude<BriefEvent, { type: 'placed' }>
 
 /** An error in words for the user. `status` is missing if there was no answer. */
+export type NodeSentence = Schemas['Sentence']
+export type NodeValue = Schemas['Value']
 export type Problem = Schemas['ProblemNote'] & { status?: number }
 
 export type JoinTarget = { link: string } | { address: string }

@@ -10,7 +10,7 @@ import { fullTime } from '../text/time'
 import { Button } from '../ui/Button'
 import { download } from '../ui/download'
 import { ProblemText } from '../ui/ProblemText'
-import { fromNode } from '../words/fromNode'
+import { problemText } from '../words/fromNode'
 import { t } from '../words/words'
 import { PassphraseForm, ScheduleForm } from './BackupForms'
 import { useBackups } from './useBackups'
@@ -27,7 +27,7 @@ function Standing({ backups: { running, last, failure } }: { backups: Backups })
       )}
       {running === undefined && failure !== undefined && (
         <p className="inline-problem">
-          <strong>{t('The backup of {time} failed.', { time: fullTime(failure.at) })}</strong> {fromNode(failure.problem.title)}. {fromNode(failure.problem.detail)}
+          <strong>{t('The backup of {time} failed.', { time: fullTime(failure.at) })}</strong> {problemText(failure.problem)}
         </p>
       )}
       {running === undefined && (

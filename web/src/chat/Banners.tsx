@@ -4,7 +4,7 @@ import { ownProblem } from '../state/apart'
 import { isHostStalled } from '../state/host'
 import { Icon } from '../ui/Icon'
 import { UpdateLink } from '../ui/ProjectLink'
-import { fromNode } from '../words/fromNode'
+import { detailOf, headingOf } from '../words/fromNode'
 import { soon } from '../ui/later'
 import { t } from '../words/words'
 import { DissentLine, OrderNoticeLine } from './DissentLine'
@@ -58,7 +58,7 @@ export function Banners({ chat }: { chat: Chat }) {
               <UpdateLink />
             </p>
           ) : (
-            <p><strong>{fromNode(problem.title)}.</strong> {fromNode(problem.detail)}</p>
+            <p><strong>{headingOf(problem)}</strong> {detailOf(problem)}</p>
           )}
         </div>
       )}

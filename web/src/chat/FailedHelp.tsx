@@ -1,6 +1,6 @@
 import type { Problem } from '../api/types'
 import { Button } from '../ui/Button'
-import { fromNode } from '../words/fromNode'
+import { detailOf, headingOf } from '../words/fromNode'
 import { t } from '../words/words'
 
 interface FailedHelpProps {
@@ -16,7 +16,7 @@ interface FailedHelpProps {
 export function FailedHelp({ problem, text, onRetry, onDiscard }: FailedHelpProps) {
   return (
     <div className="failed-help" role="alert">
-      <p><strong>{fromNode(problem?.title ?? t('Not sent'))}.</strong> {fromNode(problem?.detail ?? '')}</p>
+      <p><strong>{headingOf(problem ?? { code: 'page', title: t('Not sent'), detail: '' })}</strong> {problem === undefined ? '' : detailOf(problem)}</p>
       {onRetry !== undefined && <Button onClick={(event) => onRetry(event.currentTarget)}>{t('Send again')}</Button>}
       {text !== '' && <Button look="quiet" onClick={() => void navigator.clipboard.writeText(text)}>{t('Copy')}</Button>}
       {onDiscard !== undefined && <Button look="quiet" onClick={onDiscard}>{t('Delete')}</Button>}

@@ -6,7 +6,7 @@ import { displayName } from '../text/namesakes'
 import { formatDelay, formatDuration } from '../text/time'
 import { Button } from '../ui/Button'
 import { Name } from '../ui/Name'
-import { fromNode } from '../words/fromNode'
+import { headingOf } from '../words/fromNode'
 import { t, type Text } from '../words/words'
 
 const REASONS: Record<string, Text> = {
@@ -123,7 +123,7 @@ export function Journey({ message, names, me }: { message: Message; names: Map<s
       {trace !== null && <Timeline trace={trace} names={names} me={me} />}
       <div className="journey-foot">
         <p role="status" className="hint">
-          {busy ? t('Asking the members…') : problem !== null ? `${fromNode(problem.title)}.` : trace !== null && <span className="visually-hidden">{t('The journey is shown above.')}</span>}
+          {busy ? t('Asking the members…') : problem !== null ? headingOf(problem) : trace !== null && <span className="visually-hidden">{t('The journey is shown above.')}</span>}
         </p>
         <Button look="quiet" aria-disabled={busy} onClick={again}>{t(sleepers ? 'Also ask sleeping devices' : 'Ask again')}</Button>
       </div>

@@ -7,7 +7,7 @@ import { LinkCard } from '../previews/LinkCard'
 import { hasDisappeared } from '../state/gone'
 import { isReadable } from '../state/rights'
 import { Icon, type IconName } from '../ui/Icon'
-import { fromNode } from '../words/fromNode'
+import { detailOf, titleOf } from '../words/fromNode'
 import { t } from '../words/words'
 import { MessageText } from './MessageText'
 
@@ -18,12 +18,12 @@ export function placeholderFor(message: Message): { icon: IconName; title: strin
   if (message.deleted === true) return { icon: 'trash', title: t('Message deleted'), detail: t('Deleted by its author or an admin.') }
   if (isReadable(message)) return null
   if (message.problem?.code === 'no-keys') {
-    return { icon: 'lock', title: t('Waiting for this message…'), detail: fromNode(message.problem.detail) }
+    return { icon: 'lock', title: t('Waiting for this message…'), detail: detailOf(message.problem) }
   }
   if (message.problem?.code === 'needs-update') {
     return { icon: 'hourglass', title: t('This message needs a newer version of DeMes'), detail: t('It is kept, and you can read it after the update.') }
   }
-  return { icon: 'failed', title: fromNode(message.problem?.title ?? t('This message can’t be shown')), detail: fromNode(message.problem?.detail ?? '') }
+  return { icon: 'failed', title: message.problem === undefined ? t('This message can’t be shown') : titleOf(message.problem), detail: message.problem === undefined ? '' : detailOf(message.problem) }
 }
 
 /** The text of a message, or the reason why there is none. */

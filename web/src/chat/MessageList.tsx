@@ -7,7 +7,7 @@ import { deliveryIn } from '../state/receipts'
 import { type Room, type Thread, UNREAD_LIMIT, unreadOf } from '../state/state'
 import { Button } from '../ui/Button'
 import { later } from '../ui/later'
-import { fromNode } from '../words/fromNode'
+import { headingOf } from '../words/fromNode'
 import { t } from '../words/words'
 import { DateDialog } from './DateDialog'
 import { FloatingDay } from './FloatingDay'
@@ -84,7 +84,7 @@ export function MessageList({ room, thread, names, me, onReply, onEdit, choosing
           {...handlers}
         >
           <div className="messages-top" />
-          {importsProblem !== null && <p className="inline-problem" role="alert"><strong>{t('Imported chats are left out.')}</strong> {fromNode(importsProblem.title)}.</p>}
+          {importsProblem !== null && <p className="inline-problem" role="alert"><strong>{t('Imported chats are left out.')}</strong> {headingOf(importsProblem)}</p>}
           {alone && !hasPast && <FirstInvite chat={room.chat} />}
           {alone && !hasPast && <ImportOffer chat={room.chat} />}
           {(hasOlder || span.above > 0) && <p className="quiet">{t('Loading earlier messages…')}</p>}

@@ -4,7 +4,7 @@ import { useStore } from '../state/context'
 import { isOnlyHere, usesMailbox } from '../state/mailbox'
 import type { Delivery } from '../state/receipts'
 import { Icon, type IconName } from '../ui/Icon'
-import { fromNode } from '../words/fromNode'
+import { detailOf, titleOf } from '../words/fromNode'
 import { t } from '../words/words'
 
 /** A settled message that no other device has: it waits for somebody, or the user is alone in the chat. */
@@ -40,7 +40,7 @@ export function useMail(message: Message | undefined): Mail {
 export function stateOf(message: Message, { delivered, others, read }: Delivery, here: OnlyHere, mail: Mail, isCutOff = false): { icon: IconName; title: string; detail: string } {
   const later = isCutOff ? t('The others get it when they can be reached.') : t('Members who are offline will get it later.')
   const soon = isCutOff ? t('It will be sent as soon as you can connect.') : t('It will be sent as soon as someone is online.')
-  if (message.state === 'failed') return { icon: 'failed', title: fromNode(message.problem?.title ?? t('Not sent')), detail: fromNode(message.problem?.detail ?? '') }
+  if (message.state === 'failed') return { icon: 'failed', title: message.problem === undefined ? t('Not sent') : titleOf(message.problem), detail: message.problem === undefined ? '' : detailOf(message.problem) }
   const rest = message.files_delivered === undefined ? later : t('It counts as delivered to those who have its files too.')
   if (delivered === 0) {
     if (here === 'alone') return { icon: 'system', title: t('Saved on this device'), detail: t('No other device is in this chat.') }

@@ -7,7 +7,7 @@ import { useSession, useStore } from '../state/context'
 import { people } from '../state/people'
 import { Icon, type IconName } from '../ui/Icon'
 import { Name } from '../ui/Name'
-import { fromNode } from '../words/fromNode'
+import { titleOf } from '../words/fromNode'
 import { t, type Text } from '../words/words'
 
 const SIGNS: Record<Receipt['state'], [IconName, Text]> = {
@@ -40,7 +40,7 @@ function useReceipts({ chat, id }: Message) {
 export function Recipients({ message, names, me }: { message: Message; names: Map<string, string>; me: string }) {
   const chat = useStore((state) => state.rooms[message.chat]?.chat)
   const { receipts, problem } = useReceipts(message)
-  if (problem !== null) return <p className="hint">{fromNode(problem.title)}</p>
+  if (problem !== null) return <p className="hint">{titleOf(problem)}</p>
   if (receipts.length === 0 || chat === undefined) return null
   const byAccount = new Map(people(chat, me).map((person) => [person.account, person]))
   return (

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'react'
 import type { Problem } from '../api/types'
 import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
-import { fromNode } from '../words/fromNode'
+import { headingOf } from '../words/fromNode'
 import { tRich, t } from '../words/words'
 
 /** Returns whether this device can be set up again; null while that is loading. */
@@ -20,7 +20,7 @@ function useCanRenew(): boolean | null {
 }
 
 /** Explains that this device was restored from an old copy, and what to do. */
-export function StaleCopy({ problem }: { problem: Pick<Problem, 'title'> }) {
+export function StaleCopy({ problem }: { problem: Problem }) {
   const session = useSession()
   const can = useCanRenew()
   const [busy, setBusy] = useState(false)
@@ -33,7 +33,7 @@ export function StaleCopy({ problem }: { problem: Pick<Problem, 'title'> }) {
   return (
     <div className="banner-words">
       <p>
-        <strong>{fromNode(problem.title)}.</strong> {t('Other members have newer messages from this device than it has itself. It was restored from a backup, or a copy of it is running somewhere else. Nothing you write here is sent.')}
+        <strong>{headingOf(problem)}</strong> {t('Other members have newer messages from this device than it has itself. It was restored from a backup, or a copy of it is running somewhere else. Nothing you write here is sent.')}
       </p>
       {can === true && (
         <>

@@ -1,5 +1,6 @@
 import { cleanup, fireEvent, screen } from '@testing-library/react'
 import { afterEach, expect, it } from 'vitest'
+import type { NodeSentence } from '../api/types'
 import type { Action } from '../state/state'
 import { draw } from '../testing/draw'
 import { chat, node, who } from '../testing/samples'
@@ -13,8 +14,8 @@ afterEach(() => {
 
 const shown = () => screen.getByRole('status').textContent
 const opened: Action = { type: 'opened', node, chats: [chat()], asOf: 0, at: 0 }
-const hostEvent = (seq: number, text: string): Action => (
-  { type: 'live', at: 0, event: { type: 'host', run: 'r', seq, chat: 'c1', detail: chat(), text } }
+const hostEvent = (seq: number, text: string, coded?: NodeSentence): Action => (
+  { type: 'live', at: 0, event: { type: 'host', run: 'r', seq, chat: 'c1', detail: chat(), text, coded_text: coded && [coded] } }
 )
 
 it('names the dissenters while there are any', () => {
@@ -27,11 +28,11 @@ it('names the dissenters while there are any', () => {
 })
 
 it.each([
-  ['The members had this chat in two different orders. This device has taken the other one', 'zwei Reihenfolgen'],
-  ['Dr. Bo sent the members different versions of this chat. The chat continues without it', 'Dr. Bo hat den'],
-])('translates "%s", and shows it until it is dismissed', (text, german) => {
+  ['The members had this chat in two different orders. This device has taken the other one', 'zwei Reihenfolgen', { code: 'The members had this chat in two different orders' }],
+  ['Dr. Bo sent the members different versions of this chat. The chat continues without it', 'Dr. Bo hat den', { code: '{1} sent the members different versions of this chat', values: [{ text: 'Dr. Bo' }] }],
+])('translates "%s", and shows it until it is dismissed', (text, german, coded) => {
   setLanguage('de')
-  draw(<Banners chat={chat()} />, opened, hostEvent(1, text), hostEvent(2, 'zoe hosts now'))
+  draw(<Banners chat={chat()} />, opened, hostEvent(1, text, coded), hostEvent(2, 'zoe hosts now'))
   expect(shown()).toContain(german)
   fireEvent.click(screen.getByRole('button'))
   expect(shown()).toBe('')

@@ -6,7 +6,7 @@ import { isGroup } from '../state/partner'
 import { harmlessLine, harmlessName } from '../text/harmless'
 import { formatNumber, formatDuration } from '../text/time'
 import { Fold } from '../ui/Fold'
-import { namesFromNode } from '../words/fromNode'
+import { fromNode } from '../words/fromNode'
 import { inSentence, t } from '../words/words'
 import { CustomTimer } from './CustomTimer'
 import { granterOf, markWaiting, useSettingWaits } from './pending'
@@ -110,7 +110,7 @@ function ReadOnlyRules({ chat, settings }: Omit<RulesProps, 'onChange'>) {
 
 /** Names those for whom a change waits: the voters, or the admin whose device grants a requested timer. */
 function awaitedIn(chat: Chat): string | undefined {
-  if (chat.waiting_for !== undefined && chat.waiting_text !== undefined) return namesFromNode(harmlessLine(chat.waiting_text))
+  if (chat.waiting_for && chat.waiting_text !== undefined) return fromNode(harmlessLine(chat.waiting_text), chat.coded_waiting_text)
   const granter = granterOf(chat)
   return granter === undefined ? undefined : inSentence(harmlessName(granter.name))
 }

@@ -3,7 +3,7 @@ import { useStore } from '../state/context'
 import { harmlessFileName } from '../text/harmless'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
-import { fromNode } from '../words/fromNode'
+import { problemText } from '../words/fromNode'
 import { t } from '../words/words'
 import { Album } from './Album'
 import { AtRisk } from './Copies'
@@ -80,7 +80,7 @@ function ReadableLine({ chat, file, savable = false }: FileLineProps) {
         </>
       )}
       <Waits chat={chat} files={[file]} />
-      {loaded.problem !== null && <p className="file-problem" role="status">{fromNode(loaded.problem.title)}. {fromNode(loaded.problem.detail)}</p>}
+      {loaded.problem !== null && <p className="file-problem" role="status">{problemText(loaded.problem)}</p>}
     </div>
   )
 }

@@ -7,7 +7,7 @@ import { harmlessFileName } from '../text/harmless'
 import { clockTime, dayName } from '../text/time'
 import { Button, IconButton } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
-import { fromNode } from '../words/fromNode'
+import { problemText } from '../words/fromNode'
 import { currentDirection, t, inSentence } from '../words/words'
 import { isVideo } from './kinds'
 import { isAwaited, isOnlyPreview, reducedOr } from './Original'
@@ -84,7 +84,7 @@ function Shown({ chat, file, zoom, onSwipe, onLoaded }: ShownProps) {
           </div>
         )}
       {(progress !== null || decoding) && !awaited && <progress value={progress ?? undefined} aria-label={t('Loading {name}', { name })} />}
-      {!awaited && problem !== null && <p role="status" className="file-problem">{fromNode(problem.title)}. {fromNode(problem.detail)}</p>}
+      {!awaited && problem !== null && <p role="status" className="file-problem">{problemText(problem)}</p>}
     </>
   )
 }

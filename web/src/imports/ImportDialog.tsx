@@ -13,6 +13,7 @@ import { Dialog } from '../ui/Dialog'
 import { Fold } from '../ui/Fold'
 import { Icon } from '../ui/Icon'
 import { ProblemText } from '../ui/ProblemText'
+import { withStop } from '../words/fromNode'
 import { t } from '../words/words'
 import { placeWarning } from './describe'
 import { droppedExport, packChosen } from './folder'
@@ -33,7 +34,7 @@ function useSending(chat: string) {
   const send = async (file: File, how: NewImport): Promise<Import | null> => {
     // The node would refuse it, but a browser that is still sending reports only a broken connection.
     const tooLarge = file.size > LARGEST_EXPORT
-    setProblem(tooLarge ? { code: 'bad-input', title: 'This export is too large', detail: 'Export the chat without media.' } : null)
+    setProblem(tooLarge ? { code: 'bad-input', title: t('This export is too large'), detail: withStop(t('Export the chat without media')) } : null)
     if (tooLarge) return null
     const { signal } = (sending.current = new AbortController())
     setProgress(0)

@@ -1,7 +1,7 @@
 import type { Import } from '../api/imports'
 import { usePersonName, useStore } from '../state/context'
 import { Icon } from '../ui/Icon'
-import { fromNode } from '../words/fromNode'
+import { problemText } from '../words/fromNode'
 import { t } from '../words/words'
 import { extent, messengerOf } from './describe'
 import { PastActions } from './PastActions'
@@ -14,7 +14,7 @@ export function ImportLine({ chat: id, past }: { chat: string; past: Import }) {
   const { by, mine = false, problem } = past
   const values = { name: nameOf(by ?? { name: '' }), messenger: messengerOf(past) }
   const title = past.source === '' ? t('Imported by {name}', values) : mine ? t('Imported from {messenger} by you', values) : t('Imported from {messenger} by {name}', values)
-  const note = problem !== undefined ? `${fromNode(problem.title)}. ${fromNode(problem.detail)}` : past.message === undefined && t('Only this device has it.')
+  const note = problem !== undefined ? problemText(problem) : past.message === undefined && t('Only this device has it.')
   return (
     <div className="import-line" role="group" aria-label={title}>
       <p><Icon name="past" /> {title}</p>

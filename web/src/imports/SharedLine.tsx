@@ -1,7 +1,7 @@
 import type { Message } from '../api/types'
 import { usePersonName, useSession } from '../state/context'
 import { Button } from '../ui/Button'
-import { fromNode } from '../words/fromNode'
+import { titleOf } from '../words/fromNode'
 import { t } from '../words/words'
 import { wholeOf } from './describe'
 import { isOnlyImport } from './kinds'
@@ -13,7 +13,7 @@ export function SharedLine({ message }: { message: Message }) {
   const nameOf = usePersonName()
   const shared = useImports(message.chat, true).imports?.find((one) => one.message === message.id)
   const show = async (last: string) => session.showMessage(message.chat, (await session.api.message(message.chat, last)).id, null)
-  if (message.state === 'failed') return <p className="shared-line" role="alert">{t('The imported chat was not shared.')} {fromNode(message.problem?.title ?? '')}</p>
+  if (message.state === 'failed') return <p className="shared-line" role="alert">{t('The imported chat was not shared.')} {message.problem === undefined ? '' : titleOf(message.problem)}</p>
   const last = shared?.last_message
   return (
     <div className="shared-line">

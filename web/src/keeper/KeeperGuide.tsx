@@ -54,7 +54,7 @@ function WhomToAsk({ chat, names, me }: About) {
 function WithName({ chat, onClose }: { chat: Chat; onClose: () => void }) {
   return (
     <>
-      <p className="hint">{t('Install DeMes on a computer that is always on. It needs a name on the internet, and open ports: 443 for TCP, and 4001 for UDP and TCP.')}</p>
+      <p className="hint">{t('Install DeMes on a computer that is always on. It needs a name on the internet, and open ports: 443 for TCP, and 4001 and 3478 for UDP and TCP.')}</p>
       <Command label={t('Run this there, with its name in place of chat.example.org:')} text={START_SERVER} />
       <AddServer chat={chat} onAdded={onClose} />
     </>

@@ -32,11 +32,11 @@ const PLAINLY_READY = 'The relay is ready.'
 function Relays({ relays, label }: { relays: readonly Relay[]; label: string }) {
   return (
     <ul className="relays" aria-label={label}>
-      {relays.map(({ url, state, detail }) => (
+      {relays.map(({ url, state, detail, coded_detail: coded }) => (
         <li key={url}>
           <code dir="ltr">{harmlessLine(relayName(url))}</code>
           <span className={state === 'ready' ? 'tag tag-good' : 'tag'}>{t(STATES[state])}</span>
-          {detail !== undefined && detail !== PLAINLY_READY && <p className="hint" dir="auto">{fromNode(harmlessLine(detail))}</p>}
+          {detail !== undefined && detail !== PLAINLY_READY && <p className="hint" dir="auto">{fromNode(harmlessLine(detail), coded)}</p>}
         </li>
       ))}
     </ul>

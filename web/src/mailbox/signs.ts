@@ -56,8 +56,8 @@ function waitingFor(readers: string[]): string {
 /** The sign of a join whose request a relay has taken; null for any other. */
 export function mailedJoinSign({ mailed, state, problem }: Join): string | null {
   if (mailed !== true || state !== 'connecting' || problem === undefined) return null
-  const { detail } = problem // it has names from the link
-  return fromNode(harmlessLine(detail))
+  const { detail, coded_detail: coded } = problem // it has names from the link
+  return fromNode(harmlessLine(detail), coded)
 }
 
 /** The sign of a chat in which the user is alone while a relay has the invitations of the others; null for any other. */

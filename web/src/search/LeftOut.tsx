@@ -1,12 +1,12 @@
 import type { Problem, Skipped } from '../api/types'
 import { useStore } from '../state/context'
 import { harmlessName } from '../text/harmless'
-import { fromNode } from '../words/fromNode'
+import { headingOf, problemText } from '../words/fromNode'
 import { t } from '../words/words'
 
-const Line = ({ what, why }: { what: string; why: Pick<Problem, 'title'> }) => <p className="inline-problem" role="alert"><strong>{what}</strong> {fromNode(why.title)}.</p>
+const Line = ({ what, why }: { what: string; why: Problem }) => <p className="inline-problem" role="alert"><strong>{what}</strong> {headingOf(why)}</p>
 
-const progressOf = ({ import: from, problem }: Skipped) => (from === undefined ? `${fromNode(problem.title)}. ${fromNode(problem.detail)}` : t('Still searching older imported messages…'))
+const progressOf = ({ import: from, problem }: Skipped) => (from === undefined ? problemText(problem) : t('Still searching older imported messages…'))
 
 /** Says what a list of hits lacks, and why. */
 export function LeftOut({ skipped }: { skipped: Skipped[] }) {

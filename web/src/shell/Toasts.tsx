@@ -3,7 +3,6 @@ import { createPortal } from 'react-dom'
 import type { Toast } from '../state/state'
 import { IconButton } from '../ui/Button'
 import { Icon } from '../ui/Icon'
-import { fromNode } from '../words/fromNode'
 import { t } from '../words/words'
 import { useSession, useStore } from '../state/context'
 
@@ -12,7 +11,6 @@ const PROBLEM_MS = 12_000
 
 function OneToast({ toast }: { toast: Toast }) {
   const { store } = useSession()
-  const words = (text: string) => (toast.tone === 'problem' ? fromNode(text) : text)
   useEffect(() => {
     const life = toast.tone === 'good' ? GOOD_MS : PROBLEM_MS
     const timer = setTimeout(() => store.dispatch({ type: 'toast closed', id: toast.id }), life)
@@ -22,8 +20,8 @@ function OneToast({ toast }: { toast: Toast }) {
     <div className={`toast toast-${toast.tone}`} role={toast.tone === 'problem' ? 'alert' : 'status'}>
       <Icon name={toast.tone === 'problem' ? 'failed' : 'check'} />
       <div className="toast-words">
-        <strong>{words(toast.title)}</strong>
-        {toast.detail !== undefined && toast.detail !== '' && <p>{words(toast.detail)}</p>}
+        <strong>{toast.title}</strong>
+        {toast.detail !== undefined && toast.detail !== '' && <p>{toast.detail}</p>}
       </div>
       <IconButton label={t('Close')} icon="close" onClick={() => store.dispatch({ type: 'toast closed', id: toast.id })} />
     </div>

@@ -1,7 +1,7 @@
 /** Mailboxes: what the user has agreed to, when a chat gets one, and what waits in it. */
 import { problemOf } from '../api/request'
 import type { Chat, Message, NetworkChange, NetworkSettings } from '../api/types'
-import { fromNode } from '../words/fromNode'
+import { headingOf } from '../words/fromNode'
 import { t } from '../words/words'
 import { can } from './capabilities'
 import { awaitsPosition } from './messages'
@@ -55,7 +55,7 @@ async function requestMailbox(session: Session, chat: string): Promise<boolean> 
     return true
   } catch (error) {
     const problem = problemOf(error)
-    const why = `${fromNode(problem.title)}. ${t('You can try again in the chat’s details.')}`
+    const why = `${headingOf(problem)} ${t('You can try again in the chat’s details.')}`
     const title = can(session.store.get(), 'connections') ? t('For now, messages arrive only while you are online together') : t('This chat has no mailbox yet')
     session.store.dispatch({ type: 'toast', toast: { tone: 'problem', title, detail: why } })
     return false

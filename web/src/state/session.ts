@@ -5,6 +5,7 @@ import { problemOf } from '../api/request'
 import type { Transport } from '../api/transport'
 import type { Invite, JoinTarget, LinkPreview, LiveEvent, Message, Problem } from '../api/types'
 import { Calls } from '../calls/calls'
+import { detailOf, titleOf } from '../words/fromNode'
 import { Connection } from './connection'
 import { Desk } from './desk'
 import { loadDesktop } from './desktop'
@@ -283,7 +284,7 @@ export class Session {
   }
 
   report(problem: Problem): void {
-    this.store.dispatch({ type: 'toast', toast: { tone: 'problem', title: problem.title, detail: problem.detail } })
+    this.store.dispatch({ type: 'toast', toast: { tone: 'problem', title: titleOf(problem), detail: detailOf(problem) } })
   }
 
   /** Waits for something the user asked for, and shows any problem. Returns whether it worked. */

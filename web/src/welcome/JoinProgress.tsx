@@ -4,12 +4,11 @@ import { Question, useUnasked } from '../mailbox/Question'
 import { useJoinSign } from '../mailbox/useJoinSign'
 import { cancelJoin, hasFailed } from '../state/joining'
 import { needsConsent } from '../state/mailbox'
-import { harmlessLine } from '../text/harmless'
 import { useCan, useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { later } from '../ui/later'
-import { fromNode, namesFromNode } from '../words/fromNode'
+import { awaitedBy, detailOf, fromNode, titleOf } from '../words/fromNode'
 import { t, type Text } from '../words/words'
 
 const LostDevices = later(async () => (await import('./LostDevices')).LostDevices)
@@ -44,7 +43,7 @@ function Addresses({ join }: { join: Join }) {
         {tried.map((attempt) => (
           <li key={attempt.address}>
             <code>{attempt.address}</code>
-            <span>{attempt.result === '' ? t('trying…') : fromNode(attempt.result)}</span>
+            <span>{attempt.result === '' ? t('trying…') : fromNode(attempt.result, attempt.coded_result)}</span>
           </li>
         ))}
       </ul>
@@ -58,7 +57,7 @@ export function JoinProgress({ join }: { join: Join }) {
   const over = hasFailed(join)
   const at = STEPS.findIndex((step) => step === join.state)
   const { title, detail } = STATES[join.state]
-  const waiting = (join.state === 'waiting' || join.problem?.code === 'unreachable') && !over && join.waits_for ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(join.waits_for)) }) : null
+  const waiting = (join.state === 'waiting' || join.problem?.code === 'unreachable') && !over && join.waits_for ? t('Waiting for {name} to come online.', { name: awaitedBy(join) }) : null
   const asks = useUnasked() && needsConsent(join) && !over
   const { mailed, isEarly } = useJoinSign(join)
   const mailedTitle = isEarly ? t('Asking to join…') : t('Your request is in the mailbox')
@@ -76,8 +75,8 @@ export function JoinProgress({ join }: { join: Join }) {
           {over ? <Icon name="failed" /> : <span className="ripple" />}
         </span>
         <div>
-          <strong>{mailed === null ? fromNode(join.problem?.title ?? t(title)) : mailedTitle}</strong>
-          <p className="hint">{mailedDetail ?? (join.unanswered === true || join.unreachable === true ? null : waiting) ?? (join.problem && fromNode(join.problem.detail)) ?? (detail === null ? '' : t(detail))}</p>
+          <strong>{mailed === null ? join.problem === undefined ? t(title) : titleOf(join.problem) : mailedTitle}</strong>
+          <p className="hint">{mailedDetail ?? (join.unanswered === true || join.unreachable === true ? null : waiting) ?? (join.problem && detailOf(join.problem)) ?? (detail === null ? '' : t(detail))}</p>
         </div>
       </div>
       {!over && (

@@ -1,9 +1,9 @@
 import type { Join } from '../api/types'
 import { Question, useUnasked } from '../mailbox/Question'
 import { needsConsent } from '../state/mailbox'
-import { harmlessName, harmlessLine } from '../text/harmless'
+import { harmlessName } from '../text/harmless'
 import { Button } from '../ui/Button'
-import { fromNode, namesFromNode } from '../words/fromNode'
+import { awaitedBy, problemText } from '../words/fromNode'
 import { t } from '../words/words'
 import { useSession, useStore } from '../state/context'
 import { LostDevices } from './LostDevices'
@@ -15,8 +15,8 @@ function ReturningChat({ join }: { join: Join }) {
     <li className="returning">
       <bdi className="list-title">{harmlessName(join.title ?? '')}</bdi>
       <span className="hint" role="status">
-        {problem !== undefined && `${fromNode(problem.title)}. ${fromNode(problem.detail)}`}
-        {problem === undefined && (names ? t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(names)) }) : t('Rejoining…'))}
+        {problem !== undefined && problemText(problem)}
+        {problem === undefined && (names ? t('Waiting for {name} to come online.', { name: awaitedBy(join) }) : t('Rejoining…'))}
       </span>
       {join.awaited_devices !== undefined && <LostDevices awaited={join.awaited_devices} />}
       {problem !== undefined && chat !== undefined && (

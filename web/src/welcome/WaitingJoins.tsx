@@ -4,19 +4,20 @@ import { useJoinSign } from '../mailbox/useJoinSign'
 import { cancelJoin, hasFailed } from '../state/joining'
 import { needsConsent } from '../state/mailbox'
 import { isOffered } from '../state/offered'
-import { harmlessLine, harmlessName } from '../text/harmless'
+import { harmlessName } from '../text/harmless'
 import { formatDate } from '../text/time'
 import { Button } from '../ui/Button'
-import { fromNode, namesFromNode } from '../words/fromNode'
+import { awaitedBy, problemText } from '../words/fromNode'
 import { t, tRich } from '../words/words'
 import { useSession, useStore } from '../state/context'
 import { LostDevices } from './LostDevices'
 
-export function progressOf({ state, code, problem, unreachable, waits_for: names }: Join): string {
+export function progressOf(join: Join): string {
+  const { state, code, problem, unreachable, waits_for: names } = join
   if (state === 'knocking') return `${t('Waiting for a member to let you in.')} ${code ? t('code {code}', { code }) : ''}`
   const isOnlyAbsent = unreachable !== true && (problem === undefined || problem.code === 'unreachable')
-  if (names && isOnlyAbsent) return t('Waiting for {name} to come online.', { name: namesFromNode(harmlessLine(names)) })
-  return problem === undefined ? t('Looking for a member who is online.') : `${fromNode(problem.title)}. ${fromNode(problem.detail)}`
+  if (names && isOnlyAbsent) return t('Waiting for {name} to come online.', { name: awaitedBy(join) })
+  return problem === undefined ? t('Looking for a member who is online.') : problemText(problem)
 }
 
 function Title({ join: { invited_by: name } }: { join: Join }) {
@@ -29,7 +30,7 @@ function FailedJoin({ join }: { join: Join }) {
   return (
     <li className="returning">
       <Title join={join} />
-      {problem !== undefined && <span className="hint" role="alert">{`${fromNode(problem.title)}. ${fromNode(problem.detail)}`}</span>}
+      {problem !== undefined && <span className="hint" role="alert">{problemText(problem)}</span>}
       <Button look="quiet" onClick={() => cancelJoin(session, join.join)}>{t('Dismiss')}</Button>
     </li>
   )

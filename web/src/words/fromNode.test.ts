@@ -1,18 +1,22 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { picker } from '../testing/random'
+import type { NodeSentence, NodeValue } from '../api/types'
 import { fullTime } from '../text/time'
+import { catalogueOf, compile, readLocales } from './build/locales'
 import { catalogues } from './catalogues'
 import type { Catalogue } from './forms'
-import { fromNode, namesFromNode } from './fromNode'
+import { fromNode, problemText } from './fromNode'
 import { switchLanguage } from './switch'
 import { currentLanguage, setLanguage } from './words'
 
 const german = catalogues.get('de') as Catalogue
-const rows = Object.entries(german.sentences).map(([english, de]) => ({ english, de: de as string }))
 const visible = (text: string) => text.replace(/[\u2066-\u2069]/gu, '')
-const inLanguage = (language: 'de' | 'fa', text: string) => {
+const said = (code: string, ...values: NodeValue[]): NodeSentence => ({ code, values })
+const stop = (sentence: NodeSentence) => ({ ...sentence, stop: true })
+const number = (n: number) => ({ text: String(n), number: n })
+const inLanguage = (language: string, ...coded: NodeSentence[]) => {
+  if (!catalogues.has(language)) catalogues.set(language, catalogueOf(readLocales('locales'), language))
   setLanguage(language)
-  return fromNode(text)
+  return fromNode('English', coded)
 }
 
 afterEach(() => {
@@ -22,57 +26,65 @@ afterEach(() => {
 })
 
 it.each([
-  ['The message is too long', 'Die Nachricht ist zu lang'],
-  ['It has 20000 bytes, and the limit is 16384. Send it in parts.', 'Sie hat 20.000 Bytes, erlaubt sind 16.384. Sende sie in Teilen.'],
-  ['Ask Dr. A. Roy to press Start chat.', 'Bitte Dr. A. Roy, auf „Chat starten“ zu drücken.'],
-  ['Try again is offline', 'Try again ist offline'],
-  ['$& {1} is offline', '$& {1} ist offline'],
-  ['All files together can take 1.5 GB here.', 'Alle Dateien zusammen dürfen hier 1,5 GB belegen.'],
-  ['The p2p port 40001 is taken', 'Der P2P-Port 40001 ist belegt'],
-  ['/home/a.b cannot be used: permission denied', '/home/a.b ist nicht verwendbar: keine Berechtigung'],
-  ['Waiting for 2 of Ann, Bo, Cy.', 'Warten auf 2 von Ann, Bo und Cy.'],
-  ['Something from a later release. Try again.', 'Something from a later release. Noch einmal versuchen.'],
-  ['', ''],
-])('says %j in German', (english, german) => expect(inLanguage('de', english)).toBe(german))
+  [[said('The message is too long')], 'Die Nachricht ist zu lang'],
+  [[stop(said('It has {n1} bytes, and the limit is {n2}', number(20000), number(16384))), stop(said('Send it in parts'))], 'Sie hat 20.000 Bytes, erlaubt sind 16.384. Sende sie in Teilen.'],
+  [[stop(said('Ask {1} to press Start chat', { text: 'Dr. A. Roy' }))], 'Bitte Dr. A. Roy, auf „Chat starten“ zu drücken.'],
+  [[said('{1} is offline', { text: 'Try again' })], 'Try again ist offline'],
+  [[stop(said('{1} is offline', { text: '$& {1}' }))], '$& {1} ist offline.'],
+  [[said('{1} is offline', { text: 'Ann\n\u202EBo' })], 'Ann Bo ist offline'],
+  [[said('All files together can take {1} here', { text: '1.5 GB', bytes: 1.5e9 })], 'Alle Dateien zusammen dürfen hier 1,5 GB belegen'],
+  [[said('The p2p port {n1} is taken', number(40001))], 'Der P2P-Port 40001 ist belegt'],
+  [[said('{1} cannot be used: {2}', { text: '/home/a.b' }, { text: '', words: [said('permission denied')] })], '/home/a.b ist nicht verwendbar: keine Berechtigung'],
+  [[said('Waiting for {1}', { text: '', words: [said('{n1} of {2}', number(2), { text: '', list: ['Ann, Jr.', 'Bo', 'Cy'] })] })], 'Warten auf 2 von Ann, Jr., Bo und Cy'],
+  [[stop(said('A later release says {1}', { text: 'this' })), stop(said('Try again'))], 'A later release says this. Noch einmal versuchen.'],
+  [[said('constructor')], 'constructor'],
+])('says %j in German', (coded, text) => expect(inLanguage('de', ...coded)).toBe(text))
 
 it('writes a time as the page does', () => {
-  expect(inLanguage('de', 'It was valid until 2 January 2026 15:04 UTC.')).toBe(`Er galt bis ${fullTime('2026-01-02T15:04:00Z')}.`)
+  const time = '2026-01-02T15:04:00Z'
+  expect(inLanguage('de', said('It was valid until {1}', { text: '', time }))).toBe(`Er galt bis ${fullTime(time)}`)
 })
 
 it('keeps names and commands in one piece among Persian words, with Persian digits', () => {
-  expect(inLanguage('fa', 'Ann (work) is offline')).toBe('\u2066Ann (work)\u2069 آفلاین است')
-  expect(inLanguage('fa', 'Start another profile with --profile NAME')).toContain('\u2066--profile NAME\u2069')
-  expect(inLanguage('fa', 'Use at least 8 characters.')).toBe('دست‌کم ۸ نویسه بنویسید.')
-  expect(visible(namesFromNode('Ann and Bo'))).toBe('Ann و Bo')
+  expect(inLanguage('fa', said('{1} is offline', { text: 'Ann (work)' }))).toBe('\u2066Ann (work)\u2069 آفلاین است')
+  expect(inLanguage('fa', said('Start another profile with --profile NAME'))).toContain('\u2066--profile NAME\u2069')
+  expect(inLanguage('fa', stop(said('Use at least {n1} characters', number(8))))).toBe('دست‌کم ۸ نویسه بنویسید.')
 })
 
-it('translates any sentences in a row, with any names in them', () => {
-  const pick = picker(31)
-  setLanguage('de')
-  const plain = rows.filter(({ de }) => !/\{\w+:/u.test(de))
-  for (const first of plain) {
-    const name = pick(['Ann', 'Dr. Roy', 'J. R. Lee', 'علی', '(a+', 'x.pdf', '🙂'])
-    const fill = (text: string) => text.replace(/\{n\d\}/gu, '7').replace(/\{\d\}/gu, name)
-    const said = [first, pick(plain.filter(({ english }) => !english.startsWith('{')))]
-    expect(visible(fromNode(said.map(({ english }) => `${fill(english)}.`).join(' ')))).toBe(said.map(({ de }) => `${fill(de)}.`).join(' '))
+it('takes the plural form and the full stop of the language', () => {
+  catalogues.set('ru', { texts: {}, sentences: { '{n1} files': compile('{n1, plural, one {# файл} few {# файла} other {# файлов}}') } })
+  expect([2, 5, 21].map((n) => inLanguage('ru', said('{n1} files', number(n))))).toEqual(['2 файла', '5 файлов', '21 файл'])
+  expect(inLanguage('zh-Hans', stop(said('Try again')))).toMatch(/[^.]。$/u)
+})
+
+it('translates every sentence, with any name in it', () => {
+  for (const [code, forms] of Object.entries(german.sentences)) {
+    const values = [...code.matchAll(/\{(n?)\d\}/gu)].map(([, isNumber]) => (isNumber === '' ? { text: 'J. R. (a+' } : number(7)))
+    const wanted = (typeof forms === 'string' ? forms : forms.other).replace(/\{n\d(?::plain)?\}/gu, '7').replace(/\{\d\}/gu, 'J. R. (a+')
+    expect(visible(inLanguage('de', said(code, ...values)))).toBe(wanted)
   }
+})
+
+it('leaves a text without codes as it is', () => {
+  setLanguage('de')
+  expect(problemText({ code: 'page', title: 'Try again', detail: 'Try again.' })).toBe('Try again. Try again.')
 })
 
 it('loads only the chosen language, and stays as it is without its file', async () => {
   const fetch = vi.fn().mockRejectedValueOnce(new Error('no node')).mockResolvedValue(new Response(JSON.stringify(german)))
+  const again = () => fromNode('Try again.', [stop(said('Try again'))])
   vi.stubGlobal('fetch', fetch)
   catalogues.delete('de')
   await switchLanguage('en')
   expect(fetch).not.toHaveBeenCalled()
-  expect([await switchLanguage('de'), currentLanguage(), fromNode('Try again.')]).toEqual([false, 'en', 'Try again.'])
+  expect([await switchLanguage('de'), currentLanguage(), again()]).toEqual([false, 'en', 'Try again.'])
   await switchLanguage('de')
-  expect(fromNode('Try again.')).toBe('Noch einmal versuchen.')
+  expect(again()).toBe('Noch einmal versuchen.')
   expect(fetch.mock.calls.flat()).toEqual(['/assets/words-de.json', '/assets/words-de.json'])
 })
 
 it('is asked wherever a problem is shown', () => {
-  const sources = import.meta.glob<string>(['../**/*.{ts,tsx}', '!**/*.test.*'], { query: '?raw', import: 'default', eager: true })
-  const raw = Object.entries(sources).filter(([, source]) => /(?<!fromNode\([\w.?]*)\bproblem\??\.(title|detail)/u.test(source)).map(([path]) => path)
-  // These pass a problem on: as the message of an exception, and to a toast.
-  expect(raw).toEqual(['../api/request.ts', '../state/session.ts'])
+  const sources = import.meta.glob<string>(['../**/*.{ts,tsx}', '!**/*.test.*', '!./fromNode.ts'], { query: '?raw', import: 'default', eager: true })
+  const raw = Object.entries(sources).filter(([, source]) => /\bproblem\??\.(title|detail)/iu.test(source)).map(([path]) => path)
+  expect(raw).toEqual(['../api/request.ts']) // the message of an exception
 })

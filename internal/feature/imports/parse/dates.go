@@ -162,7 +162,7 @@ func preferring(all []trial, good func(trial) bool) []trial {
 
 func (ds *dates) noOrder(chosen demes.DateOrder, line int) error {
 	if chosen != "" {
-		return demes.Problem(demes.CodeBadInput, "The dates are not in this order", fmt.Sprintf("The date in line %d does not exist as %s. Choose another order, or none.", line, chosen))
+		return demes.ProblemOf(demes.CodeBadInput, "The dates are not in this order", demes.Wordsf("The date in line %d does not exist as %s. Choose another order, or none.", line, chosen))
 	}
 	if year := max(ds.first.date[0], ds.first.date[2]); year >= 1425 && year < 1500 {
 		return refuse("Its dates are those of the Islamic calendar. Set the phone to the Gregorian one, and export the chat again.")
@@ -176,8 +176,8 @@ func Ambiguous(readings []demes.DateReading) error {
 	for _, r := range readings {
 		ways = append(ways, fmt.Sprintf("%s (%s to %s)", r.Order, r.First.Format(time.DateOnly), r.Last.Format(time.DateOnly)))
 	}
-	return demes.Problem(demes.CodeDatesAmbiguous, "The dates of this export can be read in several ways",
-		fmt.Sprintf("Say in which order day, month and year are: %s.", strings.Join(ways, ", ")))
+	return demes.ProblemOf(demes.CodeDatesAmbiguous, "The dates of this export can be read in several ways",
+		demes.Wordsf("Say in which order day, month and year are: %s.", strings.Join(ways, ", ")))
 }
 
 // clock notices a 12-hour clock whose words are not understood. To read it as one of 24 hours would be a guess.

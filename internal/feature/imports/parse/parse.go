@@ -109,7 +109,7 @@ type Reading struct {
 }
 
 func refuse(detail string, args ...any) error {
-	return demes.Problem(demes.CodeBadInput, "This file cannot be imported", fmt.Sprintf(detail, args...))
+	return demes.ProblemOf(demes.CodeBadInput, "This file cannot be imported", demes.Wordsf(detail, args...))
 }
 
 func tooLarge(detail string, args ...any) error {
@@ -183,7 +183,7 @@ func Several(chats []demes.ExportedChat) error {
 	if len(chats) > maxListedChats {
 		titles = append(titles, "…")
 	}
-	return demes.Problem(demes.CodeChatAmbiguous, "Choose one of the chats in this file", fmt.Sprintf("Its chats are: %s.", strings.Join(titles, ", ")))
+	return demes.ProblemOf(demes.CodeChatAmbiguous, "Choose one of the chats in this file", demes.Wordsf("Its chats are: %s.", strings.Join(titles, ", ")))
 }
 
 // chooseChat returns the index of the chat with a title. Without a title it returns -1, unless there is only one chat.
@@ -384,7 +384,7 @@ func (e *Export) Match(members map[string]demes.AccountID) error {
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		at := slices.Index(e.Summary.People, cleanName(name))
 		if at < 0 {
-			return demes.Problem(demes.CodeBadInput, "The export has no such name", fmt.Sprintf("Nobody in it is called %.100q.", name))
+			return demes.ProblemOf(demes.CodeBadInput, "The export has no such name", demes.Wordsf("Nobody in it is called %.100q.", name))
 		}
 		e.Summary.Authors[at].Account = members[name].String()
 	}

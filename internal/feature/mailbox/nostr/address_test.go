@@ -99,7 +99,7 @@ func TestARelayNeedsAValidCertificate(t *testing.T) {
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	server.StartTLS()
 	defer server.Close()
-	if got := localClient(t).Check(t.Context(), server.URL); got.State != Unreachable || !strings.Contains(got.Detail, "certificate") {
+	if got := localClient(t).Check(t.Context(), server.URL); got.State != Unreachable || !strings.Contains(got.Detail.String(), "certificate") {
 		t.Errorf("with an unknown certificate: got %v", got)
 	}
 	c := localClient(t)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 )
 
@@ -58,7 +59,7 @@ func (c *Client) Check(ctx context.Context, url string) RelayState {
 // badAddress returns the Refused state for a relay whose URL is invalid, with err as the explanation.
 func badAddress(url string, err error) RelayState {
 	cause := err.Error()
-	return RelayState{sanitize(url), Refused, strings.ToUpper(cause[:1]) + cause[1:] + "."}
+	return RelayState{sanitize(url), Refused, demes.Words(strings.ToUpper(cause[:1]) + cause[1:] + ".")}
 }
 
 // isKnown reports whether the relay was tested or read before. The client's lock must be held.

@@ -3,7 +3,6 @@ package nostr
 import (
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"net"
 	"net/http"
@@ -13,6 +12,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/publicnet"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
@@ -47,7 +47,7 @@ var (
 // A relayError is the reason why a relay is currently unusable.
 type relayError struct {
 	state      string
-	detail     string
+	detail     demes.Words
 	pause      time.Duration // the minimum delay before a retry; for a refusal, the limit of its backoff
 	size       bool          // a smaller event might be accepted
 	unanswered bool          // the request got no response
@@ -55,13 +55,13 @@ type relayError struct {
 	difficulty int           // the proof of work with which the event might be accepted
 }
 
-func (t *relayError) Error() string { return t.detail }
+func (t *relayError) Error() string { return t.detail.String() }
 
-func refusal(detail string) *relayError {
+func refusal(detail demes.Words) *relayError {
 	return &relayError{state: Refused, detail: detail, pause: refusalDelay}
 }
 
-func outage(detail string) *relayError { return &relayError{state: Unreachable, detail: detail} }
+func outage(detail demes.Words) *relayError { return &relayError{state: Unreachable, detail: detail} }
 
 // classifyError converts any connection error to a relayError, with a relay state and a description for the user.
 func classifyError(err error) *relayError {
@@ -121,9 +121,9 @@ func errorFromReason(reason string) *relayError {
 }
 
 // withQuote appends a relay's own text, if there is any, to the sentence detail.
-func withQuote(detail, text string) string {
+func withQuote(detail demes.Words, text string) demes.Words {
 	if words := sanitize(text); words != "" {
-		return detail + " It says: " + words
+		return detail + demes.Wordsf(" It says: %s", words)
 	}
 	return detail
 }
@@ -143,7 +143,7 @@ func errorFromHTTP(answer *http.Response) *relayError {
 	case code/100 == 3:
 		return &relayError{state: Refused, detail: "The relay points to another address, which is not followed.", pause: softRefusalDelay}
 	default:
-		return &relayError{state: Unreachable, detail: fmt.Sprintf("No relay answers at this address (HTTP %d).", code), pause: wait}
+		return &relayError{state: Unreachable, detail: demes.Wordsf("No relay answers at this address (HTTP %d).", code), pause: wait}
 	}
 }
 

@@ -118,7 +118,7 @@ func TestCheckSaysWhatIsWrong(t *testing.T) {
 		inWorld(t, 2, func(w *world) {
 			w.relays[0].SetFaults(c.faults)
 			got := w.client().Check(w.Context(), "Relay0.example/")
-			if got.URL != w.urls[0] || got.State != c.state || !strings.Contains(got.Detail, c.words) || len(got.Detail) > 200 {
+			if got.URL != w.urls[0] || got.State != c.state || !strings.Contains(got.Detail.String(), c.words) || len(got.Detail) > 200 {
 				w.Errorf("with %+v: got %q, want %s and %q", c.faults, got, c.state, c.words)
 			}
 			pass(testEventTTL)

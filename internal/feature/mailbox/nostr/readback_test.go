@@ -32,7 +32,7 @@ func TestAPostFailsIfTheRelaySaysOKAndStoresNothing(t *testing.T) {
 				if err := b.Post(w.Context(), secret, []byte("hello")); !errors.Is(err, ErrNotAccepted) {
 					w.Fatalf("the post got %v, want ErrNotAccepted", err)
 				}
-				if s := b.States()[0]; s.State != Refused || !strings.Contains(s.Detail, "does not return") {
+				if s := b.States()[0]; s.State != Refused || !strings.Contains(s.Detail.String(), "does not return") {
 					w.Errorf("the relay is %v", s)
 				}
 			})

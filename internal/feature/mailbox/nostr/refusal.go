@@ -40,7 +40,7 @@ func (s *sender) absorbRefusal(c *conn, err error) error {
 		return err
 	}
 	if s.ban.cause == nil {
-		s.relay.client.log.Info("relay refuses notes", "relay", logName(s.relay.url), "why", t.detail)
+		s.relay.client.log.Info("relay refuses notes", "relay", logName(s.relay.url), "why", t.Error())
 	}
 	if t.difficulty > 0 { // nos.lol words its rate limit as a demand for work
 		s.throttle.slowDown()

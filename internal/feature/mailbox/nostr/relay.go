@@ -173,7 +173,7 @@ func (r *relay) handleDisconnect(err error, lasted time.Duration) {
 	t := classifyError(err)
 	r.crowded = r.crowded || t == errCrowded
 	if r.fault == nil || *r.fault != *t {
-		r.client.log.Info("relay is not usable", "relay", logName(r.url), "state", t.state, "why", t.detail)
+		r.client.log.Info("relay is not usable", "relay", logName(r.url), "state", t.state, "why", t.Error())
 	}
 	pause := t.pause
 	if t.state == Refused {

@@ -41,7 +41,7 @@ func TestARelayThatWantsTooMuchWorkIsRefused(t *testing.T) {
 		inWorld(t, 1, func(w *world) {
 			w.relays[0].SetFaults(wantingWork(28, advertised))
 			got := w.client().Check(w.Context(), w.urls[0])
-			if got.State != Refused || !strings.Contains(got.Detail, "more proof of work than") || w.relays[0].Stats().Posts > 1 {
+			if got.State != Refused || !strings.Contains(got.Detail.String(), "more proof of work than") || w.relays[0].Stats().Posts > 1 {
 				w.Errorf("the relay is %v after %+v", got, w.relays[0].Stats())
 			}
 		})

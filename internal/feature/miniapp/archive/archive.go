@@ -42,8 +42,8 @@ type App struct {
 }
 
 // refuse says why an archive is no app, and what to do about it.
-func refuse(why string) error {
-	return demes.Problem(demes.CodeBadInput, "This mini app cannot be used: "+why, "Ask its author for another copy. To send it as an ordinary file, change the end of its name.")
+func refuse(why demes.Words) error {
+	return demes.ProblemOf(demes.CodeBadInput, "This mini app cannot be used: "+why, "Ask its author for another copy. To send it as an ordinary file, change the end of its name.")
 }
 
 // Open checks an archive. fileName names the app if the archive does not.

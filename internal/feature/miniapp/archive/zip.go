@@ -13,6 +13,8 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/demes-chat/demes"
 )
 
 // maxEntries limits the list of an archive, which has more than its files: tools add folders,
@@ -22,13 +24,13 @@ const maxEntries = 5 * MaxFiles
 // startPage is the file at which an app opens.
 const startPage = "index.html"
 
-var errTooMany = refuse(fmt.Sprintf("it has more than %d files", MaxFiles))
+var errTooMany = refuse(demes.Wordsf("it has more than %d files", MaxFiles))
 
 // filesIn checks an archive, and returns its files by their paths in the app. Nothing is unpacked
 // until the list has passed.
 func filesIn(archive []byte) (map[string]*zip.File, error) {
 	if len(archive) > MaxArchive {
-		return nil, refuse(fmt.Sprintf("it is larger than %d MB", MaxArchive>>20))
+		return nil, refuse(demes.Wordsf("it is larger than %d MB", MaxArchive>>20))
 	}
 	if bytes.Count(archive, []byte("PK\x01\x02")) > maxEntries { // each entry of the list begins so
 		return nil, errTooMany
@@ -47,7 +49,7 @@ func filesIn(archive []byte) (map[string]*zip.File, error) {
 	}
 	for _, f := range files {
 		if unpack(f, io.Discard) != nil {
-			return nil, refuse(fmt.Sprintf("%q is damaged", f.Name))
+			return nil, refuse(demes.Wordsf("%q is damaged", f.Name))
 		}
 	}
 	return files, nil
@@ -61,21 +63,21 @@ func list(entries []*zip.File) (map[string]*zip.File, error) {
 		name, isFolder := pathOf(f.Name)
 		switch {
 		case leadsOut(name):
-			return nil, refuse(fmt.Sprintf("the path %q leads out of it", f.Name))
+			return nil, refuse(demes.Wordsf("the path %q leads out of it", f.Name))
 		case isFolder || f.Mode().IsDir() || isOfFinder(name):
 			continue
 		case !f.Mode().IsRegular():
-			return nil, refuse(fmt.Sprintf("%q is a link", f.Name))
+			return nil, refuse(demes.Wordsf("%q is a link", f.Name))
 		case files[name] != nil:
-			return nil, refuse(fmt.Sprintf("%q is in it twice", f.Name))
+			return nil, refuse(demes.Wordsf("%q is in it twice", f.Name))
 		case f.Flags&encrypted != 0:
 			return nil, refuse("it is locked with a password")
 		case f.Method != zip.Store && f.Method != zip.Deflate:
-			return nil, refuse(fmt.Sprintf("%q is compressed in another way than Deflate", f.Name))
+			return nil, refuse(demes.Wordsf("%q is compressed in another way than Deflate", f.Name))
 		case len(files) == MaxFiles:
 			return nil, errTooMany
 		case f.UncompressedSize64 > left:
-			return nil, refuse(fmt.Sprintf("it has more than %d MB when it is unpacked", MaxUnpacked>>20))
+			return nil, refuse(demes.Wordsf("it has more than %d MB when it is unpacked", MaxUnpacked>>20))
 		}
 		files[name], left = f, left-f.UncompressedSize64
 	}

@@ -1,7 +1,6 @@
 package updates
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -31,13 +30,13 @@ func (x *Apps) MaxUpdate() int {
 // charged to the rate limit (Burst).
 func (x *Apps) Update(target demes.EventID, update *wire.AppUpdate) error {
 	if err := wire.CheckAppUpdate(update); err != nil {
-		return &demes.Error{Code: demes.CodeBadInput, Title: "The app's update cannot be sent", Cause: err,
-			Detail: fmt.Sprintf("Its payload must be JSON of at most %d bytes.", wire.MaxAppPayload)}
+		return demes.ProblemOf(demes.CodeBadInput, "The app's update cannot be sent",
+			demes.Wordsf("Its payload must be JSON of at most %d bytes.", wire.MaxAppPayload)).WithCause(err)
 	}
 	actions := wire.AppActions(update)
 	if d, found := x.people.OlderThan(partsSince); found && len(actions) > 1 {
-		return demes.Problem(demes.CodeBadInput, "The app's update cannot be sent",
-			fmt.Sprintf("Updates of more than %d bytes need a newer DeMes than %s has. Ask them to update.", demes.MaxText, x.people.PersonName(d)))
+		return demes.ProblemOf(demes.CodeBadInput, "The app's update cannot be sent",
+			demes.Wordsf("Updates of more than %d bytes need a newer DeMes than %s has. Ask them to update.", demes.MaxText, x.people.PersonName(d)))
 	}
 	if !x.limiter.AllowN(time.UnixMilli(x.log.Now().Mono), len(actions)) {
 		return demes.Problem(demes.CodeTooMany, "This app sends too much at once", "Wait a moment. Nothing of this update was sent.")

@@ -27,7 +27,7 @@ function faultsOf(language: string, key: string, translation: Forms): string[] {
     faults.push(...places(key).filter((name) => !places(text).includes(name) && !(name === by && mayOmitCount)).map((name) => `{${name}} is missing`))
     if (text.trim() === '') faults.push(`${form} is empty`)
   }
-  const isSentenceOfNode = locales.notes.get(key)?.context === 'node'
+  const isSentenceOfNode = locales.notes.get(key)?.context === 'node' && !key.endsWith('.')
   if (isSentenceOfNode && Object.values(forms).some((text) => text.endsWith('.'))) faults.push('the node adds the full stop')
   if (typeof translation === 'string') return faults
   if (!known.has(by)) faults.push(`{${by}} is no number here`)
@@ -54,7 +54,7 @@ it.each([
 ])('finds the fault in the Russian %j', (message, fault) => expect(faultsOf('ru', '{n} devices', compile(message))).toContain(fault))
 
 it('compiles a plural anywhere in a text, and refuses what the page cannot show', () => {
-  expect(compile('{1}: {n2, plural, one {# file} other {# files}}!', { 1: { type: 'size' } })).toEqual({ one: '{1:size}: {n2} file!', other: '{1:size}: {n2} files!', by: 'n2' })
+  expect(compile('{1}: {n2, plural, one {# file} other {# files}}!', { n2: { type: 'plain' } })).toEqual({ one: '{1}: {n2:plain} file!', other: '{1}: {n2:plain} files!', by: 'n2' })
   for (const message of ['{n, plural, =0 {none} other {some}}', '{who, select, other {they}}', '{n']) expect(() => compile(message)).toThrow(/./u)
 })
 
