@@ -59,7 +59,7 @@ or none. Until an admin has chosen, they see the shared imports, and what the
 founder wrote alone. For this link, --history shares all, and --without-past none.
 The first guest of a chat always sees all.
 
-With --keeper, the link is for one device that runs "demes run --keeper". Nobody
+With --keeper, the link is for one device that runs "demes serve". Nobody
 can use it to read the chat.`,
 		Args: f.check,
 	}
