@@ -29,7 +29,7 @@ function Link({ text, href }: { text: string; href: string }) {
 function Code({ text }: { text: string }) {
   return (
     <div className="code-block">
-      <pre tabIndex={0} aria-label={t('Code')}><code>{text}</code></pre>
+      <pre tabIndex={0} aria-label={t('Program code')}><code>{text}</code></pre>
       <CopyIcon text={text} label={t('Copy code')} />
     </div>
   )

@@ -62,7 +62,7 @@ export function Refusal({ why, invitation, onSkip }: { why: keyof typeof OBSTACL
   return (
     <Screen title={title} sentence={sentence}>
       {invitation !== null && invitation.link !== '' && <OpenInDemes link={invitation.link} />}
-      {onSkip !== undefined && <Button look="quiet" onClick={onSkip}>{t('Continue without it')}</Button>}
+      {onSkip !== undefined && <Button look="quiet" onClick={onSkip}>{t('Continue without the link')}</Button>}
     </Screen>
   )
 }
