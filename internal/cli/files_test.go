@@ -109,7 +109,7 @@ func TestAKeeperHasFilesForSomebodyWhoIsAway(t *testing.T) {
 	link := strings.TrimSpace(h.must(append(ann, "invite", "--keeper")...))
 	h.start("--profile", "keeper", "--port", "0", "--keeper", "--join", link)
 	for _, person := range people {
-		h.eventually("the keeper is connected", func(out string) bool { return strings.Contains(out, "direct") && strings.Contains(out, "server") }, append(person, "members")...)
+		h.eventually("the keeper is connected", func(out string) bool { return strings.Contains(out, "direct") && strings.Contains(out, "keeper") }, append(person, "members")...)
 	}
 	nodes[1].stop(h, people[1]...)
 	path, content := h.file("duck.bin", 600_000)
