@@ -169,7 +169,9 @@ func TestAKeeperHasFilesForMembersWhoNeverMeet(t *testing.T) {
 	restart(keeper)
 	ann.Start(true)
 	id, key, plain := g.send(ann, 2*chunks.Size)
-	g.until("the keeper has the file, and Ann knows it", func() bool { return ann.Copies(inChat, id) == Copies{Here: true, Members: 1, Keepers: 1} })
+	g.until("the keeper has the file, and Ann knows it", func() bool {
+		return ann.Copies(inChat, id) == Copies{Here: true, Members: 1, Keepers: 1, Server: demes.ServerCopyStored}
+	})
 	ann.close()
 	restart(keeper)
 	if !keeper.Blobs.Has(id) {
