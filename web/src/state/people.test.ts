@@ -28,6 +28,6 @@ it('takes somebody for asleep only if no device of theirs is awake, and never th
 
 it('lets only a higher role remove a member, as the node does', () => {
   const members = [member('ann', { role: 'founder' }), member('bo', { role: 'admin' }), member('cy', { role: 'admin' }), member('di', { role: 'member' })]
-  const removable = (me: string) => members.filter((other) => canRemove(chat({ members }), me, other)).map(({ device }) => device)
+  const removable = (me: string) => members.filter((other) => canRemove(chat({ members }), `dev-${me}`, other)).map(({ name }) => name)
   expect(['ann', 'bo', 'di'].map(removable)).toEqual([['bo', 'cy', 'di'], ['di'], []])
 })
