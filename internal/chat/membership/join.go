@@ -209,7 +209,7 @@ func (js *JoinServer) inviteNotReadyResponse() *wire.JoinAnswer {
 // which it returns. The response is changed only if its state is WAITING and the chat has no Raft leader.
 func (js *JoinServer) addWaitReason(answer *wire.JoinAnswer) *wire.JoinAnswer {
 	if _, known := js.hosts.CurrentHost(); !known && answer.GetState() == wire.JoinAnswer_WAITING {
-		js.hosts.WaitsFor().Tell(answer)
+		js.hosts.WaitsFor().FillAnswer(answer)
 	}
 	return answer
 }

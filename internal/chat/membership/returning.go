@@ -36,7 +36,7 @@ func (js *JoinServer) explainToMember(joiner demes.DeviceID, account demes.Accou
 	}
 	answer.NeedsOwn = 2*len(answer.OwnVoters) >= len(voters)
 	if absent.Needed > 0 && absent.Needed <= len(absent.Names) {
-		absent.Tell(answer)
+		absent.FillAnswer(answer)
 	}
 }
 

@@ -89,8 +89,8 @@ func (a Absent) Words() demes.Words {
 	return demes.Wordsf("%d of %s", a.Needed, demes.ListValue(a.Names, ", "))
 }
 
-// Tell names the members in the answer to a join.
-func (a Absent) Tell(answer *wire.JoinAnswer) {
+// FillAnswer sets the fields of a join answer that name the awaited members.
+func (a Absent) FillAnswer(answer *wire.JoinAnswer) {
 	answer.Detail = a.String()
 	answer.Awaited = a.Names
 	answer.Needed = uint32(a.Needed)

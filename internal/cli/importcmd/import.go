@@ -138,7 +138,8 @@ func upload(ctx context.Context, t *task.Task, export *source, query url.Values)
 // warnOfFilesBeside advises to name the folder, if a chat's text was imported without the files that may lie beside it.
 func warnOfFilesBeside(t *task.Task, export *source, found demes.ImportView) {
 	isText := slices.Contains([]string{"_chat.txt", "result.json"}, filepath.Base(export.path))
-	if isText && found.Missing > 0 && found.Files == 0 && !t.JSON {
+	lacksAllFiles := found.Missing > 0 && found.Files == 0
+	if isText && lacksAllFiles && !t.JSON {
 		t.Warn("Only the chat's text was read", "If its photos and other files lie beside it, import the folder.")
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 func TestAnAnswerNamesTheAwaitedMembersAsValues(t *testing.T) {
 	answer := &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
-	session.Absent{Names: []string{"Ann", "Bo", "Cy"}, Needed: 2}.Tell(answer)
+	session.Absent{Names: []string{"Ann", "Bo", "Cy"}, Needed: 2}.FillAnswer(answer)
 	check := func(sender, code string) {
 		t.Helper()
 		waits := parseAnswer(answer).waits

@@ -208,7 +208,8 @@ func chooseChat(chats []demes.ExportedChat, title string) (int, error) {
 func explain(err error) error {
 	var known *demes.Error
 	_, isCorrupt := errors.AsType[flate.CorruptInputError](err)
-	badArchive := errors.Is(err, zip.ErrFormat) || errors.Is(err, zip.ErrChecksum) || errors.Is(err, tar.ErrHeader) || isCorrupt
+	badZip := errors.Is(err, zip.ErrFormat) || errors.Is(err, zip.ErrChecksum)
+	badArchive := badZip || errors.Is(err, tar.ErrHeader) || isCorrupt
 	truncated := errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, plaintext.ErrCutShort)
 	switch {
 	case err == nil || errors.As(err, &known):
