@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/internal/p2p/address"
+	"github.com/demes-chat/demes/internal/p2p/pipe"
 )
 
 // A browser has a pipe to each server of its chats, and circuits through those to the other members
@@ -59,8 +60,12 @@ func (t *Transport) closeLinks(reason string) {
 	}
 }
 
-// pipeReplyTimeout is how long a server may take to reply after the browser's network may have changed.
-const pipeReplyTimeout = 1200 * time.Millisecond
+// A pipe may be silent for 1.2 s after the browser's network may have changed. That is counted in ticks, so a stall
+// of this node's one thread, during which it reads nothing, costs only one.
+const (
+	pipeCheckTick  = 200 * time.Millisecond
+	maxSilentTicks = 6
+)
 
 // checkPipes closes each pipe whose server does not reply, and so its circuits. A browser gets no error from a
 // WebSocket that a change of network has cut, and heartbeats would take silenceTimeout.
@@ -75,10 +80,36 @@ func (t *Transport) checkPipes() {
 	t.redialDisconnected()
 }
 
-// replies reports whether the peer reacts to a new stream in time. Every release greets one, or resets it.
+// replies reports whether the server reacts to a new stream. Every release greets one, or resets it. The wait lasts
+// while other data arrives, because on a slow link the reply queues behind that.
 func (l *link) replies() bool {
-	ctx, cancel := context.WithTimeout(l.pair.t.ctx, pipeReplyTimeout)
+	addr := l.conn.RemoteMultiaddr()
+	pipes, isPipe := l.pair.t.swarm.TransportForDialing(addr).(*pipe.Transport)
+	if !isPipe {
+		return true
+	}
+	ctx, cancel := context.WithCancel(l.pair.t.ctx)
 	defer cancel()
+	replied := make(chan bool, 1)
+	l.pair.t.spawn(func() { replied <- l.awaitReply(ctx) })
+	ticker := time.NewTicker(pipeCheckTick)
+	defer ticker.Stop()
+	for silent, received := 0, pipes.Received(addr); silent < maxSilentTicks; {
+		select {
+		case hasReplied := <-replied:
+			return hasReplied
+		case <-ticker.C:
+			silent++
+		}
+		if now := pipes.Received(addr); now != received {
+			silent, received = 0, now
+		}
+	}
+	return false
+}
+
+// awaitReply opens a stream, and reports whether the peer has reacted to it before the context ends.
+func (l *link) awaitReply(ctx context.Context) bool {
 	stream, err := l.conn.NewStream(ctx)
 	if err != nil {
 		return false

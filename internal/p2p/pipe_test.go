@@ -5,9 +5,11 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/coder/websocket"
 
@@ -21,31 +23,40 @@ import (
 
 // webOrigin is a web server that outlives its keepers.
 type webOrigin struct {
-	url   string
-	pipes atomic.Pointer[pipe.Listener]
-	isCut atomic.Bool // what it sends is lost
+	url    string
+	pipes  atomic.Pointer[pipe.Listener]
+	isCut  atomic.Bool // what it sends is lost
+	isSlow atomic.Bool // it sends 128 KB a second
 }
 
-type cutListener struct {
+type originListener struct {
 	net.Listener
-	isCut *atomic.Bool
+	origin *webOrigin
 }
 
-func (l cutListener) Accept() (net.Conn, error) {
+func (l originListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
-	return cutConn{conn, l.isCut}, err
+	return originConn{conn, l.origin}, err
 }
 
-type cutConn struct {
+type originConn struct {
 	net.Conn
-	isCut *atomic.Bool
+	origin *webOrigin
 }
 
-func (c cutConn) Write(data []byte) (int, error) {
-	if c.isCut.Load() {
+func (c originConn) Write(data []byte) (int, error) {
+	if c.origin.isCut.Load() {
 		return len(data), nil
 	}
-	return c.Conn.Write(data)
+	for part := range slices.Chunk(data, 12_800) {
+		if c.origin.isSlow.Load() {
+			time.Sleep(100 * time.Millisecond)
+		}
+		if _, err := c.Conn.Write(part); err != nil {
+			return 0, err
+		}
+	}
+	return len(data), nil
 }
 
 func newWebOrigin(t *testing.T) *webOrigin {
@@ -53,7 +64,7 @@ func newWebOrigin(t *testing.T) *webOrigin {
 	routes := http.NewServeMux()
 	routes.HandleFunc(pipe.Path, func(w http.ResponseWriter, r *http.Request) { o.pipes.Load().ServeHTTP(w, r) })
 	web := httptest.NewUnstartedServer(routes)
-	web.Listener = cutListener{web.Listener, &o.isCut}
+	web.Listener = originListener{web.Listener, o}
 	web.Start()
 	t.Cleanup(web.Close)
 	o.url = strings.Replace(web.URL, "127.0.0.1", "localhost", 1)
@@ -143,6 +154,23 @@ func TestABrowserReplacesOnlyAPipeThatIsCut(t *testing.T) {
 	ben.Await(t, keeper.id, "the end of the link", func(h transporttest.Observed) bool { return !h.Connected })
 	origin.isCut.Store(false)
 	awaitLinks(t, true, ben, keeper)
+}
+
+func TestABrowserKeepsASlowPipeThatIsBusy(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	origin := newWebOrigin(t)
+	keeper, ben := origin.newKeeper(t), openDevice(t, p2p.Config{Browser: true})
+	shareChat(keeper, ben)
+	awaitLinks(t, true, ben, keeper)
+	origin.isSlow.Store(true)
+	keeper.Send(ben.id, make([]byte, 1<<20)) // the reply waits 2 s, behind a window of the multiplexer
+	time.Sleep(100 * time.Millisecond)
+	ben.CheckPipes()
+	origin.isSlow.Store(false)
+	if !ben.Send(keeper.id, []byte{1}) {
+		t.Fatal("a pipe was closed while data arrived on it")
+	}
 }
 
 func TestABrowserLinksToANewKeeperAtTheSameName(t *testing.T) {

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"net"
 	"net/url"
+	"sync"
+	"sync/atomic"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -28,6 +30,16 @@ type Transport struct {
 	Limits   network.ResourceManager
 	// Listener is nil in a browser. A transport that has one does not dial.
 	Listener *Listener
+
+	received sync.Map // an *atomic.Int64 of bytes for each address that was dialled
+}
+
+// Received returns how many bytes have arrived on the pipes that were dialled to addr.
+func (t *Transport) Received(addr ma.Multiaddr) int64 { return t.counterOf(addr).Load() }
+
+func (t *Transport) counterOf(addr ma.Multiaddr) *atomic.Int64 {
+	counter, _ := t.received.LoadOrStore(addr.String(), new(atomic.Int64))
+	return counter.(*atomic.Int64)
 }
 
 // CanDial reports whether this transport dials, and addr is that of a pipe.
@@ -50,7 +62,8 @@ func (t *Transport) Dial(ctx context.Context, addr ma.Multiaddr, id peer.ID) (tr
 		scope.Done()
 		return nil, err
 	}
-	return t.Upgrader.Upgrade(ctx, t, conn{socket, unknownAddress, addr}, network.DirOutbound, id, scope)
+	counted := countedSocket{socket, t.counterOf(addr)}
+	return t.Upgrader.Upgrade(ctx, t, conn{counted, unknownAddress, addr}, network.DirOutbound, id, scope)
 }
 
 // Listen returns the Listener's pipes as authenticated connections.
@@ -66,6 +79,18 @@ func urlOf(addr ma.Multiaddr) string {
 	hostPort, _ := address.HostPort(addr) // without a host, the dial fails
 	at := url.URL{Scheme: addr[len(addr)-1].Protocol().Name, Host: hostPort, Path: Path}
 	return at.String()
+}
+
+// countedSocket counts the bytes that are read.
+type countedSocket struct {
+	net.Conn
+	received *atomic.Int64
+}
+
+func (s countedSocket) Read(data []byte) (int, error) {
+	n, err := s.Conn.Read(data)
+	s.received.Add(int64(n))
+	return n, err
 }
 
 // conn is a pipe with the addresses of its ends.
