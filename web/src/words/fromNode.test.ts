@@ -65,6 +65,13 @@ it('translates every sentence, with any name in it', () => {
   }
 })
 
+it('has English words of its own only where en.json differs from the code', () => {
+  expect(fromNode('The relay wants payment.', [stop(said('The relay wants payment'))])).toBe('The server wants payment.')
+  const nested = said('{1}: {2}', { text: 'a.example' }, { text: '', words: [said('The relay has a fault')] })
+  expect(fromNode('a.example: The relay has a fault', [nested])).toBe('a.example: The server has a fault')
+  expect(fromNode('It has 20000 bytes', [said('It has {n1} bytes', number(20000))])).toBe('It has 20000 bytes')
+})
+
 it('leaves a text without codes as it is', () => {
   setLanguage('de')
   expect(problemText({ code: 'page', title: 'Try again', detail: 'Try again.' })).toBe('Try again. Try again.')

@@ -3,6 +3,8 @@ declare module 'virtual:words' {
   export const languages: Record<string, import('./forms').LanguageInfo>
   /** The page's English texts that differ from their keys, such as those with plural forms. */
   export const english: import('./forms').Texts
+  /** The node's sentences that the page words differently in English. */
+  export const englishSentences: import('./forms').Texts
   /** The service worker's texts, by language. */
   export const workerTexts: Record<string, Record<string, string>>
 }

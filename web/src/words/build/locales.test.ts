@@ -53,6 +53,12 @@ it.each([
   ['{n, plural, one {a} few {# b} many {# c} other {# d}}', '{n} is missing'],
 ])('finds the fault in the Russian %j', (message, fault) => expect(faultsOf('ru', '{n} devices', compile(message))).toContain(fault))
 
+it('calls a server a server', () => {
+  const english = Object.values(locales.messages.get('en') ?? {})
+  const isTechnical = /Nostr relays|--keeper|stores and relays/u
+  expect(english.filter((text) => /\b(?:relay|keeper)/iu.test(text) && !isTechnical.test(text))).toEqual([])
+})
+
 it('compiles a plural anywhere in a text, and refuses what the page cannot show', () => {
   expect(compile('{1}: {n2, plural, one {# file} other {# files}}!', { n2: { type: 'plain' } })).toEqual({ one: '{1}: {n2:plain} file!', other: '{1}: {n2:plain} files!', by: 'n2' })
   for (const message of ['{n, plural, =0 {none} other {some}}', '{who, select, other {they}}', '{n']) expect(() => compile(message)).toThrow(/./u)

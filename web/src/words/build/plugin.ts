@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Plugin } from 'vite'
-import { catalogueOf, infoOf, type Locales, readLocales, textsOf } from './locales.ts'
+import { catalogueOf, type Context, infoOf, type Locales, readLocales, textsOf } from './locales.ts'
 import { tablesOf } from './tables.ts'
 
 const MODULE = 'virtual:words'
@@ -10,9 +10,12 @@ const MODULE = 'virtual:words'
 /** Returns the source of the module that ../virtual.d.ts declares. */
 function sourceOf(locales: Locales): string {
   const byLanguage = (make: (language: string) => unknown) => Object.fromEntries([...locales.messages.keys()].map((language) => [language, make(language)]))
+  const isReworded = ([key]: [string, unknown]) => locales.messages.get('en')?.[key] !== key
+  const reworded = (context: Context) => Object.fromEntries(Object.entries(textsOf(locales, 'en', context)).filter(isReworded))
   const exported = {
     languages: byLanguage(infoOf),
-    english: Object.fromEntries(Object.entries(textsOf(locales, 'en', 'page')).filter(([key, forms]) => forms !== key)),
+    english: reworded('page'),
+    englishSentences: reworded('node'),
     workerTexts: byLanguage((language) => textsOf(locales, language, 'worker')),
   }
   return Object.entries(exported).map(([name, value]) => `export const ${name} = ${JSON.stringify(value)}`).join('\n')
