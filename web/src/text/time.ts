@@ -1,6 +1,6 @@
 /** Formats times, numbers and lists in the language of the page. */
 
-import { inSentence, locale, t } from '../words/words'
+import { inSentence, locale, numberLocale, t } from '../words/words'
 import { currentDay } from './today'
 
 /** Formatters are slow to create, so they are kept. Each stays in the time zone in which it was created. */
@@ -117,7 +117,7 @@ export function countdown(until: string, now: number): string {
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
 }
 
-const number = (value: number, digits = 0) => new Intl.NumberFormat(locale(), { minimumFractionDigits: digits, maximumFractionDigits: digits }).format(value)
+const number = (value: number, digits = 0) => new Intl.NumberFormat(numberLocale(), { minimumFractionDigits: digits, maximumFractionDigits: digits }).format(value)
 export const formatNumber = (value: number) => number(value)
 
 /** Formats a number of unread messages: "" for none, at most "99+". */

@@ -15,6 +15,7 @@ const stop = (sentence: NodeSentence) => ({ ...sentence, stop: true })
 const number = (n: number) => ({ text: String(n), number: n })
 const inLanguage = (language: string, ...coded: NodeSentence[]) => {
   if (!catalogues.has(language)) catalogues.set(language, catalogueOf(readLocales('locales'), language))
+  vi.stubGlobal('navigator', { languages: ['de-DE'] })
   setLanguage(language)
   return fromNode('English', coded)
 }

@@ -1,6 +1,7 @@
 import { cleanup, render } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { formatList } from '../text/time'
+import { sizeText } from '../files/size'
+import { formatDate, formatList, formatNumber } from '../text/time'
 import { catalogues } from './catalogues'
 import { locale, preferredLanguage, tRich, setLanguage, t } from './words'
 
@@ -13,6 +14,7 @@ afterEach(() => {
 describe('a text', () => {
   it('has forms for one and many', () => {
     expect([t('{n} devices', { n: 1 }), t('{n} devices', { n: 2 })]).toEqual(['1 device', '2 devices'])
+    vi.spyOn(navigator, 'languages', 'get').mockReturnValue(['de-DE'])
     setLanguage('de')
     expect([t('{n} devices', { n: 1 }), t('{n} devices', { n: 1200 })]).toEqual(['1 Gerät', '1.200 Geräte'])
   })
@@ -53,6 +55,21 @@ describe('a text', () => {
     vi.spyOn(Intl.DateTimeFormat.prototype, 'resolvedOptions').mockReturnValue(finnish)
     setLanguage('en')
     expect(locale()).toBe('en-FI-u-hc-h23')
+  })
+
+  it.each([
+    [['pt-BR', 'pt', 'en-US', 'en'], 'en', '1.000', '18,2 MB', '12 March 2024'],
+    [['ru-RU', 'ru', 'en-US', 'en'], 'en', '1\u00A0000', '18,2 MB', '12 March 2024'],
+    [['de-DE'], 'zh-Hans', '1.000', '18,2 MB', '2024年3月12日'],
+    [['en-US', 'en'], 'de', '1,000', '18.2 MB', '12. März 2024'],
+    [['en-US', 'en'], 'en', '1,000', '18.2 MB', 'March 12, 2024'],
+    [['ar-EG'], 'en', '1,000', '18.2 MB', '12 March 2024'],
+  ])('follows the region of %j in %s', (wanted, language, thousand, size, date) => {
+    const own = new Intl.DateTimeFormat(wanted[0], { hour: 'numeric' }).resolvedOptions()
+    vi.spyOn(navigator, 'languages', 'get').mockReturnValue(wanted)
+    vi.spyOn(Intl.DateTimeFormat.prototype, 'resolvedOptions').mockReturnValue(own)
+    setLanguage(language)
+    expect([formatNumber(1000), sizeText(18.2e6), formatDate('2024-03-12T12:00:00')]).toEqual([thousand, size, date])
   })
 
   it('lists names as the language does', () => {

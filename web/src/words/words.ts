@@ -8,7 +8,8 @@ import type source from '../../locales/en.json'
 import { type Direction, isolate } from '../text/direction'
 import { catalogues } from './catalogues'
 import type { Forms } from './forms'
-import { isVariantOf, matchLanguage } from './match'
+import { matchLanguage } from './match'
+import { localesOf } from './region'
 
 type AnyText = Exclude<keyof typeof source, `@${string}`>
 /** The names of the values in a text: "{n} of {others}" has `n` and `others`. */
@@ -27,18 +28,10 @@ export function isLanguage(word: string | null | undefined): word is Language {
   return word !== null && word !== undefined && Object.hasOwn(LANGUAGES, word)
 }
 
-/** Returns the user's regional variant of a language, such as en-GB. Without one, it combines the language with the user's region and clock. */
-function regionOf(language: Language): string {
-  const listed = navigator.languages?.find((each) => each.includes('-') && isVariantOf(each, language))
-  if (listed !== undefined) return listed
-  const { locale: own, hourCycle } = new Intl.DateTimeFormat(undefined, { hour: 'numeric' }).resolvedOptions()
-  return new Intl.Locale(language, { region: new Intl.Locale(own).maximize().region, hourCycle }).toString()
-}
-
 let language: Language = 'en'
-let region = regionOf(language)
+let locales = localesOf(language)
 let plurals = new Intl.PluralRules(language)
-let numbers = new Intl.NumberFormat(region)
+let numbers = new Intl.NumberFormat(locales.numbers)
 const listeners = new Set<() => void>()
 
 /** Returns the first of the user's languages that is translated. */
@@ -46,9 +39,9 @@ export const preferredLanguage = (wanted: readonly string[]): Language => matchL
 
 export function setLanguage(next: Language): void {
   language = next
-  region = regionOf(next)
+  locales = localesOf(next)
   plurals = new Intl.PluralRules(next)
-  numbers = new Intl.NumberFormat(region)
+  numbers = new Intl.NumberFormat(locales.numbers)
   document.documentElement.lang = next
   document.documentElement.dir = currentDirection()
   for (const listener of listeners) listener()
@@ -62,7 +55,10 @@ export const currentDirection = (): Direction => LANGUAGES[language]?.direction 
 export const inSentence = (value: string) => isolate(value, currentDirection())
 
 /** The locale for `Intl`. */
-export const locale = () => region
+export const locale = () => locales.words
+
+/** The locale for a number without a word beside it. */
+export const numberLocale = () => locales.numbers
 
 export function onLanguageChange(listener: () => void): () => void {
   listeners.add(listener)
