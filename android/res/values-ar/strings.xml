@@ -3,7 +3,7 @@
 <resources>
   <string name="preview">هذا التطبيق نسخة تجريبية. لم يُشغَّل قط على هاتف قبل إصداره.</string>
   <string name="starting">جارٍ فتح DeMes…</string>
-  <string name="retry">إعادة المحاولة</string>
+  <string name="retry">حاول مجددًا</string>
   <string name="quit">إنهاء</string>
   <string name="stopped">توقف DeMes</string>
   <string name="stopped_detail">افتحه لتصلك الرسائل مجددًا.</string>

@@ -3,7 +3,7 @@
 <resources>
   <string name="preview">Esta app es una versión preliminar. Nunca se ejecutó en un teléfono antes de su publicación.</string>
   <string name="starting">Abriendo DeMes…</string>
-  <string name="retry">Reintentar</string>
+  <string name="retry">Vuelve a intentarlo</string>
   <string name="quit">Salir</string>
   <string name="stopped">DeMes se detuvo</string>
   <string name="stopped_detail">Ábrelo para volver a recibir mensajes.</string>

@@ -3,7 +3,7 @@
 <resources>
   <string name="preview">این برنامه پیش‌نمایش است و پیش از انتشار روی هیچ گوشی‌ای اجرا نشده است.</string>
   <string name="starting">در حال باز کردن DeMes…</string>
-  <string name="retry">تلاش دوباره</string>
+  <string name="retry">دوباره تلاش کنید</string>
   <string name="quit">خروج</string>
   <string name="stopped">DeMes متوقف شده است</string>
   <string name="stopped_detail">برای دریافت دوبارهٔ پیام‌ها آن را باز کنید.</string>

@@ -3,7 +3,7 @@
 <resources>
   <string name="preview">Cette appli est une préversion. Elle n’a jamais été exécutée sur un téléphone avant sa publication.</string>
   <string name="starting">Ouverture de DeMes…</string>
-  <string name="retry">Réessayer</string>
+  <string name="retry">Réessayez</string>
   <string name="quit">Quitter</string>
   <string name="stopped">DeMes s’est arrêté</string>
   <string name="stopped_detail">Ouvrez-le pour recevoir de nouveau des messages.</string>

@@ -3,7 +3,7 @@
 <resources>
   <string name="preview">Este app é uma versão prévia. Ele nunca foi executado em um celular antes do lançamento.</string>
   <string name="starting">Abrindo o DeMes…</string>
-  <string name="retry">Tentar de novo</string>
+  <string name="retry">Tente de novo</string>
   <string name="quit">Encerrar</string>
   <string name="stopped">O DeMes parou</string>
   <string name="stopped_detail">Abra-o para voltar a receber mensagens.</string>

@@ -3,7 +3,7 @@
 <resources>
   <string name="preview">Это предварительная версия приложения. До выпуска её ни разу не запускали на телефоне.</string>
   <string name="starting">DeMes открывается…</string>
-  <string name="retry">Повторить</string>
+  <string name="retry">Попробуйте снова</string>
   <string name="quit">Завершить</string>
   <string name="stopped">DeMes остановился</string>
   <string name="stopped_detail">Откройте его, чтобы снова получать сообщения.</string>

@@ -12,5 +12,6 @@ export function useRequest() {
     await request().catch((error: unknown) => setProblem(problemOf(error)))
     setBusy(false)
   }, [])
-  return { problem, busy, run }
+  const clearProblem = useCallback(() => setProblem(null), [])
+  return { problem, busy, run, clearProblem }
 }

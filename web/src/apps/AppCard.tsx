@@ -6,6 +6,7 @@ import { harmlessLine, harmlessName } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
 import { t } from '../words/words'
+import { appName } from './name'
 
 /** What the app says of itself, in its own words. */
 function About({ app, onOpen }: { app: App; onOpen: (place: string) => void }) {
@@ -25,7 +26,7 @@ function About({ app, onOpen }: { app: App; onOpen: (place: string) => void }) {
 
 /** The name of an app, after that of the document that people edit in it. */
 export function titleOf({ name, document }: App): string {
-  return [document, name].filter((each) => each !== undefined).map(harmlessName).join(' – ')
+  return document === undefined ? appName(name) : `${harmlessName(document)} – ${appName(name)}`
 }
 
 /** The mini app in a message, with its icon, its name and how things stand in it. */
@@ -40,7 +41,7 @@ export function AppCard({ message, app, file }: { message: Message; app: App; fi
     await session.attempt(session.api.startApp(message.chat, message.id).then((run) => session.store.dispatch({ type: 'app', app: { message, place, ...run } })))
     setStarting(false)
   }
-  const [used, name] = [app.serial > 0, harmlessName(app.name)]
+  const [used, name] = [app.serial > 0, appName(app.name)]
   const label = used ? t('Open {name}', { name }) : t('Start {name}', { name })
   return (
     <div className="app-card">

@@ -4,10 +4,10 @@ import { attach } from '../files/uploads'
 import { useSession, useStore } from '../state/context'
 import type { State } from '../state/state'
 import { storedDraft } from '../state/storage'
-import { harmlessName } from '../text/harmless'
 import { currentLanguage } from '../words/words'
 import { AppNotice } from './AppNotice'
 import { Bridge } from './bridge'
+import { appName } from './name'
 import type { Notice } from './notice'
 import { hasNames, placeIn, rootOf } from './places'
 import { useAnswer } from './useAnswer'
@@ -120,7 +120,7 @@ export function AppFrame({ run, ref, onClosed }: AppFrameProps) {
     <>
       {notice !== null && <AppNotice key={notice.why} notice={notice} onDone={() => setNotice(null)} />}
       <iframe
-        key={start.count} ref={frame} className="app-frame" title={harmlessName(message.app?.name ?? '')} name={start.name}
+        key={start.count} ref={frame} className="app-frame" title={appName(message.app?.name ?? '')} name={start.name}
         src={placeIn(start.atName ? rootOf(run.name) : run.path, run.place)} onLoad={answer.loaded}
         sandbox="allow-scripts allow-forms" referrerPolicy="no-referrer"
       />

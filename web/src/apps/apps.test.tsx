@@ -14,6 +14,7 @@ import { AppWindow } from './AppWindow'
 import { AppFrame } from './AppFrame'
 import { Bridge, type Chat } from './bridge'
 import { closesNetwork } from './closed'
+import { appName } from './name'
 import { placeIn } from './places'
 
 const at = (address: string) => vi.stubGlobal('location', new URL(address))
@@ -191,6 +192,10 @@ it('asks before it starts a stranger’s app in a browser that looks for the web
     closesNetwork(undefined), closesNetwork([]), closesNetwork([{ brand: 'Chromium', version: '148' }]),
     closesNetwork([{ brand: 'Not A', version: '999' }]), closesNetwork([{ brand: 'Microsoft Edge', version: '156' }, { brand: 'Chromium', version: '156' }]),
   ]).toEqual([false, false, false, false, true])
+})
+
+it('names a built-in app in the reader’s language', () => {
+  expect(['أربعة في صف', 'Four in a row', 'Chess\u202E'].map(appName)).toEqual(['Four in a row', 'Four in a row', 'Chess'])
 })
 
 it('attaches an app that comes with DeMes', async () => {

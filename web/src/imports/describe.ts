@@ -16,7 +16,10 @@ const MESSENGERS: Partial<Record<Import['source'], string>> = { telegram: 'Teleg
 export const messengerOf = ({ source }: Pick<Import, 'source'>) => MESSENGERS[source] ?? 'WhatsApp'
 
 /** Says from when to when a chat went. */
-export const period = ({ first = '', last = '' }: Pick<Import, 'first' | 'last'>) => t('{first} to {last}', { first: formatDate(first), last: formatDate(last) })
+export function period(days: Pick<Import, 'first' | 'last'>): string {
+  const [first, last] = [formatDate(days.first ?? ''), formatDate(days.last ?? '')]
+  return first === last ? first : t('{first} to {last}', { first, last })
+}
 
 /** Describes all messages of an import, also those that earlier ones had. */
 export const wholeOf = (past: Import) => past.whole ?? past

@@ -4,6 +4,7 @@ import { chooseTheme } from '../state/theme'
 import { storedLanguage, storedTheme, type Theme } from '../state/storage'
 import { Button } from '../ui/Button'
 import type { IconName } from '../ui/Icon'
+import { ManualLink } from '../ui/ProjectLink'
 import { switchLanguage } from '../words/switch'
 import { currentLanguage, type Language, LANGUAGES, t } from '../words/words'
 
@@ -47,7 +48,7 @@ function LanguageChoice() {
   return (
     <Choice title={t('Language')} options={languages} chosen={currentLanguage()} onChange={(next) => void choose(next)}>
       {hasFailed && <p role="alert">{t('This language could not be loaded. Try again.')}</p>}
-      <p className="hint">{t('AI models wrote the translations. The manual says how to correct a text.')}</p>
+      <p className="hint">{t('AI models wrote the translations.')} <ManualLink page="CONTRIBUTING.md#translating">{t('How to correct a text')}</ManualLink></p>
     </Choice>
   )
 }

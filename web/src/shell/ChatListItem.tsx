@@ -54,6 +54,7 @@ function Preview({ room, names, me, selected }: ChatListItemProps & { names: Map
   const [knock] = chat.knocks ?? []
   if (knock !== undefined) return <span>{tRich('{name} wants to join', { name: <bdi>{harmlessName(knock.name)}</bdi> })}</span>
   const you = chat.notes !== true && <><span>{t('You')}:</span> </>
+  if (waiting?.problem !== undefined && waiting.text === '') return <span>{t('Not sent')}</span>
   if (waiting?.problem !== undefined) return <><span>{t('Not sent')}:</span> <OwnWords isPreview>{plainDraft(waiting.text)}</OwnWords></>
   const draft = (storedDraft.get(chat.id) ?? chat.desk.draft ?? '').trim()
   const showsDraft = draft !== '' && !selected && chat.phase === 'live' && unreadOf(room) === 0

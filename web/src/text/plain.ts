@@ -1,10 +1,11 @@
 /** Returns a message's text without formatting, for previews, quotes and screen readers. */
 import type { Message, TextNode } from '../api/types'
+import { appName } from '../apps/name'
 import { callText } from '../calls/lineText'
 import { filesLabel } from '../files/kinds'
 import { isOnlyImport } from '../imports/kinds'
 import { t } from '../words/words'
-import { harmlessName, harmlessText } from './harmless'
+import { harmlessText } from './harmless'
 
 const letters = (nodes: readonly TextNode[] = []) => nodes.map(flatten).join('')
 
@@ -24,7 +25,7 @@ export function plainText({ text, tree, files = [], app, call, location }: Pick<
   if (call !== undefined) return callText({ call })
   if (isOnlyImport({ text, files })) return t('Imported chat')
   if (location !== undefined) return location.label === undefined ? t('Place') : `${t('Place')}: ${harmlessText(location.label)}`
-  const attached = app === undefined ? filesLabel(files) : harmlessName(app.name)
+  const attached = app === undefined ? filesLabel(files) : appName(app.name)
   return [attached, said({ text, tree })].filter((part) => part !== '').join(': ')
 }
 

@@ -79,7 +79,7 @@ function RestoreForm({ begin }: { begin: string }) {
   const [name, setName] = useState('')
   const [file, setFile] = useState<File | null>(null)
   const [passphrase, setPassphrase] = useState('')
-  const { problem, busy, code, mailed, restore, sent, restoreFile } = useRestore()
+  const { problem, busy, code, mailed, restore, sent, restoreFile, clearProblem } = useRestore()
   const asksForMailbox = useUnasked() && problem?.code === 'unreachable' && file === null
   const canLock = useCan('passphrase')
   const [field, chooser] = [useId(), useId()]
@@ -98,7 +98,7 @@ function RestoreForm({ begin }: { begin: string }) {
     )
   }
   return (
-    <form className="stack" onSubmit={submit}>
+    <form className="stack" onSubmit={submit} onChange={clearProblem}>
       <div className="field">
         <label htmlFor={field}>{t('Device link or 24 words')}</label>
         <textarea

@@ -12,10 +12,12 @@ function sourceOf(locales: Locales): string {
   const byLanguage = (make: (language: string) => unknown) => Object.fromEntries([...locales.messages.keys()].map((language) => [language, make(language)]))
   const isReworded = ([key]: [string, unknown]) => locales.messages.get('en')?.[key] !== key
   const reworded = (context: Context) => Object.fromEntries(Object.entries(textsOf(locales, 'en', context)).filter(isReworded))
+  const inAllLanguages = (key: string) => [...locales.messages.values()].flatMap((messages) => messages[key] ?? [])
   const exported = {
     languages: byLanguage(infoOf),
     english: reworded('page'),
     englishSentences: reworded('node'),
+    appNames: Object.fromEntries(['Checklist', 'Four in a row'].map((key) => [key, inAllLanguages(key)])),
     workerTexts: byLanguage((language) => textsOf(locales, language, 'worker')),
   }
   return Object.entries(exported).map(([name, value]) => `export const ${name} = ${JSON.stringify(value)}`).join('\n')
