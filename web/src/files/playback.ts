@@ -6,6 +6,7 @@ import { onSilence, silence } from './soundOwner'
 import type { Sound } from './waveform'
 
 const SPEEDS = [1, 1.5, 2]
+const POSITION_TOLERANCE_S = 0.1
 
 export interface Voice {
   key: string
@@ -151,7 +152,11 @@ function follow(key: string, attempt: LoadedSound): void {
     return
   }
   on('error', () => loadFinished(key, attempt))
-  on('loadedmetadata', () => audio.duration === Infinity && loadFinished(key, attempt))
+  on('loadedmetadata', () => {
+    // Firefox drops the position if it has not yet indexed an unfinished recording.
+    const hasLostPosition = playback.progress(key).time - audio.currentTime > POSITION_TOLERANCE_S
+    return (audio.duration === Infinity || hasLostPosition) && loadFinished(key, attempt)
+  })
 }
 
 /** Ends the playback. The voice message keeps its place. */
