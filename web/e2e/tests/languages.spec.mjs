@@ -82,7 +82,7 @@ test('languages', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) 
   await page.reload()
   await page.getByText(MARK).first().waitFor({ state: 'attached' })
   // What users wrote, previews that end in an ellipsis, what only a screen reader gets, and the names of languages.
-  const allowed = { words: `DeMes|alice|Lake|Ridge|${title}`, within: '.said, .list-title, .list-preview, .visually-hidden, .nothing, [lang]:not(html)' }
+  const allowed = { words: `DeMes|CONTRIBUTING|alice|Lake|Ridge|${title}`, within: '.said, .list-title, .list-preview, .visually-hidden, .nothing, [lang]:not(html)' }
   const faults = []
   await visitScreens(page, title, async (name) => {
     const { untranslated, cut } = await page.evaluate(inspect, { mark: MARK, allowed })
