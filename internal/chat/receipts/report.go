@@ -90,10 +90,11 @@ func (r *Reporter) Early() (all []Early) {
 		if seqs.To == 0 || !r.reportsTo(author) {
 			continue
 		}
-		read := min(r.outbox.ReadMarks().EarlyReceipt(author), seqs.To)
 		if r.facts.Config().Planted.Has(planted.Presuming) {
-			read = seqs.To
+			all = append(all, Early{author, seqs, seqs.To})
+			continue
 		}
+		read := min(r.outbox.ReadMarks().EarlyReceipt(author), seqs.To)
 		all = append(all, Early{author, seqs, read})
 	}
 	return all
