@@ -25,8 +25,9 @@ import (
 type webOrigin struct {
 	url    string
 	pipes  atomic.Pointer[pipe.Listener]
-	isCut  atomic.Bool // what it sends is lost
-	isSlow atomic.Bool // it sends 128 KB a second
+	isCut  atomic.Bool   // what it sends is lost
+	isSlow atomic.Bool   // it sends 128 KB a second
+	lagged chan struct{} // signals that it has delayed a write
 }
 
 type originListener struct {
@@ -50,7 +51,7 @@ func (c originConn) Write(data []byte) (int, error) {
 	}
 	for part := range slices.Chunk(data, 12_800) {
 		if c.origin.isSlow.Load() {
-			time.Sleep(100 * time.Millisecond)
+			c.origin.lag()
 		}
 		if _, err := c.Conn.Write(part); err != nil {
 			return 0, err
@@ -59,8 +60,16 @@ func (c originConn) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
+func (o *webOrigin) lag() {
+	time.Sleep(100 * time.Millisecond)
+	select {
+	case o.lagged <- struct{}{}:
+	default:
+	}
+}
+
 func newWebOrigin(t *testing.T) *webOrigin {
-	o := &webOrigin{}
+	o := &webOrigin{lagged: make(chan struct{}, 1)}
 	routes := http.NewServeMux()
 	routes.HandleFunc(pipe.Path, func(w http.ResponseWriter, r *http.Request) { o.pipes.Load().ServeHTTP(w, r) })
 	web := httptest.NewUnstartedServer(routes)
@@ -165,7 +174,7 @@ func TestABrowserKeepsASlowPipeThatIsBusy(t *testing.T) {
 	awaitLinks(t, true, ben, keeper)
 	origin.isSlow.Store(true)
 	keeper.Send(ben.id, make([]byte, 1<<20)) // the reply waits 2 s, behind a window of the multiplexer
-	time.Sleep(100 * time.Millisecond)
+	<-origin.lagged
 	ben.CheckPipes()
 	origin.isSlow.Store(false)
 	if !ben.Send(keeper.id, []byte{1}) {
