@@ -1,7 +1,7 @@
 /** Chooses the locales for `Intl`, so that dates and numbers follow the user's region in any language. */
 import { isVariantOf } from './match'
 
-export interface Locales {
+interface IntlLocales {
   /** For what has words of the language: dates, durations and lists. */
   words: string
   /** For bare numbers. */
@@ -21,7 +21,7 @@ function listedVariant(language: string): string | undefined {
   return navigator.languages?.find((tag, at) => tag.includes('-') && isVariantOf(tag, language) && (tag !== 'en-US' || at === 0))
 }
 
-export function localesOf(language: string): Locales {
+export function localesOf(language: string): IntlLocales {
   const listed = listedVariant(language)
   if (listed !== undefined) return { words: listed, numbers: listed }
   const { locale: own, hourCycle } = new Intl.DateTimeFormat(undefined, { hour: 'numeric' }).resolvedOptions()
