@@ -85,7 +85,7 @@ func (r *rare) sent(w *World, n *Node, f *wire.Frame) {
 	}
 	odds := r.crash
 	if what == "a crash in a hand-over" {
-		odds = 0.25 // hand-overs are few
+		odds = 1 // only a sole voter sends this frame, in a few of a hundred worlds
 	}
 	if what == "" || odds == 0 || w.Rand.Float64() >= odds {
 		return
