@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"archive/zip"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -44,6 +47,30 @@ func TestAChatIsSavedAndChecked(t *testing.T) {
 		if text := s.run("verify", "none.html"); !strings.Contains(text, "cannot be read") {
 			t.Errorf("verify of no file says %q", text)
 		}
+	})
+}
+
+func TestPagesAreSavedWithTheChosenClock(t *testing.T) {
+	inScene(t, func(t *testing.T, s *scene) {
+		chat := s.ann.Found("Ducks")
+		s.Settle(chat, s.ann.Say(chat, "we meet at eight"), s.ann)
+		for clock, want := range map[string]string{"12": `<footer>\d\d?:\d\d [AP]M ·`, "24": `<footer>\d\d:\d\d ·`} {
+			file := filepath.Join(t.TempDir(), "ducks.zip")
+			s.run("chat", "export", file, "--format", "pages", "--language", "en", "--clock", clock)
+			archive, err := zip.OpenReader(file)
+			s.must(err)
+			pages, err := fs.Glob(archive, "pages/*.html")
+			s.must(err)
+			page, err := fs.ReadFile(archive, pages[0])
+			s.must(err)
+			s.must(archive.Close())
+			if !regexp.MustCompile(want).Match(page) {
+				t.Errorf("with --clock %s, the page lacks %s", clock, want)
+			}
+			says(t, s.run("chat", "verify", file), "Ducks: messages 1 to 1", "not as it was")
+		}
+		s.wantShown("chat export ducks.zip --format pages --clock am", "--clock takes 12 or 24")
+		s.wantShown("chat export ducks.zip --clock 12", "need --format pages")
 	})
 }
 

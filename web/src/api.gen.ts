@@ -6665,6 +6665,8 @@ export interface operations {
                 zone?: string;
                 /** @description For pages: one of the languages of DeMes, such as de or zh-Hans. */
                 language?: string;
+                /** @description For pages: the hours of the clock. */
+                clock?: 12 | 24;
             };
             header?: never;
             path: {

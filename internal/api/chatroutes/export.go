@@ -48,6 +48,7 @@ type transcriptInput struct {
 
 	Zone     string `query:"zone" maxLength:"64" doc:"For pages: an IANA time zone, such as Europe/Berlin. Without it, that of the node."`
 	Language string `query:"language" default:"en" doc:"For pages: one of the languages of DeMes, such as de or zh-Hans."`
+	Clock    int    `query:"clock" enum:"12,24" default:"24" doc:"For pages: the hours of the clock."`
 }
 
 // file is a response that the browser saves as a download.
@@ -104,7 +105,8 @@ func (e exporter) exportPages(ctx context.Context, n *node.Node, in *transcriptI
 	if err != nil {
 		return nil, err
 	}
-	body := e.stream(func(to io.Writer) error { return draft.WritePages(ctx, to, in.Language, zone) })
+	options := transcript.PageOptions{Language: in.Language, Zone: zone, Has12HourClock: in.Clock == 12}
+	body := e.stream(func(to io.Writer) error { return draft.WritePages(ctx, to, options) })
 	return &file{Type: "application/zip", Disposition: route.Disposition("attachment", draft.Title()+".zip", "chat.zip"), Body: body}, nil
 }
 

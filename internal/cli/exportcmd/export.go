@@ -31,7 +31,7 @@ type part struct {
 	signed   bool
 	files    bool
 
-	format, zone, language string
+	format, zone, language, clock string
 }
 
 // Export makes "demes chat export". Its hidden flag --account is the earlier spelling of "demes account export".
@@ -72,6 +72,7 @@ be proven are marked. --from 1 leaves out the imported ones.`,
 	flags.StringVar(&part.format, "format", "", "the `FORMAT` pages makes a ZIP to read and keep; without it, the name of the file decides")
 	flags.StringVar(&part.zone, "zone", "", "the time `ZONE` of the pages, such as Europe/Berlin; without it, that of the node")
 	flags.StringVar(&part.language, "language", "", "the `LANGUAGE` of the pages, such as de or zh-Hans; without it, that of your shell, or English")
+	flags.StringVar(&part.clock, "clock", "", "the `HOURS` of the pages' clock, 12 or 24; without it, 24")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
 		if account != "" {
 			return exportAccount(ctx, t, account)

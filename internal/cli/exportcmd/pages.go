@@ -16,8 +16,8 @@ const pagesFormat = "pages"
 // checkFormat checks the flags for pages against each other, and against the kind that the file's name has.
 func (p part) checkFormat(kind string) error {
 	switch {
-	case p.format == "" && p.zone+p.language != "":
-		return console.Usagef("--zone and --language need --format pages")
+	case p.format == "" && p.zone+p.language+p.clock != "":
+		return console.Usagef("--zone, --language and --clock need --format pages")
 	case p.format == "":
 		return nil
 	case p.format != pagesFormat:
@@ -26,6 +26,8 @@ func (p part) checkFormat(kind string) error {
 		return console.Usagef("--format pages needs a name that ends with .zip")
 	case p.language != "" && !slices.Contains(transcript.Languages(), p.language):
 		return console.Usagef("--language takes one of %s", strings.Join(transcript.Languages(), ", "))
+	case p.clock != "" && p.clock != "12" && p.clock != "24":
+		return console.Usagef("--clock takes 12 or 24")
 	}
 	return nil
 }
@@ -35,5 +37,8 @@ func (p part) askForPages(query url.Values) {
 	query.Set("language", cmp.Or(p.language, string(desktop.UserLanguage())))
 	if p.zone != "" {
 		query.Set("zone", p.zone)
+	}
+	if p.clock != "" {
+		query.Set("clock", p.clock)
 	}
 }

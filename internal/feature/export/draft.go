@@ -76,14 +76,14 @@ func (d *Draft) WriteArchive(ctx context.Context, to io.Writer) error {
 	return archive.Finish(d.transcript, time.UnixMilli(d.cfg.Now().Wall))
 }
 
-// WritePages streams the export as a ZIP with pages by month, in one of transcript.Languages.
-func (d *Draft) WritePages(ctx context.Context, to io.Writer, language string, zone *time.Location) error {
+// WritePages streams the export as a ZIP with pages by month.
+func (d *Draft) WritePages(ctx context.Context, to io.Writer, options transcript.PageOptions) error {
 	archive := transcript.NewPagedArchive(to, d.transcript)
 	d.files = &fileSaver{cfg: d.cfg, chat: d.chat, archive: archive, isForPages: true}
 	if err := d.complete(ctx); err != nil {
 		return err
 	}
-	return archive.FinishPages(d.transcript, language, zone, time.UnixMilli(d.cfg.Now().Wall))
+	return archive.FinishPages(d.transcript, options, time.UnixMilli(d.cfg.Now().Wall))
 }
 
 // complete adds all statements to the transcript.

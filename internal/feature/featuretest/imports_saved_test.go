@@ -25,7 +25,7 @@ func (w *importWorld) saved(p *nodetest.Person, hasPages bool) string {
 	w.must(err)
 	var out strings.Builder
 	if hasPages {
-		w.must(draft.WritePages(ctx, &out, "de", time.FixedZone("", -8*3600)))
+		w.must(draft.WritePages(ctx, &out, transcript.PageOptions{Language: "de", Zone: time.FixedZone("", -8*3600), Has12HourClock: true}))
 	} else {
 		w.must(draft.WriteArchive(ctx, &out))
 	}
@@ -127,7 +127,7 @@ func TestPagesInEveryLanguageAreImported(t *testing.T) {
 			draft, err := w.ann.DraftExport(ctx, w.chat, transcript.Part{})
 			w.must(err)
 			var out strings.Builder
-			w.must(draft.WritePages(ctx, &out, language, time.UTC))
+			w.must(draft.WritePages(ctx, &out, transcript.PageOptions{Language: language, Zone: time.UTC}))
 			_, err = transcript.Check([]byte(out.String()))
 			w.must(err)
 			w.wantImported(language, out.String(), "Bo: {1} <b>")

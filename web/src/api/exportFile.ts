@@ -1,4 +1,5 @@
 /** Gets the export of a chat from the node. */
+import { clockHours } from '../text/time'
 import { currentLanguage } from '../words/words'
 import { ApiError, nameOf, readProblem, unreachable } from './request'
 import { urlOf } from './routes'
@@ -10,7 +11,7 @@ const BAD_INPUT = 400
 export async function fetchExport(transport: Transport, chat: string, onBytes: (total: number) => void, signal: AbortSignal): Promise<{ name: string; content: Blob }> {
   const lost = (): never => { throw signal.aborted ? (signal.reason as Error) : new ApiError(unreachable()) }
   const ask = (zone: string) => {
-    const url = urlOf('get', '/chats/{chat}/export', { path: { chat }, query: { format: 'pages', signed: true, language: currentLanguage(), zone } })
+    const url = urlOf('get', '/chats/{chat}/export', { path: { chat }, query: { format: 'pages', signed: true, language: currentLanguage(), clock: clockHours(), zone } })
     return transport.fetch(url, { signal }).catch(lost)
   }
   let response = await ask(new Intl.DateTimeFormat().resolvedOptions().timeZone)

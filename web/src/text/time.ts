@@ -23,6 +23,9 @@ const WEEKDAY_AND_TIME = { weekday: 'short', hour: 'numeric', minute: '2-digit' 
 const SHORT = { day: 'numeric', month: 'short' } as const
 const SHORT_WITH_YEAR = { ...SHORT, year: 'numeric' } as const
 
+/** Returns the hours of the user's clock. */
+export const clockHours = (): 12 | 24 => (format(CLOCK).resolvedOptions().hour12 === true ? 12 : 24)
+
 /** A day of another year is shown with its year. */
 const shortDay = (date: Date, now: number) => (date.getFullYear() === new Date(now).getFullYear() ? SHORT : SHORT_WITH_YEAR)
 

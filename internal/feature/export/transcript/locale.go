@@ -29,21 +29,32 @@ type offset [2]int64
 // maxOffset bounds an offset, in minutes. The local mean times of the 19th century come close.
 const maxOffset = 16 * 60
 
+// PageOptions select the locale of pages.
+type PageOptions struct {
+	Language       string // one of Languages
+	Zone           *time.Location
+	Has12HourClock bool
+}
+
 // newLocale returns the locale for a transcript, with the offsets that its times need.
-func newLocale(m *Transcript, language string, zone *time.Location) (*Locale, error) {
-	words := wordsByLanguage()[language]
+func newLocale(m *Transcript, options PageOptions) (*Locale, error) {
+	words := wordsByLanguage()[options.Language]
 	if words == nil {
-		return nil, fmt.Errorf("pages have no language %q", language)
+		return nil, fmt.Errorf("pages have no language %q", options.Language)
+	}
+	if !options.Has12HourClock {
+		delete(words, beforeNoon)
+		delete(words, afterNoon)
 	}
 	minutesFrom := map[int64]int64{}
 	err := m.eachItem(func(it *item) error {
-		local := it.time().In(zone)
+		local := it.time().In(options.Zone)
 		start, _ := local.ZoneBounds()
 		_, seconds := local.Zone()
 		minutesFrom[start.Unix()] = int64(seconds / 60)
 		return nil
 	})
-	l := &Locale{Language: language, Words: words, Offsets: []offset{}}
+	l := &Locale{Language: options.Language, Words: words, Offsets: []offset{}}
 	for _, start := range slices.Sorted(maps.Keys(minutesFrom)) {
 		l.Offsets = append(l.Offsets, offset{start, minutesFrom[start]})
 	}
@@ -89,7 +100,7 @@ func (l *Locale) localTime(at time.Time) (d day, clock string) {
 	if l.isPersian() {
 		d.month, d.number = solarHijri(wall)
 	}
-	return d, l.digits(wall.Format("15:04"))
+	return d, l.timeOfDay(wall)
 }
 
 // solarHijri converts a date to the Persian calendar, by the 33-year rule that browsers use. Dates before its epoch

@@ -20,9 +20,9 @@ func NewPagedArchive(to io.Writer, m *Transcript) *Archive {
 	return &Archive{zip: zip.NewWriter(to), keepsTarEnding: true}
 }
 
-// FinishPages writes the pages in one of Languages, the proof, and the archive's directory.
-func (a *Archive) FinishPages(m *Transcript, language string, zone *time.Location, now time.Time) (err error) {
-	m.Locale, err = newLocale(m, language, zone)
+// FinishPages writes the pages, the proof, and the archive's directory.
+func (a *Archive) FinishPages(m *Transcript, options PageOptions, now time.Time) (err error) {
+	m.Locale, err = newLocale(m, options)
 	if err != nil {
 		return err
 	}

@@ -37,6 +37,12 @@ func imported(at, text string) *transcript.StatedMessage {
 // pagesOf saves messages in Los Angeles, and unpacks the archive. The first gets a file.
 func pagesOf(t *testing.T, language string, messages ...*transcript.StatedMessage) folder {
 	t.Helper()
+	zone, _ := time.LoadLocation("America/Los_Angeles")
+	return pagesWith(t, transcript.PageOptions{Language: language, Zone: zone}, messages...)
+}
+
+func pagesWith(t *testing.T, options transcript.PageOptions, messages ...*transcript.StatedMessage) folder {
+	t.Helper()
 	var out bytes.Buffer
 	m, _ := transcript.Read(header(), nil)
 	archive := transcript.NewPagedArchive(&out, m)
@@ -45,8 +51,7 @@ func pagesOf(t *testing.T, language string, messages ...*transcript.StatedMessag
 	for _, v := range messages {
 		err = errors.Join(err, m.State(transcript.Statement{Message: v}))
 	}
-	zone, _ := time.LoadLocation("America/Los_Angeles")
-	err = errors.Join(err, archive.FinishPages(m, language, zone, time.Time{}))
+	err = errors.Join(err, archive.FinishPages(m, options, time.Time{}))
 	_, unverified := transcript.Check(out.Bytes())
 	if err != nil || unverified != nil {
 		t.Fatal(err, unverified)
@@ -67,6 +72,26 @@ func familyPages(t *testing.T) folder {
 	return pagesOf(t, "de",
 		imported("2023-12-25T02:30:00Z", "**Christmas** ~~all~~ https://example.org/?a=1&b=\"2 javascript:alert(1) </article><script>\xff"),
 		imported("2023-12-25T02:31:00Z", "geo:52.52,13.4"), imported("2024-07-05T04:43:00Z", "fireworks"))
+}
+
+func TestPagesHaveTheChosenClock(t *testing.T) {
+	for options, times := range map[transcript.PageOptions][]string{
+		{Language: "en"}:                            {"00:05", "11:59", "12:00", "21:43"},
+		{Language: "en", Has12HourClock: true}:      {"12:05 AM", "11:59 AM", "12:00 PM", "9:43 PM"},
+		{Language: "zh-Hans", Has12HourClock: true}: {"上午12:05", "下午9:43"},
+		{Language: "fa", Has12HourClock: true}:      {"۹:۴۳ ب.ظ."},
+	} {
+		options.Zone = time.UTC
+		files := pagesWith(t, options,
+			imported("2023-12-25T00:05:00Z", "a"), imported("2023-12-25T11:59:00Z", "b"),
+			imported("2023-12-25T12:00:00Z", "c"), imported("2023-12-25T21:43:00Z", "d"))
+		page := files[december] + files["pages/0001-1402-10.html"]
+		for _, want := range times {
+			if !strings.Contains(page, "<footer>"+want) {
+				t.Errorf("%+v: the page lacks %s", options, want)
+			}
+		}
+	}
 }
 
 func TestPagesReadLikeTheChat(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/demes-chat/demes"
 )
@@ -29,6 +30,10 @@ var (
 const (
 	monthNames   = "January,February,March,April,May,June,July,August,September,October,November,December"
 	weekdayNames = "Sunday,Monday,Tuesday,Wednesday,Thursday,Friday,Saturday"
+
+	// Only the words for a 12-hour clock have these patterns.
+	beforeNoon = "{time} AM"
+	afterNoon  = "{time} PM"
 )
 
 func wordsByLanguage() (all map[string]map[string]string) {
@@ -80,6 +85,17 @@ func (l *Locale) sayCount(key string, n int64) string {
 // sayDate fills a pattern from pairs of a placeholder and its value. Words that lack the pattern have the English one.
 func (l *Locale) sayDate(pattern string, pairs ...string) string {
 	return strings.NewReplacer(pairs...).Replace(cmp.Or(l.Words[pattern], pattern))
+}
+
+func (l *Locale) timeOfDay(wall time.Time) string {
+	pattern := beforeNoon
+	if wall.Hour() >= 12 {
+		pattern = afterNoon
+	}
+	if l.Words[pattern] == "" {
+		return l.digits(wall.Format("15:04"))
+	}
+	return l.sayDate(pattern, "{time}", l.digits(wall.Format("3:04")))
 }
 
 func (l *Locale) names(list string) []string { return strings.Split(l.say(list), ",") }

@@ -17,13 +17,18 @@ func localeIn(language string) *Locale {
 
 func TestOnlyTheWordsOfAReleaseAreAccepted(t *testing.T) {
 	for _, language := range Languages() {
-		if err := localeIn(language).check(); err != nil {
+		l := localeIn(language)
+		with12Hours := l.check()
+		delete(l.Words, beforeNoon)
+		delete(l.Words, afterNoon)
+		if err := errors.Join(with12Hours, l.check()); err != nil {
 			t.Errorf("%s: %v; run npm run build in web", language, err)
 		}
 	}
 	for name, forge := range map[string]func(*Locale){
 		"another text":        func(l *Locale) { l.Words["Not proven"] = "مُثبَت" },
 		"a missing text":      func(l *Locale) { delete(l.Words, "Not proven") },
+		"half a clock":        func(l *Locale) { delete(l.Words, afterNoon) },
 		"a further form":      func(l *Locale) { l.Words["Missing files: {1}@one"] = "." },
 		"another plural rule": func(l *Locale) { l.Words["@two"] = "90" },
 		"another direction":   func(l *Locale) { l.Words["@direction"] = "ltr" },

@@ -9,11 +9,11 @@ const locales = readLocales(join(process.cwd(), 'locales'))
 const withTexts = (language: string, texts: Record<string, string>): Locales =>
   ({ ...locales, messages: new Map([...locales.messages, [language, { ...locales.messages.get(language), ...texts }]]) })
 
-it('adds a sum for a corrected text, and keeps all earlier ones', () => {
+it('adds a sum with each clock for a corrected text, and keeps all earlier ones', () => {
   const [path = '', sums = ''] = savedTables(withTexts('es', { Earlier: 'Más atrás' }), repository)[1] ?? []
   const committed = readFileSync(join(repository, path), 'utf8')
   expect(sums.slice(0, committed.length)).toBe(committed)
-  expect(sums.slice(committed.length)).toMatch(/^[\da-f]{64} es\n$/u)
+  expect(sums.slice(committed.length)).toMatch(/^(?:[\da-f]{64} es\n){2}$/u)
 })
 
 it('gives a new language its direction, its plural rule, and English for what it lacks', () => {

@@ -45,9 +45,12 @@ export function savedWords(locales: Locales, language: string): Words {
 const marshal = (value: unknown) =>
   JSON.stringify(value).replace(/[<>&\u2028\u2029]/gu, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
+const with24HourClock = (words: Words): Words => Object.fromEntries(Object.entries(words).filter(([key]) => !key.startsWith('{time}')))
+
 /** Returns the current words and the sums of all that there have been, by their paths in the repository. */
 export function savedTables(locales: Locales, repository: string): [string, string][] {
   const all = [...locales.messages.keys()].map((language): [string, Words] => [language, savedWords(locales, language)])
-  const sums = withSums(join(repository, FOLDER, 'words.sums'), all.map(([language, words]) => [language, sumOf(marshal([language, words]))]))
+  const current = all.flatMap(([language, words]) => [with24HourClock(words), words].map((version): [string, string] => [language, sumOf(marshal([language, version]))]))
+  const sums = withSums(join(repository, FOLDER, 'words.sums'), current)
   return [[`${FOLDER}/words.json`, `${JSON.stringify(Object.fromEntries(all), null, 1)}\n`], [`${FOLDER}/words.sums`, sums]]
 }
