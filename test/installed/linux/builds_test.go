@@ -72,6 +72,9 @@ func TestSecondRunGivesTheSameBytes(t *testing.T) {
 		if target, rest, _ := strings.Cut(ending, "."); strings.Contains(target, "_") {
 			targets, ending = append(targets, strings.Replace(target, "_", "/", 1)), rest
 		}
+		if ending == "web.tar.gz" { // the name of the browser app lacks its target
+			targets = append(targets, "js/wasm")
+		}
 		formats = append(formats, ending)
 	}
 	tree := copyOfTree(t)
