@@ -9,6 +9,8 @@ import { useStore } from '../state/context'
 import { selectedRoom, WINDOW_LIMIT } from '../state/state'
 import { draw } from '../testing/draw'
 import { chat, loaded, node, settled } from '../testing/samples'
+import { formatDate } from '../text/time'
+import { period } from './describe'
 import { PastActions } from './PastActions'
 import { extended } from './pastWindow'
 
@@ -95,4 +97,9 @@ it('names the number of messages before they are erased, handed over, or shared 
   drawn.draw(<PastActions chat={group} past={unshared} />)
   fireEvent.click(screen.getByRole('button', { name: 'Share' }))
   expect((await screen.findByRole('alert')).textContent).toMatch(/\(1,000\) then disappear after .*, also for you/u)
+})
+
+it('names the day of a chat that lasted one day only once', () => {
+  expect(period(one)).toBe(formatDate(AT))
+  expect(period({ first: AT, last: '2021-05-03T10:00:00Z' })).toContain(`${formatDate(AT)} to `)
 })

@@ -1,5 +1,6 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
+import { unreachable } from '../api/request'
 import { ChatFace } from '../chat/ChatFace'
 import { chat, live, member, message, who } from '../testing/samples'
 import { withApi } from '../testing/withApi'
@@ -67,4 +68,11 @@ it.each([false, true])('marks a draft unless its chat is open: %s', (selected) =
   const { session, container, draw } = withApi({}, null, [chat({ desk: { ...chat().desk, draft: 'half a thought' } })])
   draw(Object.values(session.store.get().rooms).map((room) => <ChatListItem key={room.chat.id} room={room} selected={selected} />))
   expect(container.textContent.includes('Draft: half a thought')).toBe(!selected)
+})
+
+it.each([['hello', 'Not sent: hello'], ['', 'Not sent']])('previews a refused message with the text "%s"', (text, preview) => {
+  const { session, container, draw } = withApi({}, null, [chat()])
+  const refused = { key: 'k', text, files: 1, at: new Date().toISOString(), sending: false, problem: unreachable() }
+  draw(Object.values(session.store.get().rooms).map((room) => <ChatListItem key={room.chat.id} room={{ ...room, outbox: [refused] }} selected={false} />))
+  expect(container.textContent).toContain(`${preview}3 of 3 online`)
 })

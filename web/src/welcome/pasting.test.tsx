@@ -64,4 +64,14 @@ describe('what is pasted', () => {
     fireEvent.click(screen.getByRole('button', { name: 'Continue' }))
     await waitFor(() => expect(restore).toHaveBeenCalledWith({ link: wrapped }))
   })
+
+  it('clears the error of a restore when it is edited', async () => {
+    withNode({ restoreAccount: () => Promise.reject(new Error('stop')), pasted: () => Promise.resolve('device') })
+    draw(<RestoreDialog begin={wrapped} onClose={() => undefined} />)
+    await waitFor(() => expect(screen.queryByLabelText('Your name')).toBeNull())
+    fireEvent.click(screen.getByRole('button', { name: 'Continue' }))
+    await screen.findByRole('alert')
+    fireEvent.change(screen.getByLabelText('Device link or 24 words'), { target: { value: `${wrapped}x` } })
+    expect(screen.queryByRole('alert')).toBeNull()
+  })
 })
