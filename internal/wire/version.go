@@ -10,7 +10,7 @@ import (
 // What this program understands (spec/wire.md#versions).
 const (
 	// Release counts the releases of DeMes. Members tell it each other, to show who is ahead.
-	Release = 7
+	Release = 8
 	// Rules are the newest rules of the log that this program knows.
 	Rules = LargeRules
 )
@@ -26,7 +26,7 @@ const (
 	LargeChatRelease = 4
 	// MailVoteRelease is the first that votes by mail.
 	MailVoteRelease = 5
-	// ProofRelease is the first whose voters sign the log.
+	// ProofRelease is the first whose voters sign the log: version 0.0.7.
 	ProofRelease = 7
 )
 
