@@ -102,6 +102,9 @@ func (l *Links) SetForeign(now demes.Now, d demes.DeviceID, release demes.Releas
 	}
 }
 
+// browserCallRelease is the first release whose browser app takes part in calls.
+const browserCallRelease = 7
+
 // showVersion fills in the fields of view that describe whether device d runs an older, newer or incompatible
 // release.
 func (l *Links) showVersion(view *demes.MemberView, d demes.DeviceID) {
@@ -116,6 +119,7 @@ func (l *Links) showVersion(view *demes.MemberView, d demes.DeviceID) {
 		view.Release, view.Incompatible = demes.ReleaseOlder, l.peers.IsIncompatible(d)
 	}
 	view.IgnoresAdminsPost = known && v.Release < session.BoardRelease
+	view.CallsNeedUpdate = view.Browser && known && v.Release < browserCallRelease
 	view.HistoryNeedsUpdate = l.history.NeedsUpdate(d)
 	view.Online = view.Online && !view.Incompatible
 	view.Asleep = view.Asleep && view.Online

@@ -3587,6 +3587,8 @@ export interface components {
             /** @description The device says that it runs in a browser. Unless it is linkable, it is reached only by mail. Whoever controls the browser app's address could take its keys. */
             browser?: boolean;
             by_mail?: boolean;
+            /** @description It runs in a browser, and can take part in no call until it is updated. */
+            calls_need_update?: boolean;
             council: boolean;
             device: string;
             /**

@@ -31,7 +31,7 @@ const BasePath = "/api/v1"
 const callTimeout = 30 * time.Second
 
 // Version is that of the API's contract. It grows when something is added.
-const Version = "1.11.0"
+const Version = "1.12.0"
 
 const about = `The local API of a DeMes node.
 

@@ -54,11 +54,20 @@ it('names who has only a browser before a call starts, and calls the others on r
   expect(session.calls.own?.chat).toBe('c1')
 })
 
-it('calls a browser without a warning if the chat has a server for that', async () => {
-  const server = { keeper: 'dev-box', origin: 'https://chat.example.org', serves_app: true, in_use: true, call_port: 3478 }
-  const { session } = await show({ members: [member('alice'), member('cy', { browser: true }), member('box', { keeper: true, server })] })
+const callServer = member('box', {
+  keeper: true, server: { keeper: 'dev-box', origin: 'https://chat.example.org', serves_app: true, in_use: true, call_port: 3478 },
+})
+
+it.each([undefined, 'older'] as const)('calls a browser without a warning if the chat has a server for that (release: %s)', async (release) => {
+  const { session } = await show({ members: [member('alice'), member('cy', { browser: true, ...release && { release } }), callServer] })
   await click('Start a call')
   expect(session.calls.own?.chat).toBe('c1')
+})
+
+it('names a browser whose release cannot be in a call', async () => {
+  const { session } = await show({ members: [member('alice'), member('cy', { browser: true, release: 'older', calls_need_update: true }), callServer] })
+  await click('Start a call')
+  expect([screen.getByRole('dialog').textContent, session.calls.own]).toEqual([expect.stringMatching(/cy.? can’t take part.*so that it updates/u), null])
 })
 
 it('starts no call that nobody could take part in', async () => {
