@@ -2,6 +2,7 @@ package mailbox
 
 import (
 	"github.com/demes-chat/demes/internal/chat/proof"
+	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -82,6 +83,19 @@ func (m *Mailbox) applyOrder(l *letter) (done bool) {
 		return false
 	}
 	return m.roster.IsOut(l.from) || !m.isReported(line)
+}
+
+// joinParts applies the order that the orders in waiting letters add up to.
+func (m *Mailbox) joinParts(letters []*letter) {
+	var parts []replication.Part
+	for _, l := range letters {
+		if l.recorded && l.Order != nil {
+			parts = append(parts, replication.Part{From: l.from, Order: l.Order})
+		}
+	}
+	if len(parts) > 0 && !m.facts.Gone() {
+		m.replication.JoinParts(parts)
+	}
 }
 
 // applyInLine is applyOrder for this device's line. A false order must not keep the true one from being posted.

@@ -126,6 +126,7 @@ func (m *Mailbox) retryWaiting() {
 			}
 			return done
 		})
+		m.joinParts(in.waiting)
 	}
 }
 

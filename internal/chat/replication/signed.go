@@ -69,9 +69,12 @@ func (u *catchUp) stepOrder(from demes.DeviceID, m *wire.Settled, signed signedH
 			return verdict
 		}
 	}
+	followsPart := u.hasPartsOf(from)
 	err := u.extendByLetter(from, m, signed)
 	switch {
 	case errors.Is(err, errUnproven):
+		return proof.Doubted
+	case errors.Is(err, errOtherOrder) && followsPart: // the earlier part may be the false one
 		return proof.Doubted
 	case errors.Is(err, errOtherOrder) && canCompare:
 		return proof.Refused
