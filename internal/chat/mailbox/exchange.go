@@ -70,7 +70,7 @@ func (m *Mailbox) lacksNamedEvents() bool {
 			}
 		}
 	}
-	return slices.ContainsFunc(m.inbox.waiting, func(l *letter) bool { return l.recorded && len(l.Events) > 0 })
+	return slices.ContainsFunc(m.inbox.waiting.letters, func(l *letter) bool { return l.recorded && !l.isRequested && len(l.Events) > 0 })
 }
 
 // HasUnposted reports whether an offline member who reads the mailbox lacks a message or a removal by this device, and

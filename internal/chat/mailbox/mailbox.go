@@ -10,7 +10,7 @@
 //	clock.go       a wrong date, and the confirmed time
 //	spares.go      spare relays, and who reads the relays in use
 //	server.go      a mailbox at the chat's own server
-//	read.go        applying received letters
+//	read.go        applying received letters; waiting.go has those that cannot be applied yet
 //	write.go       composing the next letter; parcel.go selects its part of the log, due.go schedules it
 //	recipients.go  the progress of the other devices; readers.go tracks it
 //	inventory/     what the relays hold, and until when; posted.go fills it

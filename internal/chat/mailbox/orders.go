@@ -2,7 +2,6 @@ package mailbox
 
 import (
 	"github.com/demes-chat/demes/internal/chat/proof"
-	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -76,26 +75,15 @@ func (m *Mailbox) reviewProofs() {
 func (m *Mailbox) applyOrder(l *letter) (done bool) {
 	line, own := l.GetHave().GetHead().GetLine(), m.facts.State().Head.Line
 	if line == own || l.GetSide() == nil {
+		l.isOfLeftLine = false
 		return m.applyInLine(l)
 	}
 	if m.facts.Moving() {
 		m.replication.StepUpToFork(l.from, l.Order)
 		return false
 	}
-	return m.roster.IsOut(l.from) || !m.isReported(line)
-}
-
-// joinParts applies the order that the orders in waiting letters add up to.
-func (m *Mailbox) joinParts(letters []*letter) {
-	var parts []replication.Part
-	for _, l := range letters {
-		if l.recorded && l.Order != nil {
-			parts = append(parts, replication.Part{From: l.from, Order: l.Order})
-		}
-	}
-	if len(parts) > 0 && !m.facts.Gone() {
-		m.replication.JoinParts(parts)
-	}
+	l.isOfLeftLine = !m.isReported(line) // it may still lead to the line to which this device moves
+	return m.roster.IsOut(l.from)
 }
 
 // applyInLine is applyOrder for this device's line. A false order must not keep the true one from being posted.
@@ -105,7 +93,7 @@ func (m *Mailbox) applyInLine(l *letter) (done bool) {
 	switch {
 	case verdict == proof.Fits:
 		m.proofs.Add(l.Order.GetSigned())
-		if l.isDoubted {
+		if _, isHosted := m.hosts.CurrentHost(); l.isDoubted && !isHosted { // with a host, orders are not compared
 			m.recordOrderPosted(l)
 		}
 	case verdict != proof.Deferred && isOfLine && !l.isDoubted:

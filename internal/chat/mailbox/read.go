@@ -5,26 +5,17 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
-
-// MaxWaiting bounds the letters that wait for earlier ones, in bytes. Dropped letters are requested again.
-const MaxWaiting = 16 << 20
 
 // firstReadTimeout is how long after a start the keys of ended epochs wait for the letters, in ms.
 const firstReadTimeout = 30_000
 
 // inbox is the state of the letters received since this process started.
 type inbox struct {
-	waiting []*letter // oldest first
-	size    int
-	triedAt progress
-	proofs  proof.Version // then
-	hosted  bool          // a host was known then
-	moving  bool          // this device was moving to another line then
+	waiting waitlist
 
 	hasNewSides bool  // a member's report has changed since publishSides
 	sidesDay    int64 // the day for which the reports were published; 0: none are
@@ -48,6 +39,10 @@ type letter struct {
 	from     demes.DeviceID
 	size     int
 	recorded bool // its sender was a member, and everything but its events and its order is processed
+
+	readAt       int64 // Mono ms
+	isRequested  bool  // a resend was requested while it waited
+	isOfLeftLine bool  // its order is of another line, from which no member writes
 
 	expiry    int64 // Unix ms until which it counts as a copy at the relays
 	isPartial bool  // this device has yet to post events that its order may name, or their contents
@@ -91,43 +86,20 @@ func (m *Mailbox) Step(letters [][]byte) {
 		if fromEarlierMembership {
 			continue
 		}
-		if l := (&letter{LetterBody: body, from: from, size: len(raw)}); !m.apply(l) {
-			if in.size+l.size > MaxWaiting {
-				m.retryWaiting()
-			}
-			if in.size+l.size <= MaxWaiting {
-				in.waiting, in.size, in.triedAt = append(in.waiting, l), in.size+l.size, progress{}
-			}
+		l := &letter{LetterBody: body, from: from, size: len(raw), readAt: m.now()}
+		if m.apply(l) {
+			continue
 		}
+		if !in.waiting.hasRoomFor(l) {
+			m.retryWaiting()
+		}
+		in.waiting.add(l)
 	}
 	m.retryWaiting()
 	if len(letters) > 0 {
 		m.reads.SaveMarks() // before the caller persists its cursors: a silent member does not repeat a receipt
 	}
 	m.schedule.scheduleGapCheck(m.now())
-}
-
-// retryWaiting retries the letters (mailbox messages) that could not be applied earlier, until they make no more
-// progress. It does nothing unless the log or its proofs have changed, the chat has gained or lost its Raft leader, or
-// a move has begun or ended, since the last attempt.
-func (m *Mailbox) retryWaiting() {
-	_, hosted := m.hosts.CurrentHost()
-	in := &m.inbox
-	changed := func() bool {
-		hasNews := in.triedAt != m.progress() || in.proofs != m.proofs.Version()
-		return hasNews || in.hosted != hosted || in.moving != m.facts.Moving()
-	}
-	for len(in.waiting) > 0 && changed() && !m.facts.Gone() {
-		in.triedAt, in.proofs, in.hosted, in.moving = m.progress(), m.proofs.Version(), hosted, m.facts.Moving()
-		in.waiting = slices.DeleteFunc(in.waiting, func(l *letter) bool {
-			done := m.apply(l)
-			if done {
-				in.size -= l.size
-			}
-			return done
-		})
-		m.joinParts(in.waiting)
-	}
 }
 
 // apply applies the metadata, events and committed log entries in a letter (mailbox message). It returns false if
@@ -164,7 +136,7 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 	m.remaining.openForRemaining(l)
 	m.remaining.queueUnasked(l)
 	l.Events = slices.DeleteFunc(fresh, func(raw *wire.Event) bool { return !m.lacks(raw) })
-	return len(l.Events) == 0 && l.Order == nil
+	return len(l.Events) == 0 && l.Order == nil && !m.awaitsKeys(l)
 }
 
 // recordMetadata applies the parts of a letter (mailbox message) other than events and log entries. These are the
@@ -289,5 +261,5 @@ func (m *Mailbox) hasGap() bool {
 		}
 	}
 	lacksOrder := in.order > state.Head.Index || m.proofs.IsStalled()
-	return in.mayHaveMissed || len(in.waiting) > 0 || lacksOrder
+	return in.mayHaveMissed || slices.ContainsFunc(in.waiting.letters, (*letter).needsResend) || lacksOrder
 }

@@ -65,11 +65,14 @@ func (rm *remaining) needsAuthor(raw *wire.Event, isNew bool) bool {
 	return len(contents) > 0
 }
 
+// isForRemaining reports whether an enclosure was sent unasked.
+func isForRemaining(one *wire.Enclosure) bool { return len(one.GetSeed()) > 0 }
+
 // openForRemaining decrypts the contents that the sender of a letter has enclosed unasked, and retains them with
 // the letter. It fails silently while this device is in another MLS epoch, so it is tried again with the letter.
 func (rm *remaining) openForRemaining(l *letter) {
 	group := rm.keys.Group()
-	at := slices.IndexFunc(l.GetEnclosures(), func(one *wire.Enclosure) bool { return len(one.GetSeed()) > 0 })
+	at := slices.IndexFunc(l.GetEnclosures(), isForRemaining)
 	if at < 0 || group == nil || l.from == rm.facts.Self() {
 		return
 	}

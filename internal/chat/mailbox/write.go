@@ -93,7 +93,8 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	if !p.isClosed && m.wantsResend() {
 		k.Resend, k.ResendAt = facts.Config().Rand()>>1|1, m.wall()
 		s.resendRequestedAt, s.resendDelay = m.now(), resendBackoff.Next(s.resendDelay)
-		m.inbox.waiting, m.inbox.size, m.inbox.mayHaveMissed = nil, 0, false // the response will contain all of it
+		m.inbox.mayHaveMissed = false
+		m.inbox.waiting.markRequested()
 	}
 	body := &wire.LetterBody{Chat: facts.RawChatID(), Number: k.Number, Have: m.have(), Held: facts.State().Position, Events: p.events, More: p.more, Resend: k.Resend}
 	body.Read, body.Spares = m.outbox.ReadMarks().Receipt(), k.sparesMark()
@@ -119,6 +120,9 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 		if r := k.Recipients[d]; r.Resend != 0 && !r.Answered && answersResends {
 			body.Resent = append(body.Resent, r.Resend)
 		}
+	}
+	if m.pinsCursors() {
+		cursors = nil
 	}
 	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(m.wall())), body: body, parcel: p, cursors: cursors, staleBefore: k.StaleBefore}
 	offersKeys := m.HasRival() || k.anyRecipient(func(r *recipient) bool { return r.Service.AwaitsKeys })

@@ -20,7 +20,7 @@ type Part struct {
 func (u *catchUp) JoinParts(parts []Part) {
 	_, isHosted := u.hosts.CurrentHost()
 	_, isOutranked := u.proofs.Rollback()
-	if isHosted || isOutranked {
+	if isHosted || isOutranked || u.facts.Gone() {
 		return
 	}
 	start, retained := u.facts.State().Head, u.chain

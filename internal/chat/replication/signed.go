@@ -58,8 +58,8 @@ func (u *catchUp) stepOrder(from demes.DeviceID, m *wire.Settled, signed signedH
 		return proof.Refused
 	case isHere() && (isHosted || u.proofs.HasSettled(signed.head)):
 		return proof.Fits
-	case isHosted && host == u.facts.Self():
-		return proof.Refused
+	case isHosted && host == u.facts.Self(): // it may have been replaced while it was suspended
+		return proof.Doubted
 	case isHosted:
 		return proof.Deferred
 	}

@@ -1,0 +1,123 @@
+package mailbox
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes/internal/chat/proof"
+	"github.com/demes-chat/demes/internal/chat/replication"
+)
+
+// The caller passes each letter once. So a letter of which some part cannot be used yet waits, whatever the reason,
+// until it is used, expires or is evicted for lack of room (spec/members.md#letters).
+
+// MaxWaiting bounds the letters that wait, in bytes. Dropped letters are requested again.
+const MaxWaiting = 16 << 20
+
+// waitlist holds the letters that are not completely applied.
+type waitlist struct {
+	letters []*letter // oldest first
+	size    int
+	triedAt retryState // zero: a retry is due
+}
+
+// retryState is what a waiting letter may depend on.
+type retryState struct {
+	progress
+	proofs proof.Version
+	hosted bool // a host is known
+	moving bool // this device is moving to another line
+}
+
+// add appends a letter if there is room. Letters that need no resend are evicted for it, oldest first.
+func (w *waitlist) add(l *letter) {
+	w.remove(func(old *letter) bool { return !w.hasRoomFor(l) && !old.needsResend() })
+	if w.hasRoomFor(l) {
+		w.letters, w.size, w.triedAt = append(w.letters, l), w.size+l.size, retryState{}
+	}
+}
+
+func (w *waitlist) hasRoomFor(l *letter) bool { return w.size+l.size <= MaxWaiting }
+
+// remove calls which once for each letter, oldest first, and removes those for which it returns true.
+func (w *waitlist) remove(which func(*letter) bool) {
+	w.letters = slices.DeleteFunc(w.letters, func(l *letter) bool {
+		isRemoved := which(l)
+		if isRemoved {
+			w.size -= l.size
+		}
+		return isRemoved
+	})
+}
+
+// markRequested records that a resend request covers all letters. They stay, because the response may take days.
+func (w *waitlist) markRequested() {
+	for _, l := range w.letters {
+		l.isRequested = true
+	}
+}
+
+// parts returns the orders in members' letters, and those of them that have come since the last resend request.
+func (w *waitlist) parts() (all, fresh []replication.Part) {
+	for _, l := range w.letters {
+		if !l.recorded || l.Order == nil {
+			continue
+		}
+		part := replication.Part{From: l.from, Order: l.Order}
+		all = append(all, part)
+		if !l.isRequested {
+			fresh = append(fresh, part)
+		}
+	}
+	return all, fresh
+}
+
+// needsResend reports whether a waiting letter shows a gap that no resend request covers.
+func (l *letter) needsResend() bool {
+	hasOrder := l.Order != nil && !l.isOfLeftLine
+	return !l.isRequested && (!l.recorded || len(l.Events) > 0 || hasOrder)
+}
+
+// retryState returns the current state of all that a waiting letter may depend on.
+func (m *Mailbox) retryState() retryState {
+	_, hosted := m.hosts.CurrentHost()
+	return retryState{m.progress(), m.proofs.Version(), hosted, m.facts.Moving()}
+}
+
+// retryWaiting retries the waiting letters until they make no more progress, and drops those that have expired.
+func (m *Mailbox) retryWaiting() {
+	w := &m.inbox.waiting
+	for len(w.letters) > 0 && !m.facts.Gone() && w.triedAt != m.retryState() {
+		w.triedAt = m.retryState()
+		w.remove(func(l *letter) bool { return m.apply(l) || m.now()-l.readAt > letterTTL })
+		m.joinParts()
+	}
+}
+
+// joinParts applies the order that the waiting letters add up to.
+func (m *Mailbox) joinParts() {
+	all, fresh := m.inbox.waiting.parts()
+	if len(fresh) < len(all) { // no outdated part may block the response to a resend request
+		m.replication.JoinParts(fresh)
+	}
+	if len(all) > 0 {
+		m.replication.JoinParts(all)
+	}
+}
+
+// pinsCursors reports whether the next run has to read the waiting letters again. Their orders wait only because a
+// host is known, and a restart forgets the host.
+func (m *Mailbox) pinsCursors() bool {
+	_, hosted := m.hosts.CurrentHost()
+	hasOrder := func(l *letter) bool {
+		return l.recorded && l.Order != nil && l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line
+	}
+	return hosted && slices.ContainsFunc(m.inbox.waiting.letters, hasOrder)
+}
+
+// awaitsKeys reports whether a letter has encrypted parts that a commit which this device lacks may let it open.
+func (m *Mailbox) awaitsKeys(l *letter) bool {
+	head, own := l.GetHave().GetHead(), m.facts.State().Head
+	isAhead := head.GetLine() == own.Line && head.GetIndex() > own.Index
+	hasSealed := len(l.Dispatches) > 0 || slices.ContainsFunc(l.Enclosures, isForRemaining)
+	return isAhead && hasSealed && l.from != m.facts.Self()
+}
