@@ -55,7 +55,6 @@ func (c *Chat) processReady() {
 	}
 	c.hosts.Raft().Commit(r.Applied) // drops those that have come by mail
 	c.voting.SaveApplied(r)
-	c.snapshots.SaveState(false)
 	for _, m := range r.Messages {
 		when := session.AfterSync
 		if m.Early {

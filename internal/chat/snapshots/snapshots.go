@@ -24,6 +24,10 @@ import (
 // that many.
 const SaveInterval = 256
 
+// minReplayToSave is how many replayed entries make a start persist the state. It is far below SaveInterval, because
+// a phone starts many times before that many entries have settled.
+const minReplayToSave = 16
+
 // Snapshots holds the saved states of one chat from which its log can be replayed.
 type Snapshots struct {
 	facts *session.Facts
@@ -87,6 +91,7 @@ func (n *Snapshots) StartAt(state *ledger.State) {
 }
 
 // Replay brings the chat's state up to date by applying the committed log entries that follow the loaded snapshot.
+// They count as unsaved.
 func (n *Snapshots) Replay() error {
 	for {
 		entries, err := n.facts.Store().Settled(n.facts.ChatID(), n.facts.State().Head.Index+1, wire.MaxBatch)
@@ -98,6 +103,10 @@ func (n *Snapshots) Replay() error {
 		}
 		if err := ReplayInto(n.facts.State(), entries); err != nil {
 			return err
+		}
+		n.unsaved += len(entries)
+		if n.unsaved >= minReplayToSave {
+			n.SaveSoon()
 		}
 	}
 }
