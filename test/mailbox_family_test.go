@@ -264,13 +264,14 @@ func TestTheFourthReleaseFollowsADecisionByMail(t *testing.T) {
 	g.UntilEqual()
 }
 
-// TestVotersByMailUpdateOneByOne begins with the last release. After each update, that voter decides with the next one.
+// TestVotersByMailUpdateOneByOne begins with the sixth release, which signs no acks. After each update, that voter
+// decides with the next one.
 func TestVotersByMailUpdateOneByOne(t *testing.T) {
-	last := released(t, compat.Last())
+	sixth := released(t, compat.All()[5])
 	t.Parallel()
 	g := newGroup(t)
 	for range 3 {
-		agrees(g.AddWith(last, localMailboxes))
+		agrees(g.AddWith(sixth, localMailboxes))
 	}
 	f := meetOnce(t, g)
 	for i, n := range g.Nodes {

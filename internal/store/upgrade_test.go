@@ -33,6 +33,7 @@ var stepHashes = []string{
 	"aece32d5a5973911c57d977d37926408540586f3ebfc29b78671d90907c98c40",
 	"a6400da6f03aca89c28d13f8f36f96a611591a2d3269d612f40ee769895f8dd3",
 	"fd452529cb82833cd12b09803d2203340cac14a5a2eb7a9fc312fa78e74d6908",
+	"d9a8e852646a16ebc0b507207f86dfb31917fa8bb6c9a51c2aee911fb8fb4efa",
 }
 
 func TestStepsOfTheSchemaAreNeverEdited(t *testing.T) {

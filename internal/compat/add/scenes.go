@@ -117,9 +117,15 @@ func (n *node) export(c chat) {
 		return
 	}
 	s.Exports = map[string][]byte{}
-	for _, format := range []string{"html", "jsonl"} {
+	queries := map[string]string{"html": "format=html", "jsonl": "format=jsonl"}
+	if s.release.Format > 6 {
+		queries["zip"] = "format=zip"
+		queries["pages"] = "format=pages&zone=Europe/Berlin"
+		queries["pages-fa"] = "format=pages&zone=Asia/Tehran&language=fa&clock=12"
+	}
+	for format, query := range queries {
 		var err error
-		s.Exports[format], err = n.api.Read(context.Background(), c.at("/export?signed=true&format="+format))
+		s.Exports[format], err = n.api.Read(context.Background(), c.at("/export?signed=true&"+query))
 		check("export the chat", err)
 	}
 }

@@ -151,12 +151,20 @@ func (p *person) hasFiles(id demes.ChatID, m demes.MessageView) {
 	}
 }
 
+// exportFormats returns the keys of a release's exports in the scene "friends".
+func exportFormats(r compat.Release) []string {
+	if r.Format > 6 {
+		return []string{"html", "jsonl", "zip", "pages", "pages-fa"}
+	}
+	return []string{"html", "jsonl"}
+}
+
 func TestExportsOfChatsVerify(t *testing.T) {
 	for _, r := range compat.All()[1:] { // the first release had none
 		s := read(t, r, "friends")
 		var want []demes.MessageView
 		must(0, json.Unmarshal(s.Profile("Ann").Messages[s.Chats["Ducks"]], &want))(t)
-		for _, format := range []string{"html", "jsonl"} {
+		for _, format := range exportFormats(r) {
 			m := must(transcript.Check(s.Exports[format]))(t)
 			if len(m.Messages) != len(want) || m.Messages[0].Text != want[0].Text || len(m.Signers) == 0 {
 				t.Errorf("%s of %s has %d messages and %d signers, want %d and some", format, r, len(m.Messages), len(m.Signers), len(want))
