@@ -22,7 +22,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 	if wire.RulesIn(s.Record) > c.facts.Config().Rules {
 		panic("chat: an entry with unknown rules was accepted") // voters and catch-up both reject such entries
 	}
-	council, host := c.facts.State().Council, c.facts.State().Host
+	council, host, slot := c.facts.State().Council, c.facts.State().Host, c.facts.State().Slot
 	removals := c.roster.RemovalsIn(s.Event) // evaluated against the members before the entry
 	c.roster.RecordMembersBefore(s.Event, c.facts.State())
 	if s.Event != nil && s.Event.Kind == demes.KindCommit {
@@ -38,7 +38,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 		c.roster.RecordDeparture(s.Event, void, c.facts.State())
 		c.membership.Settled(s.Event, void, removals)
 		c.recordSettled(s, void, before)
-		c.proofs.Settled(s, council, host)
+		c.proofs.Settled(s, council, host, slot)
 		if s.Record != nil {
 			c.voting.CouncilNamed(council, s.Term, s.Slot)
 			c.elections.Settled(s.Record, host)
@@ -261,6 +261,7 @@ func (c *Chat) rollBack(to uint64) error {
 	c.membership.Unsettle()
 	c.mailbox.Unsettle(to)
 	c.proofs.Unsettle(to)
+	c.gate.Unsettle()
 	c.metadata.RollBackTitle(to)
 	c.reads.LowerMarks()
 	c.receipts.Unsettle()

@@ -21,6 +21,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
@@ -54,6 +55,7 @@ type Chat struct {
 	hosting     *hosting.Hosting
 	voting      *voting.Voting
 	recovery    *recovery.Recovery
+	gate        *rollback.Gate
 	audit       *audit.Audit
 	proofs      *proof.Proofs
 	replication *replication.Replication
@@ -108,7 +110,8 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.hosting = hosting.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.out, c.outbox, c.keys, c.proofs)
 	c.voting = voting.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, func(index uint64, data []byte) bool { return c.audit.AcceptsEntry(index, data) })
 	c.audit = audit.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.out, c.keys, c.voting)
-	c.recovery = recovery.New(c.facts, c.roster, c.peers, c.hosts, c.status, c.out, c.membership, c.outbox, c.keys, c.voting, c.snapshots.CanRollBackFor)
+	c.gate = rollback.NewGate(c.facts, c.roster, c.peers, c.snapshots.StateNear)
+	c.recovery = recovery.New(c.facts, c.roster, c.peers, c.hosts, c.status, c.out, c.membership, c.outbox, c.keys, c.voting, c.gate, c.snapshots.CanRollBackFor)
 	c.replication = replication.New(c.facts, c.roster, c.peers, c.hosts, c.verifier, c.status, c.out, c.history, c.audit, c.proofs, c.keys, c.recovery, c.apply)
 	c.mailRaft = mailraft.New(c.facts, c.roster, c.peers, c.hosts, c.out, c.keys, c.contents, c.membership, c.hosting, c.voting, c.replication, c.proofs)
 	c.mailbox = mailbox.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.status, c.out, mailbox.Components{
@@ -136,7 +139,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.mover = &mover{
 		facts: c.facts, peers: c.peers, hosts: c.hosts, status: c.status, out: c.out,
 		contents: c.contents, hosting: c.hosting, voting: c.voting, recovery: c.recovery, audit: c.audit, replication: c.replication, snapshots: c.snapshots, rollBack: c.rollBack,
-		proofs: c.proofs,
+		proofs: c.proofs, gate: c.gate,
 	}
 	c.upgrader = &upgrader{
 		facts: c.facts, peers: c.peers, status: c.status, out: c.out, owner: c.owner,

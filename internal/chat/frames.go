@@ -26,18 +26,19 @@ type senders int
 const (
 	members    senders = iota
 	keepersToo         // members and keepers; a keeper only stores and relays
+	formerToo          // members and former ones: a voter signs its own removal
 	// anybody admits any device: the sender may have been added in entries that this device lacks, or be a removed
 	// voter that serves until it is replaced. The contents of such frames are validated anyway.
 	anybody
 )
 
-// include reports whether device d is one of the permitted senders: anybody, members only, or members and keepers
-// (storage-only peers), depending on s.
+// include reports whether device d is one of the permitted senders.
 func (s senders) include(state *ledger.State, d demes.DeviceID) bool {
 	if s == anybody || state.Members[d] != nil {
 		return true
 	}
-	return s == keepersToo && state.Keepers[d] != nil
+	_, isFormer := state.Gone[d]
+	return s == formerToo && isFormer || s == keepersToo && state.Keepers[d] != nil
 }
 
 // frameKinds maps every frame type to its handler and rules.
@@ -113,7 +114,7 @@ var frameKinds = map[reflect.Type]frameKind{
 		c.fanout.StepForwarded(from, f.GetForwarded())
 		return nil
 	}},
-	reflect.TypeFor[*wire.Frame_Head](): {step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
+	reflect.TypeFor[*wire.Frame_Head](): {from: formerToo, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
 		c.proofs.Add(f.GetHead())
 		return c.audit.StepHead(from, f.GetHead())
 	}},

@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/snapshots"
 	"github.com/demes-chat/demes/internal/chat/voting"
@@ -27,6 +28,7 @@ type mover struct {
 	hosting     *hosting.Hosting
 	voting      *voting.Voting
 	recovery    *recovery.Recovery
+	gate        *rollback.Gate
 	audit       *audit.Audit
 	proofs      *proof.Proofs
 	replication *replication.Replication
@@ -55,6 +57,9 @@ func (mv *mover) continueMove() {
 				g.AbortMove()
 				return
 			}
+			if !mv.mayRollBack(mv.facts.Lines().Known[at].Base.Index) {
+				return
+			}
 			if err := mv.returnToParent(); err != nil {
 				mv.status.Halt(err)
 				return
@@ -62,8 +67,9 @@ func (mv *mover) continueMove() {
 			continue
 		}
 		hash, here := mv.snapshots.HashAt(next.Base.Index)
-		if common := mv.snapshots.BeforeLie(); (!here || hash != next.Base.Hash) && mv.facts.State().Head.Index > common {
-			// The local log has diverged: roll back and adopt the order that the line continues.
+		if common := mv.gate.Limit(mv.snapshots.BeforeLie()); (!here || hash != next.Base.Hash) && mv.facts.State().Head.Index > common {
+			// The local log has diverged: roll back and adopt the order that the line continues. If it has diverged before
+			// the limit, the move fails, and the user is asked about entering again.
 			if err := mv.rollBack(common); err != nil {
 				mv.status.Halt(err)
 				return
@@ -91,6 +97,9 @@ func (mv *mover) continueMove() {
 			return
 		}
 		if mv.facts.State().Head.Index > next.Base.Index {
+			if !mv.mayRollBack(next.Base.Index) {
+				return
+			}
 			if err := mv.rollBack(next.Base.Index); err != nil {
 				mv.status.Halt(err)
 				return
@@ -98,6 +107,16 @@ func (mv *mover) continueMove() {
 		}
 		mv.enter(next)
 	}
+}
+
+// mayRollBack reports whether the move may roll the log back to an index, and otherwise cancels it. A change may have
+// settled since the move was decided.
+func (mv *mover) mayRollBack(to uint64) bool {
+	isAllowed := mv.gate.Limit(to) == to
+	if !isAllowed {
+		mv.recovery.CancelMove()
+	}
+	return isAllowed
 }
 
 // enter switches this device to the given fork of the chat's log, which has its own Raft group. The local log must
@@ -146,6 +165,7 @@ func (mv *mover) beginLine(from uint64, first bool) {
 // to all connected peers.
 func (mv *mover) finishMove() {
 	mv.audit.ClearLie()
+	mv.gate.Close()
 	mv.recovery.FinishMove()
 	mv.contents.Fetcher().RetryDeferred()
 	for _, d := range mv.peers.ConnectedPeers() {
@@ -153,31 +173,67 @@ func (mv *mover) finishMove() {
 	}
 }
 
-// rollBackDivergence rolls back the committed log if it was found to differ from the Raft leader's. Events that
-// only this device had committed become pending again.
-func (mv *mover) rollBackDivergence() {
-	if !mv.audit.HasDiverged() || mv.hosts.Raft().Ready() || !mv.facts.IsDurable() {
+// leaveOtherOrder rolls the log back if another order in its line has won, or else asks the user. Events that only this
+// device had settled become pending again.
+func (mv *mover) leaveOtherOrder() {
+	if mv.hosts.Raft().Ready() || !mv.facts.IsDurable() {
 		return
 	}
-	back := mv.audit.PlanRollback(mv.snapshots.Before)
-	mv.voting.LeaveLine(mv.facts.State().Head.Line) // it voted for the host's order, which its log does not match
-	mv.voting.EnterLine(nil, false)
-	if back >= mv.facts.State().Head.Index {
-		mv.status.Halt(fmt.Errorf("its log is another one from the beginning: %w", wire.ErrInvalid))
-	} else if err := mv.rollBack(back); err != nil {
-		mv.status.Halt(err)
+	var refused *rollback.Proposal
+	if mv.audit.HasDiverged() {
+		refused = mv.rollBackDivergence()
+	} else if winner := mv.proofs.Winner(); winner != nil {
+		refused = mv.leaveOutrankedOrder(winner)
 	}
+	mv.recovery.AskAboutOrder(refused)
 }
 
-// leaveOutrankedOrder rolls the log back to a fork, if a letter has proven an order that outranks it.
-func (mv *mover) leaveOutrankedOrder() {
-	fork, isDue := mv.proofs.Rollback()
-	if !isDue || mv.hosts.Raft().Ready() || !mv.facts.IsDurable() {
-		return
+// rollBackDivergence rolls back a log that differs from the host's, or returns the proposal that needs the user. Where
+// the two part is unknown, so it first tries whether that is after the last change that the gate protects.
+func (mv *mover) rollBackDivergence() (refused *rollback.Proposal) {
+	back, end := mv.audit.PlanRollback(mv.snapshots.Before)
+	undone := mv.gate.ChangesAfter(back)
+	if len(undone) > 0 && undone[len(undone)-1].Index < end {
+		back, undone = undone[len(undone)-1].Index, nil
 	}
-	if err := mv.rollBack(fork); err != nil {
+	p := mv.gate.CarryOver(rollback.Proposal{Line: mv.facts.State().Head.Line, With: mv.hosts.Followers(), Undone: undone})
+	isAllowed := mv.gate.Allows(p, 0)
+	if isAllowed || mv.hosts.Raft().Group() != nil {
+		mv.voting.LeaveLine(mv.facts.State().Head.Line) // it voted for the host's order, which its log does not match
+		mv.voting.EnterLine(nil, false)
+	}
+	switch {
+	case !isAllowed && len(p.With) == 0:
+		return nil
+	case !isAllowed:
+		return &p
+	case back >= mv.facts.State().Head.Index:
+		mv.status.Halt(fmt.Errorf("its log is another one from the beginning: %w", wire.ErrInvalid))
+	default:
+		if err := mv.rollBack(back); err != nil {
+			mv.status.Halt(err)
+		}
+	}
+	mv.audit.RecordRollback(back)
+	if len(undone) > 0 {
+		mv.gate.Close()
+	}
+	return nil
+}
+
+// leaveOutrankedOrder rolls the log back to its fork with an order that a letter has proven to be higher, or returns the
+// proposal that needs the user.
+func (mv *mover) leaveOutrankedOrder(winner *proof.Winner) (refused *rollback.Proposal) {
+	undone := rollback.Missing(mv.gate.ChangesAfter(winner.Fork), winner.Changes)
+	p := rollback.Proposal{Line: mv.facts.State().Head.Line, With: winner.With, Undone: undone}
+	if !mv.gate.Allows(p, 0) {
+		return &p
+	}
+	mv.gate.Close()
+	mv.proofs.Abandon()
+	if err := mv.rollBack(winner.Fork); err != nil {
 		mv.status.Halt(err)
-		return
+		return nil
 	}
 	mv.audit.Reset()
 	mv.hosting.EndTerm()
@@ -186,4 +242,5 @@ func (mv *mover) leaveOutrankedOrder() {
 	mv.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages have new places
 	const line = "The members had this chat in two different orders. This device has taken the other one"
 	mv.out.Notify(session.Notice{Kind: session.NoticeHost, Text: line, Words: line})
+	return nil
 }

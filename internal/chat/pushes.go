@@ -19,7 +19,7 @@ func (c *Chat) HandlePushBox(box demes.Hash, note []byte) {
 	}
 	inviter, isInvited := inviterOf(c, note)
 	away := unlinkedVoters(c)
-	if !isInvited || 2*len(away) < len(c.hosts.ActingVoters()) {
+	if !isInvited || 2*len(away) < len(c.hosts.Deciders()) {
 		return
 	}
 	for _, voter := range away {
@@ -63,7 +63,7 @@ func awaitedVoters(c *Chat) []demes.DeviceID {
 }
 
 func unlinkedVoters(c *Chat) (away []demes.DeviceID) {
-	for _, d := range c.hosts.ActingVoters() {
+	for _, d := range c.hosts.Deciders() {
 		if d != c.facts.Self() && !c.peers.Present(d) {
 			away = append(away, d)
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -27,8 +28,10 @@ func (c *Chat) HandleVisitResponse(now demes.Now, from demes.DeviceID, answer *w
 	if err != nil || next.facts.Phase() != demes.PhaseLive && next.facts.Phase() != demes.PhaseLobby {
 		return nil
 	}
-	if !welcome.Agreed && (c.grantsMore(next, from) || c.breaksOwnLog(next)) {
-		c.recovery.RequireConsent()
+	undone := slices.DeleteFunc(slices.Clone(c.gate.ChangesAfter(c.agreedUpTo(next))), func(change rollback.Change) bool {
+		return change.HoldsIn(next.facts.State())
+	})
+	if !c.recovery.MayEnter(welcome, c.grantsMore(next, from) || c.breaksOwnLog(next), undone) {
 		return nil
 	}
 	if c.facts.Err() != nil { // the local log could not be read, so the checks above are unreliable
@@ -93,6 +96,16 @@ func (c *Chat) breaksOwnLog(next *Chat) bool {
 func (c *Chat) sharedWith(next *Chat) uint64 {
 	here, there := c.facts.State().Head, next.facts.State().Head
 	return min(max(c.facts.Lines().SharedUpTo(here.Line, there.Line), next.facts.Lines().SharedUpTo(here.Line, there.Line)), there.Index)
+}
+
+// agreedUpTo is sharedWith, unless the other copy's head contradicts the log here. Then nothing is known to be shared.
+func (c *Chat) agreedUpTo(next *Chat) uint64 {
+	there := next.facts.State().Head
+	shared := c.sharedWith(next)
+	if hash, isHere := c.facts.HashAt(there.Index); shared == there.Index && isHere && hash != there.Hash {
+		return 0
+	}
+	return min(shared, c.snapshots.BeforeLie())
 }
 
 // minRebuildInterval rate-limits how often a historical state is rebuilt for one member, in ms. Each rebuild

@@ -195,7 +195,7 @@ func nextHost(c *Chat, host demes.DeviceID, known bool) *demes.Peer {
 // memberViews returns the UI representation of all members, followed by all keepers (storage-only peers).
 func memberViews(c *Chat) []demes.MemberView {
 	out := []demes.MemberView{}
-	voters := c.hosts.ActingVoters()
+	voters := c.hosts.Deciders()
 	for _, d := range demes.SortedDevices(c.facts.State().Members) {
 		m := c.facts.State().Members[d]
 		view := demes.MemberView{

@@ -9,9 +9,10 @@ const stallGrace = 2500
 // never is a timestamp earlier than all others.
 const never = int64(-1) << 40
 
-// clock is the group's time, in monotonic ms. It advances only with the inputs.
+// clock is the group's time, in monotonic ms unless noted. It advances only with the inputs.
 type clock struct {
 	now          int64 // of the newest input
+	wall         int64 // Unix ms of the last input
 	beat         int64 // Config.Beat
 	due          int64 // when the next input is expected at the latest; 0: any time
 	stalledUntil int64 // end of the grace period after a stall of this process
@@ -24,8 +25,14 @@ func (c *clock) set(now demes.Now) {
 		c.stalledUntil = now.Mono + stallGrace
 		c.due = 0
 	}
-	c.now = max(c.now, now.Mono)
+	c.now, c.wall = max(c.now, now.Mono), now.Wall
 }
+
+// mailTerm returns the highest term that letters can have brought a voter to by now.
+func (c *clock) mailTerm() uint64 { return termAt(c.wall) }
+
+// termAt returns the highest term that a letter can name at a time in Unix ms.
+func termAt(wall int64) uint64 { return uint64(max(wall, 0)) / 1000 }
 
 // setNextDue records the time by which the clock should next be advanced, in monotonic ms. A much later advance
 // shows that this process was stalled.

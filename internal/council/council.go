@@ -169,7 +169,7 @@ func New(cfg Config, saved *Saved) (*Group, error) {
 	g.election = newElection(g.clock, g.peers, g.replica, g.detector, g.out, cfg.Rand)
 	g.hosting = &hosting{self: self, clock: g.clock, peers: g.peers, replica: g.replica, detector: g.detector, snapshotAt: map[uint64]int64{}}
 	g.handover = &handover{cfg: &cfg, clock: g.clock, peers: g.peers, replica: g.replica, hosting: g.hosting, out: g.out}
-	g.guard = &guard{self: self, cfg: &cfg, peers: g.peers, replica: g.replica, election: g.election, disputed: g.hosting.heartbeatSoon}
+	g.guard = &guard{self: self, cfg: &cfg, clock: g.clock, peers: g.peers, replica: g.replica, election: g.election, disputed: g.hosting.heartbeatSoon}
 	g.guard.resetSafeLast()
 	g.mail = newMail(g.peers, g.replica, g.election, g.guard, saved)
 	return g, nil

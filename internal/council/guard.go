@@ -34,6 +34,7 @@ var campaignTransfer = []byte("CampaignTransfer")
 type guard struct {
 	self     uint64
 	cfg      *Config
+	clock    *clock
 	peers    *peers
 	replica  *replica
 	election *election
@@ -85,10 +86,10 @@ func (g *guard) admit(from demes.DeviceID, m *wire.Raft) (*pb.Message, error) {
 	if actsAsLeader && g.peers.get(raftID(from)).disconnected {
 		return nil, refuse("%s is not connected", from.Short())
 	}
-	if message.GetTerm() >= g.replica.view.term && !g.replica.mayVote(raftID(from)) && !g.admitsNonVoter(message) {
+	if message.GetTerm() >= g.replica.view.term && !g.replica.isKnownVoter(raftID(from)) && !g.admitsNonVoter(message) {
 		return nil, refuse("%s has no vote", from.Short())
 	}
-	if term := message.GetTerm(); term > g.replica.view.term+maxTermJump {
+	if term := message.GetTerm(); term > max(g.replica.view.term, g.clock.mailTerm())+maxTermJump {
 		return nil, refuse("term %d, here it is %d", term, g.replica.view.term)
 	}
 	if err := g.validate(from, message, m.GetNote()); err != nil {

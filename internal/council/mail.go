@@ -100,7 +100,7 @@ func (m *Mail) Observe(
 	r := m.replica
 	m.states, m.eligible = map[uint64]*wire.VoterState{}, eligible
 	for device, s := range posted {
-		isUnheard := m.planted.Has(planted.Choosy) && !r.mayVote(raftID(device))
+		isUnheard := m.planted.Has(planted.Choosy) && !r.isKnownVoter(raftID(device))
 		if s.GetTerm() == 0 || m.peers.member(device) == nil || isUnheard {
 			continue
 		}
@@ -121,7 +121,7 @@ func (m *Mail) Observe(
 // With a limit that depends only on the latter, a liar could lead one voter out of the others' reach for good.
 func (m *Mail) termLimit(now demes.Now) uint64 {
 	const slack = 1_000
-	return min(max(uint64(max(now.Wall, 0))/1000, m.replica.view.term+slack), maxTerm-1)
+	return min(max(termAt(now.Wall), m.replica.view.term+slack), maxTerm-1)
 }
 
 func (m *Mail) isEligible(id uint64) bool { return m.eligible(m.peers.device(id)) }

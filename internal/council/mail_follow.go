@@ -14,8 +14,8 @@ import (
 type Checks interface {
 	// HasSettled reports whether the settled log contains the head that a snapshot names.
 	HasSettled(snapshot []byte) bool
-	// Councils returns the settled council, and the earlier ones that Raft may still have.
-	Councils() [][]demes.DeviceID
+	// NamedCouncils returns the settled council, and the earlier ones that Raft may still have.
+	NamedCouncils() [][]demes.DeviceID
 }
 
 // leader returns the other voter that says that it leads the newest term by mail, and that term. As over links, a
@@ -129,7 +129,7 @@ func (m *Mail) isNamed(voters []uint64, c Checks) bool {
 	}
 	conf := m.replica.log.conf
 	isOwn := m.replica.hasConfiguration() && (isSame(conf.GetVoters()) || isSame(conf.GetVotersOutgoing()))
-	return len(voters) == 0 || isOwn || slices.ContainsFunc(c.Councils(), func(named []demes.DeviceID) bool {
+	return len(voters) == 0 || isOwn || slices.ContainsFunc(c.NamedCouncils(), func(named []demes.DeviceID) bool {
 		return isSame(m.peers.ids(named))
 	})
 }

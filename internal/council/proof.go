@@ -53,15 +53,40 @@ func hasSingleOwner[Person comparable](votes []Person) bool {
 	return false
 }
 
-// Branch is the proven part of one of two orders, after the entries that they share. The zero value has no entry.
-type Branch struct {
-	Term uint64 // of its last host record
-	Head demes.Head
+// Succeeds reports whether a new council has settled the record at index, which names it, with a majority that needs
+// no majority of the former one.
+func Succeeds(former, voters []demes.DeviceID, acks []Ack, index uint64) bool {
+	signers, newSigners := 0, 0
+	for _, voter := range voters {
+		if !slices.ContainsFunc(acks, func(a Ack) bool { return a.Signer == voter && a.Settled >= index }) {
+			continue
+		}
+		signers++
+		if !slices.Contains(former, voter) {
+			newSigners++
+		}
+	}
+	majority := len(voters)/2 + 1
+	return signers >= majority && 2*(majority-newSigners) <= len(former)
 }
 
-// Outranks reports whether devices leave the other branch for this one (spec/log.md#two-orders). The term goes first,
-// so that acks of entries which a later leader has overwritten never win.
+// Branch is the proven part of one of two orders, after the entries that they share. The zero value has no entry.
+type Branch struct {
+	HasSuccessors bool   // a council that Succeeds the one at the fork has signed it
+	KeepsChanges  bool   // it has each removal and change of role that the other has
+	Term          uint64 // of its last host record
+	Head          demes.Head
+}
+
+// Outranks reports whether devices leave the other branch for this one (spec/log.md#two-orders). The term goes before
+// the length, so that acks of entries which a later leader has overwritten never win.
 func (b Branch) Outranks(other Branch) bool {
+	switch {
+	case b.HasSuccessors != other.HasSuccessors:
+		return b.HasSuccessors
+	case b.KeepsChanges != other.KeepsChanges:
+		return b.KeepsChanges
+	}
 	byHash := slices.Compare(b.Head.Hash[:], other.Head.Hash[:])
 	return cmp.Or(cmp.Compare(b.Term, other.Term), cmp.Compare(b.Head.Index, other.Head.Index), byHash) > 0
 }

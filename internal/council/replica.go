@@ -147,9 +147,11 @@ func (r *replica) hasVote(id uint64) bool {
 	return slices.Contains(r.log.conf.Voters, id) || slices.Contains(r.log.conf.VotersOutgoing, id)
 }
 
-// mayVote reports whether id is a voter according to either the local Raft configuration or the chat's committed
+// isKnownVoter reports whether id is a voter according to either the local Raft configuration or the chat's committed
 // state.
-func (r *replica) mayVote(id uint64) bool { return r.hasVote(id) || slices.Contains(r.council, id) }
+func (r *replica) isKnownVoter(id uint64) bool {
+	return r.hasVote(id) || slices.Contains(r.council, id)
+}
 
 // hasConfiguration reports whether this device has caught up with the record that gave it a vote. Until then, its
 // configuration is that of the line's beginning.

@@ -71,7 +71,7 @@ func (v *visitor) branchOf(log []Entry, fork int) Branch {
 	if len(log) == fork {
 		return Branch{}
 	}
-	return Branch{lastOf(log).Term, demes.Head{Index: uint64(len(log)), Hash: demes.Sum([]byte(keyOf(log)))}}
+	return Branch{Term: lastOf(log).Term, Head: demes.Head{Index: uint64(len(log)), Hash: demes.Sum([]byte(keyOf(log)))}}
 }
 
 // readOrders settles what the letters prove.
@@ -183,7 +183,7 @@ func (v *visitor) isTakeover(voters []demes.DeviceID) bool {
 	return checks && IsTakeover(v.Council(), voters, len(v.scope.devices))
 }
 
-func (v *visitor) Councils() (all [][]demes.DeviceID) {
+func (v *visitor) NamedCouncils() (all [][]demes.DeviceID) {
 	for length := range len(v.settled) + 1 {
 		all = append(all, v.councilAfter(v.settled[:length]))
 	}

@@ -33,18 +33,20 @@ func (g *Group) Voters() []demes.DeviceID { return g.peers.devices(g.replica.vot
 // Size returns the number of voters in the applied configuration, including those that are no longer members.
 func (g *Group) Size() int { return len(g.replica.log.conf.GetVoters()) }
 
-// ActingVoters returns the voters from before a joint change that is under way, and otherwise the current ones. Every
-// decision needs a majority of them. A voter that is no longer a member may be the zero id.
-func (g *Group) ActingVoters() (out []demes.DeviceID) {
-	ids := g.replica.log.conf.GetVotersOutgoing()
-	if len(ids) == 0 {
-		ids = g.replica.log.conf.GetVoters()
+// Quorums returns the sets of voters of which a decision needs a majority each: during a joint change the former and
+// the new ones, and otherwise one set. Each is sorted. A voter that is no longer a member may be the zero id.
+func (g *Group) Quorums() (quorums [][]demes.DeviceID) {
+	conf := g.replica.log.conf
+	for _, ids := range [][]uint64{conf.GetVotersOutgoing(), conf.GetVoters()} {
+		var voters []demes.DeviceID
+		for _, id := range ids {
+			voters = append(voters, g.peers.device(id))
+		}
+		if len(voters) > 0 {
+			quorums = append(quorums, slices.SortedFunc(slices.Values(voters), demes.DeviceID.Compare))
+		}
 	}
-	for _, id := range ids {
-		out = append(out, g.peers.device(id))
-	}
-	slices.SortFunc(out, demes.DeviceID.Compare)
-	return out
+	return quorums
 }
 
 // IsVoter reports whether this device is a voter in the applied configuration.

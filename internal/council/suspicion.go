@@ -57,7 +57,7 @@ func (e *election) shouldResend() bool {
 
 // isVoter reports whether this device is a Raft voter, according to either its Raft configuration or the chat's
 // committed state. Only voters report a failed leader unprompted, which avoids needless alerts.
-func (e *election) isVoter() bool { return e.replica.mayVote(e.self) }
+func (e *election) isVoter() bool { return e.replica.isKnownVoter(e.self) }
 
 // suspect marks the leader as suspected of failure and notifies the voters. From then on this device may vote for
 // another leader.
@@ -89,7 +89,7 @@ func (e *election) handleSuspicion(from uint64, withdrawn bool) {
 	}
 	known := e.suspects(from)
 	e.suspectsUntil[from] = e.clock.now + suspicionTTL
-	mayCampaign := !known && !e.replica.mayVote(from) // and does not know yet that this device has no host either
+	mayCampaign := !known && !e.replica.isKnownVoter(from) // and does not know yet that this device has no host either
 	mayForget := !e.shouldResend() && (e.suspicionSentAt[from] == 0 || e.clock.now >= e.suspicionSentAt[from]+replyInterval)
 	if e.suspecting && (mayCampaign || mayForget) {
 		e.sendSuspicion(from, false)
@@ -105,7 +105,7 @@ func (e *election) forgetSuspicion(of uint64) { delete(e.suspectsUntil, of) }
 func (e *election) connected(id uint64) {
 	e.recordActivity()
 	suspectsAsVoter := e.suspecting && e.isVoter()
-	if suspectsAsVoter && e.replica.alive() && e.replica.mayVote(id) {
+	if suspectsAsVoter && e.replica.alive() && e.replica.isKnownVoter(id) {
 		e.sendSuspicion(id, false)
 	}
 }
@@ -119,7 +119,7 @@ func (e *election) acceptsHostClaim(id, term uint64, termHasOtherLeader bool) bo
 		return false // this device already follows another leader
 	case termHasOtherLeader:
 		return false
-	case e.replica.mayVote(id):
+	case e.replica.isKnownVoter(id):
 		return term >= e.lastTerm || e.suspecting
 	}
 	return e.suspecting && !e.knowsCouncil()

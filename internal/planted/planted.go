@@ -51,6 +51,9 @@ const (
 	Unmarked               // S11: a device does not tell the mailbox of events that went over links
 	Unrenewed              // C4: a removed device knows the secret of the mailbox
 	Hasty                  // S1: a leader by mail takes a vote for an acknowledgement
+	Revisionist            // S13: a device takes back a removal or a change of role unasked
+	Docile                 // S13: a keeper follows one person, whatever that undoes
+	Misplaced              // S1: a reader takes slots and terms on the sender's word
 
 	Count // how many there are
 )
@@ -92,4 +95,6 @@ const (
 	Meek                            // B7: a voter signs a takeover
 	Proud                           // B1: a device keeps its order although another outranks it
 	Hospitable                      // L8: visitors and browsers get votes like anybody else
+	Swayed                          // B8: a device follows a continuation by mail while most voters come
+	Nostalgic                       // B8: a council that has been replaced outranks its successors
 )

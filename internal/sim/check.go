@@ -19,8 +19,7 @@ type checker struct {
 	err      error
 	failedAt int64 // when err was set
 
-	hashes  map[[2]uint64]demes.Hash         // S1, S10: (line, index) → running hash
-	states  map[[2]uint64]demes.Hash         // S9: (line, index) → state
+	states  map[demes.Head]demes.Hash        // S9: head → state
 	heads   map[*Node]demes.Head             // S8: the highest head shown by each node
 	named   map[*Node]demes.Head             // S8: the highest head that each node has told others of
 	own     map[*Node]map[demes.EventID]bool // S6: said and not seen settled
@@ -31,19 +30,21 @@ type checker struct {
 	texts   map[demes.EventID][]string       // B2: what was said; by a device and its copies
 	title   string                           // with which the chat was founded
 	signed  signatures                       // S11
-	lied    bool                             // a host tells different orders: judged when the liar is out
+	lied    bool                             // a voter may get two orders signed: see orders.go
 	misled  map[*Node]bool                   // nodes to which a host told a false entry or head: they fetch the last term again
 
 	takenBack map[holding]bool // S2: those of held that a power cut has taken from the disk
 
-	removals []*removal // C4: that users have asked for
-	expiry   expiry     // C5
-	screens  signs      // P1 to P5
+	orders   orders      // S1, S8, S10
+	changes  keptChanges // S13
+	removals []*removal  // C4: that users have asked for
+	expiry   expiry      // C5
+	screens  signs       // P1 to P5
 }
 
 func (c *checker) init(w *World) {
 	*c = checker{
-		world: w, hashes: map[[2]uint64]demes.Hash{}, states: map[[2]uint64]demes.Hash{},
+		world: w, orders: newOrders(), changes: keptChanges{}, states: map[demes.Head]demes.Hash{},
 		heads: map[*Node]demes.Head{}, named: map[*Node]demes.Head{}, own: map[*Node]map[demes.EventID]bool{}, held: map[demes.EventID]map[*Node]bool{},
 		checked: map[*Node]uint64{}, keys: map[string]string{}, texts: map[demes.EventID][]string{},
 		signed: newSignatures(), misled: map[*Node]bool{}, stored: map[*Node]map[demes.EventID]bool{}, takenBack: map[holding]bool{},
@@ -74,17 +75,10 @@ func (c *checker) checkBatch(n *Node, b *journal.Batch) {
 		c.recordHeld(n, e.ID, false)
 	}
 	c.allowRewrites(n, b)
+	c.recordChanges(n, b)
 	c.checkSignatures(n, b.Events)
 	for _, s := range b.Settled {
-		at := [2]uint64{s.Line, s.Index}
-		have, was := c.hashes[at]
-		switch {
-		case c.misled[n]: // what the host told it may be false for a moment; in the end all logs are compared
-		case was && have != s.Hash && !c.lied:
-			c.broke(S1, "%s settled %d:%d as %s, another as %s", n.Name, s.Line, s.Index, s.Hash.String()[:8], have.String()[:8])
-		default:
-			c.hashes[at] = s.Hash
-		}
+		c.checkOneOrder(n, s)
 		if s.Event != nil {
 			c.checkSettledOnce(n, s)
 			c.recordHeld(n, s.Event.ID, true)
@@ -249,13 +243,8 @@ func (c *checker) auditAll(n *Node) {
 func (c *checker) checkTurn(n *Node) {
 	f := n.chat.Facts().State()
 	last := c.heads[n]
-	honestHost := !c.lied && !c.misled[n]
-	wentBack := f.Head.Line == last.Line && f.Head.Index < last.Index
-	if wentBack && honestHost {
-		c.broke(S8, "the head of %s went from %s back to %s", n.Name, last, f.Head)
-	}
+	c.checkHeadKept(n, last)
 	if f.Head != last {
-		at := [2]uint64{f.Head.Line, f.Head.Index}
 		state := f.Hash()
 		if n.keeper { // it has all but the title
 			whole := f.Wire()
@@ -264,15 +253,16 @@ func (c *checker) checkTurn(n *Node) {
 		} else if c.title == "" {
 			c.title = f.Title
 		}
-		if have, was := c.states[at]; was && have != state && honestHost {
+		if have, was := c.states[f.Head]; was && have != state && !c.misled[n] {
 			c.broke(S9, "the state of %s at %s is not that of another", n.Name, f.Head)
 		}
 		if !c.misled[n] {
-			c.states[at] = state
+			c.states[f.Head] = state
 		}
 	}
 	c.heads[n] = f.Head
 	c.checkKeys(n)
+	c.checkChangesKept(n)
 	c.checkStillShown(n)
 	c.checkSigns(n)
 }
@@ -353,6 +343,7 @@ func (c *checker) checkRestart(n *Node, opened *chat.Chat) {
 // recordCrash drops the expectations about a crashed node's messages and removals that it had not stored yet.
 func (c *checker) recordCrash(n *Node) {
 	delete(c.stored, n)
+	c.changes.of(n).stopped()
 	c.screens.stopped(n, false)
 	c.removals = slices.DeleteFunc(c.removals, func(r *removal) bool { return r.by == n && !r.stored })
 	maps.DeleteFunc(c.own[n], func(id demes.EventID, _ bool) bool { return !n.stores(id) })
@@ -393,6 +384,9 @@ func (w *World) members() (out []*Node) {
 // be the order of a host that lied.
 func (n *Node) divergesFrom(other *Node) bool {
 	at := other.entered
+	if at == n.entered {
+		return false
+	}
 	i, here := slices.BinarySearchFunc(n.disk.Entries, at.Index, func(s journal.Entry, index uint64) int { return cmp.Compare(s.Index, index) })
 	rest := n.disk.Entries[i:]
 	return here && rest[0].Hash != at.Hash && rest[len(rest)-1].Index == at.Index+uint64(len(rest)-1)

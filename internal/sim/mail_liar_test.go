@@ -47,7 +47,7 @@ func (r *relay) postAs(liar *Node, body *wire.LetterBody) {
 			secret = l.secret
 		}
 	}
-	r.lies = append(r.lies, body)
+	r.lies, r.check.orders.liars[liar.ID] = append(r.lies, body), true
 	r.store(stored{secret, wire.SealLetter(liar.key, body), body, liar, liar.clock().Wall})
 }
 

@@ -24,6 +24,8 @@ func bugsOfProofsLetALiarWin(t *testing.T) {
 			p.relay.postAs(liar, asLeader(liar.falseOrder(s, s.Term+9, liar.ID)))
 			return len(p.settledState(p.founder).Council) == 1
 		},
+		planted.Swayed:    func() bool { return continueInSilentChat(t, lan.Planted) },
+		planted.Nostalgic: func() bool { return missChange(t, lan.Planted, func(*comeback) {}).isLiarsOrderTaken() },
 		planted.Proud: func() bool {
 			p, honest := tellTwoOrders(t, 4)
 			for _, n := range slices.Repeat(honest, 5) {

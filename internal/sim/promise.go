@@ -21,6 +21,7 @@ const (
 	S9  Promise = "S9"
 	S11 Promise = "S11"
 	S12 Promise = "S12"
+	S13 Promise = "S13"
 	B2  Promise = "B2"
 	B5  Promise = "B5"
 	B6  Promise = "B6"

@@ -172,9 +172,7 @@ func (w *World) leaveAlone(n *Node) {
 
 func TestAStateThatCouldDoHarmNeedsConsent(t *testing.T) {
 	w, b := lateDoor(t, demes.SettingsView{})
-	founder, victim, x, door := w.Nodes[0], w.Nodes[1], w.Nodes[3], b.Node
-	removes(t, founder, x)
-	awaits(t, w, 60_000, "the removal", func() bool { return !victim.chat.Facts().State().IsMember(x.ID) && w.Settled() })
+	founder, victim, door := w.Nodes[0], w.Nodes[1], b.Node
 	w.leaveAlone(victim)
 	if !b.welcomes(victim, falseState{}) {
 		t.Fatalf("the true state is not entered: %+v\n%s", victim.chat.Recovery().Apart(), w.Describe())
@@ -185,11 +183,22 @@ func TestAStateThatCouldDoHarmNeedsConsent(t *testing.T) {
 		}},
 		{name: "makes the door admin", alter: func(_ *wire.State, of memberIn) { of(door).Role = ledger.RoleNumber(demes.RoleAdmin) }},
 		{name: "gives the door the history", alter: func(_ *wire.State, of memberIn) { of(door).History, of(door).ShownFrom = true, 1 }},
-		{name: "brings a removed person back", alter: func(s *wire.State, of memberIn) { of(x).SinceIndex = s.GetIndex() }},
 		{name: "forgets what the victim wrote", alter: func(_ *wire.State, of memberIn) {
 			of(victim).LastSeq, of(victim).LastHash = 0, make([]byte, len(demes.Hash{}))
 		}},
 		{name: "takes the others out", alter: func(_ *wire.State, of memberIn) { of(founder).Leaving, of(w.Nodes[2]).Leaving = true, true }},
+	})
+}
+
+func TestAStateWithoutARemovalNeedsConsent(t *testing.T) {
+	w, b := lateDoor(t, demes.SettingsView{})
+	victim, x := w.Nodes[1], w.Nodes[3]
+	removes(t, w.Nodes[0], x)
+	awaits(t, w, 60_000, "the removal", func() bool { return !victim.chat.Facts().State().IsMember(x.ID) && w.Settled() })
+	w.leaveAlone(victim)
+	b.needConsent(t, victim, []falseState{
+		{name: "is from before it"},
+		{name: "brings the removed person back", alter: func(s *wire.State, of memberIn) { of(x).SinceIndex = s.GetIndex() }},
 	})
 }
 

@@ -64,6 +64,7 @@ func (n *Node) restore(d *journaltest.Disk) {
 	delete(c.heads, n) // it goes back on purpose
 	delete(c.named, n)
 	delete(c.checked, n)
+	delete(c.changes, n)
 	c.signed.copies[n] = true
 }
 

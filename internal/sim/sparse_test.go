@@ -74,6 +74,7 @@ func playSparse(seed uint64, bugs Net, trace *strings.Builder, seen map[string]i
 	errand, errandAt := r.IntN(4), r.Int64N(end/2)
 	s.off = drawOffPeriod(seed, end)
 	liar := s.drawMailLiar()
+	s.drawKeeperLies()
 	for (s.at < end || s.off.isUnderWay()) && s.Err() == nil {
 		if err := s.comeOrGo(); err != nil {
 			return err
@@ -91,6 +92,7 @@ func playSparse(seed uint64, bugs Net, trace *strings.Builder, seen map[string]i
 	if s.Err() != nil {
 		return s.Err()
 	}
+	s.tamper = nil
 	if withMail {
 		s.relay.faults = 0
 		s.relay.setDown(false)

@@ -98,6 +98,7 @@ func (n *Node) OpenLink(contact *Node, secret []byte) {
 	w, request := n.world, n.request(n.world.inviteKey(secret))
 	keys := n.keys
 	n.agreed = true
+	w.check.changes.of(n).agree()
 	var ask func()
 	ask = func() {
 		n.sendJoinRequest(contact, request, func(answer *wire.JoinAnswer) {

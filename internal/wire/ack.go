@@ -22,13 +22,13 @@ func SealAck(key ed25519.PrivateKey, body *HeadBody) *SignedHead {
 	return &SignedHead{Body: raw, Device: key.Public().(ed25519.PublicKey), Signature: Sign(key, ackLabel(body), raw)}
 }
 
-// maxHeadBody bounds the body of an ack, in bytes.
-const maxHeadBody = 256
+// MaxHeadBody bounds the body of an ack, in bytes.
+const MaxHeadBody = 256
 
 // OpenAck verifies a result of SealAck or SealHead for a chat, and returns its body.
 func (ch Checker) OpenAck(m *SignedHead, chat demes.ChatID) (*HeadBody, error) {
 	body := &HeadBody{}
-	if len(m.GetBody()) > maxHeadBody {
+	if len(m.GetBody()) > MaxHeadBody {
 		return nil, fmt.Errorf("ack: %w", ErrTooLarge)
 	}
 	if err := Unmarshal(m.GetBody(), body); err != nil {

@@ -8314,12 +8314,14 @@ func (x *SignedHead) GetAcks() []*SignedHead {
 }
 
 type HeadBody struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
-	Head          *Head                  `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"`
-	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`           // of the signer's leader; 0: in a Status, or from an earlier release
-	Unsettled     uint64                 `protobuf:"varint,4,opt,name=unsettled,proto3" json:"unsettled,omitempty"` // how many entries up to head the signer has not settled yet
-	Seated        bool                   `protobuf:"varint,5,opt,name=seated,proto3" json:"seated,omitempty"`       // the signer's Raft configuration is the settled council
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Chat      []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Head      *Head                  `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"`
+	Term      uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`           // of the signer's leader; 0: in a Status, or from an earlier release
+	Unsettled uint64                 `protobuf:"varint,4,opt,name=unsettled,proto3" json:"unsettled,omitempty"` // how many entries up to head the signer has not settled yet
+	Seated    bool                   `protobuf:"varint,5,opt,name=seated,proto3" json:"seated,omitempty"`       // the signer's Raft configuration is the settled council
+	// Index, slot and term of the first entry in each of the last runs up to head, oldest first (spec/log.md#places).
+	Places        []uint64 `protobuf:"varint,6,rep,packed,name=places,proto3" json:"places,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8387,6 +8389,13 @@ func (x *HeadBody) GetSeated() bool {
 		return x.Seated
 	}
 	return false
+}
+
+func (x *HeadBody) GetPlaces() []uint64 {
+	if x != nil {
+		return x.Places
+	}
+	return nil
 }
 
 // ProofLetter is the part of a letter about proofs (spec/log.md#proofs). Earlier releases have none.
@@ -16158,13 +16167,14 @@ const file_demes_proto_rawDesc = "" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
 	"\tsignature\x18\x03 \x01(\fR\tsignature\x12(\n" +
-	"\x04acks\x18\x04 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\"\x8c\x01\n" +
+	"\x04acks\x18\x04 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\"\xa4\x01\n" +
 	"\bHeadBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
 	"\x04head\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x1c\n" +
 	"\tunsettled\x18\x04 \x01(\x04R\tunsettled\x12\x16\n" +
-	"\x06seated\x18\x05 \x01(\bR\x06seated\"\x8d\x01\n" +
+	"\x06seated\x18\x05 \x01(\bR\x06seated\x12\x16\n" +
+	"\x06places\x18\x06 \x03(\x04R\x06places\"\x8d\x01\n" +
 	"\vProofLetter\x12(\n" +
 	"\x04acks\x18\x01 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\x12*\n" +
 	"\bunproven\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\bunproven\x12(\n" +

@@ -2228,9 +2228,13 @@ export interface components {
         };
         Apart: {
             code?: string;
+            /** @description With the step confirm: the voters who have not gone there, if they are a majority and still come. */
+            overruled?: components["schemas"]["Peer"][];
             people: components["schemas"]["Peer"][];
             /** @enum {string} */
             step: "moving" | "confirm" | "knocking" | "ask_invite" | "invite";
+            /** @description With the step confirm: the settled removals and changes of role that joining them may undo, oldest first. */
+            undone?: components["schemas"]["Change"][];
         };
         App: {
             document?: string;

@@ -87,7 +87,7 @@ func TestLogTakenOnOneWordConvictsNobody(t *testing.T) {
 	if w.DistrustsHost() || !w.audit.HasDiverged() {
 		t.Fatal("the device blames the host, and not its own log")
 	}
-	if got := w.audit.PlanRollback(func(uint64) uint64 { return 1 }); got != confirmed {
+	if got, _ := w.audit.PlanRollback(func(uint64) uint64 { return 1 }); got != confirmed {
 		t.Errorf("the log goes back to %d, want %d", got, confirmed)
 	}
 }

@@ -297,18 +297,20 @@ func (a *Audit) MarkUnconfirmed() {
 	}
 }
 
-// PlanRollback returns the index to which a diverged local log should be rolled back, and clears the divergence
-// flag. The callback must return the last log index before a given Raft term.
-func (a *Audit) PlanRollback(lastIndexBefore func(term uint64) uint64) uint64 {
+// PlanRollback returns the index to which a diverged local log should be rolled back, and the lowest index at
+// which it is known to differ. The callback must return the last log index before a given Raft term.
+func (a *Audit) PlanRollback(lastIndexBefore func(term uint64) uint64) (back, differs uint64) {
 	// The first rollback undoes the latest term, and each repeated rollback undoes one more.
-	back := lastIndexBefore(a.facts.State().Term)
+	back, differs = lastIndexBefore(a.facts.State().Term), a.facts.State().Head.Index
 	if entries, _ := a.facts.Store().Settled(a.facts.ChatID(), a.backTo, 1); a.backTo != 0 && len(entries) > 0 {
-		back = lastIndexBefore(entries[0].Term)
+		back, differs = lastIndexBefore(entries[0].Term), a.backTo
 	} else if from := a.unconfirmedFrom; from != 0 && from <= a.facts.State().Head.Index {
 		// The log ends with entries that only one member has vouched for, so drop just those. Going further back could
 		// leave that member as the only peer this device knows.
 		back = max(back, from-1)
 	}
-	a.misinformed, a.unconfirmedFrom, a.backTo = false, 0, back
-	return back
+	return back, differs
 }
+
+// RecordRollback records that the diverged log was rolled back to an index.
+func (a *Audit) RecordRollback(to uint64) { a.misinformed, a.unconfirmedFrom, a.backTo = false, 0, to }

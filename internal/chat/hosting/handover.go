@@ -38,7 +38,7 @@ func (h *Hosting) nextSuccessor(cause wire.HostRecord_Cause) (next demes.DeviceI
 	for _, d := range h.peers.Attendance().RegularsFirst(h.peers.Succession()) {
 		isAllowed := isOut || cause == wire.HostRecord_REQUESTED || h.mayHandOverUnasked(d)
 		isCandidate := d != self && isAllowed
-		if isCandidate && h.voters.mayVote(d, true) && h.roster.PendingRemovalOf(d) == nil {
+		if isCandidate && h.voters.qualifies(d, true) && h.roster.PendingRemovalOf(d) == nil {
 			return d, true
 		}
 	}
@@ -80,7 +80,7 @@ func (h *Hosting) handoverAsHost(target *demes.DeviceID) error {
 		}
 		return demes.Problem(demes.CodeUnreachable, "Nobody can take over now", "Try again when another member is online.")
 	}
-	if !h.voters.mayVote(*target, true) {
+	if !h.voters.qualifies(*target, true) {
 		return demes.ProblemOf(demes.CodeUnreachable, demes.Wordsf("%s cannot be host now", h.roster.Name(*target)), "This device has just connected, or is still catching up. Try again in a moment.")
 	}
 	h.startHandover(*target, wire.HostRecord_REQUESTED)

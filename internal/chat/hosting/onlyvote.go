@@ -65,7 +65,7 @@ func (h *Hosting) handOverToHeir() {
 	if !found || h.facts.Now().Mono < h.heirRetryAt || h.isRestoringKeys() {
 		return
 	}
-	if h.voters.mayVote(heir, false) {
+	if h.voters.qualifies(heir, false) {
 		h.heirRetryAt = h.facts.Now().Mono + MinSwapInterval
 		h.startHandover(heir, wire.HostRecord_OUTRANKED)
 	}

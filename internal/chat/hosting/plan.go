@@ -160,7 +160,7 @@ func (h *Hosting) steerHost() {
 	for _, r := range matrix.Routes().Succession() {
 		d := demes.DeviceID(r.ID)
 		mayHost := h.peers.Attendance().IsRegular(d) && h.mayHandOverUnasked(d)
-		if d == h.facts.Self() || mayHost && h.voters.mayVote(d, false) {
+		if d == h.facts.Self() || mayHost && h.voters.qualifies(d, false) {
 			ranks = append(ranks, r)
 		}
 	}

@@ -137,7 +137,7 @@ func (h *Hosting) mayYieldTo(d demes.DeviceID) bool {
 		return false
 	}
 	// The connection must be stable, or date from before this device entered low-power sleep.
-	return !p.Silent() && h.mayHandOverUnasked(d) && h.voters.mayVote(d, p.Since() < lowered)
+	return !p.Silent() && h.mayHandOverUnasked(d) && h.voters.qualifies(d, p.Since() < lowered)
 }
 
 // checkHostCandidate returns an error if the candidate is less suited to be Raft leader than the current leader

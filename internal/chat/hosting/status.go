@@ -62,7 +62,7 @@ func (h *Hosting) BroadcastStatus() {
 	h.statusAt = h.facts.Now().Mono + h.facts.ScaledInterval(h.facts.Config().Timing.Status)
 	status := &wire.Status{Term: h.hosts.HostTerm(), Online: [][]byte{h.facts.RawSelf()}}
 	if (len(h.facts.State().Council) > 1 || len(h.facts.State().Keepers) > 0) && h.facts.Log().Safe().Line == h.facts.State().Head.Line {
-		status.Head = wire.SealHead(h.facts.Config().Key, h.facts.ChatID(), h.facts.Log().Safe())
+		status.Head = h.proofs.SignAsLeader(h.facts.Log().Safe())
 	}
 	status.Held = append(status.Held, &wire.Held{Device: h.facts.RawSelf(), Held: h.facts.State().Position, Read: h.outbox.ReadMarks().Receipt(), Unseen: h.reads.UnseenOf(h.facts.Self()), Lacks: h.reads.OwnLacks().Wire()})
 	for _, d := range demes.SortedDevices(h.peers.All()) {

@@ -70,7 +70,7 @@ func (vs *Voters) WantedVoters() []demes.DeviceID {
 			stay = append(stay, d)
 		case len(voters) == 1 && d == vs.hosting.lastHost && vs.facts.Now().Mono-vs.hosting.hostSince < vs.facts.Config().Timing.Grow:
 			vs.hosts.ScheduleDuties(DutyInterval) // it handed over to this device just now, perhaps to leave: do not give the vote back yet
-		case vs.mayVote(d, urgent):
+		case vs.qualifies(d, urgent):
 			come = append(come, d)
 		case votes:
 			absent = append(absent, d)
@@ -225,9 +225,9 @@ func (vs *Voters) keepsVote(d demes.DeviceID) bool {
 	return true
 }
 
-// mayVote reports whether a device can become a Raft voter: it must be reliably connected and caught up with the
+// qualifies reports whether a device can become a Raft voter: it must be reliably connected and caught up with the
 // log. If urgent is true, even a new connection counts as reliable.
-func (vs *Voters) mayVote(d demes.DeviceID, urgent bool) bool {
+func (vs *Voters) qualifies(d demes.DeviceID, urgent bool) bool {
 	p := vs.peers.Peer(d)
 	// A device that has lost its Raft voting state cannot vote.
 	available := vs.peers.SameLine(d) && !p.LostVote() && !p.Goodbye()

@@ -136,7 +136,7 @@ func (m *Mailbox) notifyExchange() {
 		now.state, now.own, now.posted = m.State(), m.lastSeqOf(self), m.mailedSpan()
 		now.behind, now.isRefilling = m.Behind(), m.stored.Refilling
 		now.removalFrom = m.stored.RemovalFrom
-		now.isChangingVoters = !slices.Equal(m.hosts.ActingVoters(), m.facts.State().Council)
+		now.isChangingVoters = !slices.Equal(m.hosts.Deciders(), m.facts.State().Council)
 	}
 	if now != m.exchange {
 		m.exchange = now

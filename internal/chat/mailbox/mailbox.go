@@ -320,7 +320,7 @@ func (m *Mailbox) publishStatus() {
 		own = span{}
 	}
 	m.status.SetMail(session.Mail{
-		Open: m.read && phase.shows() >= showsOpen, First: own.First, Last: own.Last,
+		On: phase.shows() >= showsOpen, Open: m.read && phase.shows() >= showsOpen, First: own.First, Last: own.Last,
 		Unpushed: m.waking.Untried(), Rejoining: len(m.rejoins.keyless) > 0, HoldMs: m.joinBoxes.Hold(),
 	})
 }

@@ -47,4 +47,4 @@ func (c checks) HasSettled(snapshot []byte) bool {
 	return raw.GetIndex() < log.First() || c.raft.proofs.HasSettled(wire.GetHead(raw))
 }
 
-func (c checks) Councils() [][]demes.DeviceID { return c.raft.proofs.Councils() }
+func (c checks) NamedCouncils() [][]demes.DeviceID { return c.raft.proofs.NamedCouncils() }

@@ -21,7 +21,7 @@ func (js *JoinServer) explainToMember(joiner demes.DeviceID, account demes.Accou
 		return
 	}
 	js.recordReturning(account)
-	voters, absent := js.hosts.ActingVoters(), js.hosts.WaitsFor()
+	voters, absent := js.hosts.Deciders(), js.hosts.WaitsFor()
 	for _, d := range voters {
 		if !state.IsMember(d) || state.AccountOf(d) != account || js.peers.Present(d) {
 			continue

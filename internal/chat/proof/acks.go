@@ -21,6 +21,7 @@ type ack struct {
 	council.Ack
 	head    demes.Head
 	seated  bool
+	runs    runs
 	raw     *wire.SignedHead // nil: the head is only named in the signer's letter
 	matches bool             // the settled log has the head
 }
@@ -31,7 +32,7 @@ func newAck(m *wire.SignedHead, body *wire.HeadBody) ack {
 		Ack: council.Ack{
 			Signer: wire.Device(m.GetDevice()), Index: head.Index, Term: body.GetTerm(), Settled: head.Index - body.GetUnsettled(),
 		},
-		head: head, seated: body.GetSeated(),
+		head: head, seated: body.GetSeated(), runs: readRuns(body.GetPlaces()),
 		raw: &wire.SignedHead{Body: m.GetBody(), Device: m.GetDevice(), Signature: m.GetSignature()},
 	}
 }

@@ -65,7 +65,8 @@ func (p *Proofs) Accepts(e Evidence, record *wire.Record) bool {
 	if wire.IsResigned(record) {
 		return false
 	}
-	if p.isSigned(state.Council, e, index) || p.facts.Config().Planted.Has(planted.Gullible) {
+	_, isDisputed := p.signedPlace(e, index)
+	if p.isSigned(state.Council, e, index) && !isDisputed || p.facts.Config().Planted.Has(planted.Gullible) {
 		return true
 	}
 	if _, voters := wire.HostRecordIn(record); state.IsTakeover(voters) {
@@ -75,7 +76,7 @@ func (p *Proofs) Accepts(e Evidence, record *wire.Record) bool {
 		p.stored.Stall.At = index // the next entry need not wait again
 		return true
 	}
-	return p.isPresumed(state.Council, e, index)
+	return !isDisputed && p.isPresumed(state.Council, e, index)
 }
 
 // Keep stores the acks of the entries that have just settled from an order.

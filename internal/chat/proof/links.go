@@ -75,6 +75,14 @@ func (p *Proofs) headToSign() (head demes.Head, isDue bool) {
 	return p.headAt(k.ChangedAt)
 }
 
+// signOwnRemoval signs the head at once if its entry has removed this voter, whose vote may have settled it.
+func (p *Proofs) signOwnRemoval() {
+	state, self := p.facts.State(), p.facts.Self()
+	if state.Gone[self].Index == state.Head.Index && p.maySign() {
+		p.sendAcks(news{head: state.Head}, p.sign(state.Head))
+	}
+}
+
 // sendAcks sends the host's proof to all peers, or a voter's ack to the other voters and the keepers.
 func (p *Proofs) sendAcks(now news, own ack) {
 	state, signed := p.facts.State(), own.raw

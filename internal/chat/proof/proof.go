@@ -5,12 +5,14 @@
 //
 //	acks.go      which acks this device keeps, and how far they prove its log
 //	sign.go      what it signs
+//	places.go    the slots and terms that it signs, and takes from others
 //	prospect.go  what its Raft log would settle
 //	evidence.go  whether an entry of another device's order may settle
 //	releases.go  what only earlier releases need
 //	links.go     the exchange over links
 //	letters.go   the exchange by mail
 //	disputes.go  noticing two orders
+//	branch.go    replaying one of them from the fork
 //	rival.go     choosing between them
 //
 // The caller reports what is Settled, and calls Review at the end of each turn. A chat that has neither a mailbox nor
@@ -59,7 +61,8 @@ type Proofs struct {
 	reviewed Version // at the last refresh
 	prospect prospect
 	links    links
-	rival    *rival
+	rival    *rival // the order whose parts are being read
+	winner   *rival // the last one that has outranked the log
 }
 
 // storedState is what survives a restart. It holds for one line, and is stored as JSON under its field names.
@@ -76,6 +79,7 @@ type storedState struct {
 
 	Abandoned uint64 `json:",omitempty"` // the highest index of an outranked order that this device has had
 
+	Runs   runs                      `json:",omitempty"`
 	Sole   soleVoter                 `json:",omitzero"`
 	Stall  stall                     `json:",omitzero"`
 	Posted posted                    `json:",omitzero"`
@@ -133,14 +137,16 @@ func (p *Proofs) Version() Version {
 	return p.version
 }
 
-// Settled records an entry that was just applied. council and host are those before it.
-func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, host demes.DeviceID) {
+// Settled records an entry that was just applied. council, host and slot are those before it.
+func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, host demes.DeviceID, slot uint64) {
 	if !p.IsNeeded() {
 		return
 	}
 	p.followLine()
+	p.trackPlace(entry, slot)
 	k, state := &p.stored, p.facts.State()
 	if entry.Event != nil {
+		p.signOwnRemoval()
 		p.changed = p.changed || k.EventAt <= k.Proven // further events need no write of their own
 		k.EventAt = state.Head.Index
 		return
@@ -157,8 +163,9 @@ func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, host deme
 	p.trackSoleVoter(council)
 }
 
-// Councils returns the settled council, and the earlier ones that Raft may still have.
-func (p *Proofs) Councils() [][]demes.DeviceID {
+// NamedCouncils returns the Raft configurations that the settled log allows: its council, and the earlier ones that Raft
+// may still have.
+func (p *Proofs) NamedCouncils() [][]demes.DeviceID {
 	earlier := slices.DeleteFunc(slices.Clone(p.stored.Councils), func(voters []demes.DeviceID) bool {
 		return len(voters) == 1 && voters[0] != p.stored.Sole.Device
 	})
@@ -173,13 +180,15 @@ func (p *Proofs) Unsettle(to uint64) {
 		k.ChangedAt, k.Sole = 0, soleVoter{}
 	}
 	p.acks = slices.DeleteFunc(p.acks, func(a ack) bool { return a.Index > to })
-	p.rival, p.changed = nil, true
+	k.Runs = k.Runs.upTo(to)
+	p.rival, p.winner, p.changed = nil, nil, true
 }
 
 // followLine drops what holds only for a line that this device has left.
 func (p *Proofs) followLine() {
 	if line := p.facts.State().Head.Line; line != p.stored.Line {
-		p.stored, p.acks, p.rival, p.changed = storedState{Line: line}, nil, nil, true
+		p.stored, p.changed = storedState{Line: line}, true
+		p.acks, p.rival, p.winner = nil, nil, nil
 	}
 }
 
@@ -203,6 +212,7 @@ func (p *Proofs) Review() {
 		return
 	}
 	p.refresh()
+	p.hosts.SetFormerCouncil(p.stored.previous())
 	p.reviewLinks()
 	p.reviewReleases()
 	if p.changed {

@@ -69,9 +69,9 @@ func (r *reader) settles(want int, signed *wire.SignedHead) {
 			r.proofs.RecordStall(future.Head)
 			break
 		}
-		council, host := r.State().Council, r.State().Host
+		council, host, slot := r.State().Council, r.State().Host, r.State().Slot
 		r.Apply(entry)
-		r.proofs.Settled(entry, council, host)
+		r.proofs.Settled(entry, council, host, slot)
 		got++
 	}
 	r.proofs.Keep(evidence)

@@ -94,6 +94,6 @@ func (p *Proofs) AddUnsigned(m *wire.Settled, slot uint64) *wire.Settled {
 			m.Entries, end = append(m.Entries, session.PutEntry(e.Entry, e.Void == "")), e.head
 		}
 	}
-	m.Signed = p.Attach(wire.SealHead(p.facts.Config().Key, p.facts.ChatID(), end), m.From)
+	m.Signed = p.Attach(p.SignAsLeader(end), m.From)
 	return m
 }

@@ -5,15 +5,10 @@ import (
 	"sort"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/council"
-	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
-
-// maxBranch bounds the entries after a fork that are compared.
-const maxBranch = 1 << 16
 
 // Verdict says how an order relates to the settled log.
 type Verdict int
@@ -28,51 +23,22 @@ const (
 
 // rival is an order that contradicts the settled log. It may come in several letters.
 type rival struct {
-	from demes.DeviceID
+	from   demes.DeviceID
+	signed demes.Head // where its sender says that it ends
 	branch
-	hasWon bool
-}
 
-// branch is the part of an order after a fork.
-type branch struct {
-	fork     demes.Head // the last shared head
-	steps    []step
-	evidence Evidence
-}
-
-type step struct {
-	head   demes.Head
-	term   uint64
-	voters []demes.DeviceID // nil: the entry is no host record
-}
-
-func (b *branch) end() demes.Head {
-	if len(b.steps) == 0 {
-		return b.fork
-	}
-	return b.steps[len(b.steps)-1].head
-}
-
-// extend adds entries. Their stamps are log times already, or no ack matches.
-func (b *branch) extend(offer Offer, entries ...*wire.SettledEntry) {
-	for _, entry := range entries[:min(len(entries), maxBranch-len(b.steps))] {
-		next := step{head: b.end()}
-		next.head.Index++
-		next.head.Hash = ledger.NextHash(next.head.Hash, entry.GetLogMs(), wire.EntryHash(entry))
-		next.term, next.voters = wire.HostRecordIn(entry.GetRecord())
-		next.voters = slices.Clone(next.voters[:min(len(next.voters), council.MaxVoters)])
-		b.steps = append(b.steps, next)
-		b.evidence.Extend(offer, next.head, nil)
-	}
+	rankedAt Version           // when it was last compared with the log
+	changes  []rollback.Change // in its proven part
 }
 
 // Compare compares an order up to a signed head with the settled log, which must be durable. If the order outranks the
-// log, Rollback says so from then on.
+// log, Winner says so from then on.
 func (p *Proofs) Compare(from demes.DeviceID, m *wire.Settled, signed demes.Head) Verdict {
-	r := p.rival
-	if r != nil && r.hasWon {
-		return Deferred
+	last := m.GetFrom() + uint64(len(m.GetEntries())) - 1
+	if w := p.winner; w != nil && w.from == from && w.signed == signed && last <= w.end().Index {
+		return Doubted
 	}
+	r := p.rival
 	if isNextPart := r != nil && r.from == from && m.GetFrom() == r.end().Index+1; !isNextPart {
 		fork, differs := p.findFork(m)
 		if !differs {
@@ -81,11 +47,12 @@ func (p *Proofs) Compare(from demes.DeviceID, m *wire.Settled, signed demes.Head
 		r = &rival{from: from, branch: branch{fork: fork}}
 	}
 	r.extend(p.Offer(m.GetSigned()), m.GetEntries()[r.end().Index+1-m.GetFrom():]...)
-	r.hasWon, p.rival = p.isOutrankedBy(&r.branch), r
-	if r.hasWon {
-		p.stored.Abandoned = max(p.stored.Abandoned, p.facts.State().Head.Index)
+	r.signed, p.rival = signed, r
+	if p.isOutrankedBy(r) {
+		p.winner = r
+		return Doubted
 	}
-	if r.hasWon || r.end().Index < signed.Index {
+	if r.end().Index < signed.Index {
 		return Doubted
 	}
 	p.rival = nil
@@ -110,13 +77,19 @@ func (p *Proofs) findFork(m *wire.Settled) (fork demes.Head, differs bool) {
 	return overlap.end(), true
 }
 
-// isOutrankedBy reports whether this device has to leave its order for another.
-func (p *Proofs) isOutrankedBy(other *branch) bool {
-	var signers []demes.DeviceID
-	for _, a := range other.evidence.acks {
-		signers = append(signers, a.Signer)
+// signers returns the devices that have signed or named a head of a branch, sorted.
+func (b *branch) signers() []demes.DeviceID {
+	all := map[demes.DeviceID]bool{}
+	for _, a := range b.evidence.acks {
+		all[a.Signer] = true
 	}
-	if !p.areTwoPeople(signers) || p.facts.Config().Planted.Has(planted.Proud) {
+	return demes.SortedDevices(all)
+}
+
+// isOutrankedBy reports whether another order is higher than this device's.
+func (p *Proofs) isOutrankedBy(other *rival) bool {
+	signers, bugs := other.signers(), p.facts.Config().Planted
+	if !p.areTwoPeople(signers) || bugs.Has(planted.Proud) {
 		return false
 	}
 	atFork, err := p.stateAt(other.fork.Index)
@@ -124,7 +97,17 @@ func (p *Proofs) isOutrankedBy(other *branch) bool {
 		return false
 	}
 	own, isWhole := p.ownBranch(other.fork)
-	return isWhole && p.provenPart(other, atFork).Outranks(p.provenPart(own, atFork))
+	if !isWhole {
+		return false
+	}
+	ours, theirs := p.replay(own, atFork), p.replay(&other.branch, atFork)
+	ours.KeepsChanges = len(rollback.Missing(theirs.changes, ours.changes)) == 0
+	theirs.KeepsChanges = len(rollback.Missing(ours.changes, theirs.changes)) == 0
+	if bugs.Has(planted.Nostalgic) {
+		ours.HasSuccessors = theirs.HasSuccessors
+	}
+	other.rankedAt, other.changes = p.Version(), theirs.changes
+	return theirs.Outranks(ours.Branch)
 }
 
 // stillCounts reports whether the signers of a branch can speak for the council at its fork. Former members cannot,
@@ -137,44 +120,29 @@ func (p *Proofs) stillCounts(voters, signers []demes.DeviceID) bool {
 	return slices.ContainsFunc(signers, func(d demes.DeviceID) bool { return state.IsMember(d) && slices.Contains(voters, d) })
 }
 
-// ownBranch returns the settled log after a fork. isWhole is false if that is too long to compare.
-func (p *Proofs) ownBranch(fork demes.Head) (own *branch, isWhole bool) {
-	p.SignLog()
-	own, offer := &branch{fork: fork}, p.Offer(nil)
-	for len(own.steps) < maxBranch {
-		entries, _ := p.facts.Store().Settled(p.facts.ChatID(), own.end().Index+1, wire.MaxBatch) // an error ends the chat
-		if len(entries) == 0 {
-			break
-		}
-		for _, entry := range entries {
-			own.extend(offer, session.PutEntry(entry, true))
-		}
-	}
-	return own, own.end() == p.facts.State().Head
+// Winner describes an order that outranks the settled log.
+type Winner struct {
+	Fork    uint64 // the last index that both share
+	With    []demes.DeviceID
+	Changes []rollback.Change // that it is proven to have
 }
 
-// provenPart returns the rank of a branch, as far as the acks of known devices prove it.
-func (p *Proofs) provenPart(b *branch, atFork *ledger.State) (proven council.Branch) {
-	acks := slices.DeleteFunc(p.signatures(b.evidence), func(a council.Ack) bool { return !p.facts.Knows(a.Signer) })
-	term, voters := atFork.Term, atFork.Council
-	for _, s := range b.steps {
-		if !council.Proves(voters, acks, s.head.Index) {
-			break
-		}
-		if len(s.voters) > 0 {
-			term, voters = s.term, slices.Compact(slices.SortedFunc(slices.Values(s.voters), demes.DeviceID.Compare))
-		}
-		proven = council.Branch{Term: term, Head: s.head}
+// Winner returns the order that outranks the settled log, or nil. The log must be durable.
+func (p *Proofs) Winner() *Winner {
+	w := p.winner
+	if w != nil && w.rankedAt != p.Version() && !p.isOutrankedBy(w) {
+		p.winner = nil
 	}
-	return proven
+	if p.winner == nil {
+		return nil
+	}
+	isNoPeer := func(d demes.DeviceID) bool { return d == p.facts.Self() || !p.facts.Knows(d) }
+	return &Winner{Fork: w.fork.Index, With: slices.DeleteFunc(w.signers(), isNoPeer), Changes: w.changes}
 }
 
-// Rollback returns the index to which the log has to be rolled back, because another order outranks it.
-func (p *Proofs) Rollback() (to uint64, isDue bool) {
-	if p.rival == nil || !p.rival.hasWon {
-		return 0, false
-	}
-	return p.rival.fork.Index, true
+// Abandon records that this device is about to leave its order for the Winner.
+func (p *Proofs) Abandon() {
+	p.stored.Abandoned = max(p.stored.Abandoned, p.facts.State().Head.Index)
 }
 
 // MayHaveAbandoned reports whether a head that this device has once named may be of an order that it has left on

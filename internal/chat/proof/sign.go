@@ -30,7 +30,7 @@ func (p *Proofs) sign(head demes.Head) ack {
 			return known
 		}
 	}
-	a := newAck(wire.SealAck(p.facts.Config().Key, body), body)
+	a := newAck(p.seal(body), body)
 	a.matches = body.Unsettled == 0
 	return a
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/lines"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -31,9 +32,7 @@ func (p Report) rank() Rank { return Rank{Followers: p.Followers, People: p.Peop
 // mailRoute is this device's knowledge of sides from letters, and its progress in joining one.
 type mailRoute struct {
 	reports map[demes.DeviceID]Report
-	tried   bool             // a move has begun since the reports last changed
-	asked   []demes.DeviceID // the devices about which the user is asked
-	agreed  []demes.DeviceID // the devices that the user has approved
+	tried   bool // a move has begun since the reports last changed
 }
 
 // ReadSide merges the lines and stands in a member's letter into the local ones, and returns the letter's report.
@@ -192,7 +191,6 @@ func (r *Recovery) membersWhoMissedJoin() (out []demes.DeviceID) {
 // would bring it back at once.
 func (r *Recovery) approachMailedSide() *demes.ApartView {
 	w := &r.mail
-	w.asked = nil
 	maySign := r.facts.Checked() && r.facts.FatalError() == nil
 	if len(w.reports) == 0 || !maySign || r.followsOtherHost() {
 		return nil
@@ -203,18 +201,16 @@ func (r *Recovery) approachMailedSide() *demes.ApartView {
 	mailed := r.mailedClaims()
 	own, _ := r.rankByMail(mailed)
 	to := r.highestOf(r.mailedSides(mailed), own)
-	if to == nil {
-		w.agreed = nil
+	if to == nil || r.isLeaving() {
 		return nil
 	}
-	approved := slices.ContainsFunc(to.devices, func(d demes.DeviceID) bool { return slices.Contains(w.agreed, d) })
-	_, knowsPath := r.facts.Lines().Path(to.line)
-	switch {
-	case r.isLeaving() || !knowsPath:
+	if _, knowsPath := r.facts.Lines().Path(to.line); !knowsPath {
 		return nil
-	case !to.isSafe(own) && !approved:
-		w.asked = to.devices
-		return r.newStepView(demes.ApartConfirm, to.devices...)
+	}
+	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: !to.isSafe(own), Overruled: r.overruledBy(to), Undone: r.undoneByMove(to.line)}
+	switch {
+	case !r.gate.Allows(p, to.known.People):
+		return r.askAboutSide(p)
 	case !r.reaches(to.line): // a state cannot be checked, so entering again needs a link
 		return r.newStepView(demes.ApartAskInvite, to.devices...)
 	case !w.tried:
@@ -222,4 +218,28 @@ func (r *Recovery) approachMailedSide() *demes.ApartView {
 		r.StartMove(to.line)
 	}
 	return r.newStepView(demes.ApartMoving, to.devices...)
+}
+
+// overruledBy returns the voters who still come and are not on another side, if they are a majority. This device alone
+// is no such majority against two people: it may be the one that was missed.
+func (r *Recovery) overruledBy(to *side) []demes.DeviceID {
+	state, self := r.facts.State(), r.facts.Self()
+	line := state.Head.Line
+	hasContinuedAlone := line != 0 && r.rankOf(line, nil).People < 2 && !r.facts.Lines().Continues(to.line, line)
+	if hasContinuedAlone {
+		return nil
+	}
+	isQuiet := r.isQuiet()
+	comes := func(d demes.DeviceID) bool {
+		isThere := slices.Contains(to.devices, d) || r.facts.Lines().Stands[d].Line == to.line && to.line != 0
+		return !isThere && !r.roster.IsOut(d) && (isQuiet || r.isHeard(d) || r.writesFrom(d, line))
+	}
+	for _, voters := range r.hosts.Quorums() {
+		coming := slices.DeleteFunc(slices.Clone(voters), func(d demes.DeviceID) bool { return !comes(d) })
+		isOnlySelf := slices.Equal(coming, []demes.DeviceID{self}) && to.known.Followers > 1
+		if isMajority(voters, comes) && !isOnlySelf {
+			return coming
+		}
+	}
+	return nil
 }

@@ -43,9 +43,8 @@ func (r *Recovery) endMove() {
 	r.reviewAt = r.facts.Now().Mono + 1
 }
 
-// CancelMove abandons this device's switch to another fork of the chat's log, because its current Raft group has a
-// leader after all.
-func (r *Recovery) CancelMove() { r.status.SetMoving(false) }
+// CancelMove abandons this device's switch to another fork of the chat's log, because the reason for it has changed.
+func (r *Recovery) CancelMove() { r.endMove() }
 
 // Enter is called when this device switches to the given fork of the chat's log. If this device created the fork,
 // Enter adds it to the known forks and returns true.

@@ -30,10 +30,12 @@ const (
 // valueStall is the key of the stall.
 var valueStall = storekey.NewChat("stall", storekey.NotInBackup, storekey.DeletedOnRejoin)
 
-// stall is a period in which a change waits and nothing settles. It is stored as JSON under its field names.
+// stall is a period in which nothing settles. It is stored as JSON under its field names.
 type stall struct {
 	Line, Index uint64 // of the settled head
 	Since       int64  // Unix ms when this device first saw the change wait there; 0: never
+
+	Unanswered int64 `json:",omitempty"` // Unix ms when it first saw anything there that voters answer; 0: never
 }
 
 // Restore loads the persisted state after a restart.
@@ -52,11 +54,8 @@ func (r *Recovery) Overdue() (out []demes.Peer) {
 	if !r.isOverdue || !r.isWaitingForVoters() {
 		return nil
 	}
-	state := r.facts.State()
-	voters := slices.Concat(r.hosts.ActingVoters(), state.Council)
-	slices.SortFunc(voters, demes.DeviceID.Compare)
-	for _, d := range slices.Compact(voters) {
-		if d != r.facts.Self() && state.IsMember(d) && !r.canVote(d) {
+	for _, d := range r.neededVoters() {
+		if d != r.facts.Self() && r.facts.State().IsMember(d) && !r.canVote(d) {
 			out = append(out, *r.roster.PeerView(d))
 		}
 	}
@@ -66,8 +65,11 @@ func (r *Recovery) Overdue() (out []demes.Peer) {
 // reviewOffer decides whether the offer is due, and notifies the UI of a change.
 func (r *Recovery) reviewOffer() {
 	isOverdue := false
+	if r.facts.Mail().Open && r.facts.Pending().Len() > 0 {
+		r.recordStall(&r.stall.Unanswered)
+	}
 	if r.isWaitingForVoters() && r.hasPendingChange() && r.canHearVoters() {
-		r.recordStall()
+		r.recordStall(&r.stall.Since)
 		isOverdue = r.isOfferDue()
 	}
 	if isOverdue != r.isOverdue {
@@ -110,15 +112,27 @@ func isChange(e *demes.Event) bool {
 	return wire.UnmarshalChanges(e.Payload, commit) == nil && len(commit.GetChanges()) > 0
 }
 
-// recordStall begins a new stall if something has settled since the last began, or the date was set back.
-func (r *Recovery) recordStall() {
+// recordStall sets one of the stall's times, unless it is set. It begins a new stall if something has settled since
+// the last began, or the date was set back.
+func (r *Recovery) recordStall(since *int64) {
 	head, now := r.facts.State().Head, r.facts.Now().Wall
-	if r.stall.Line == head.Line && r.stall.Index == head.Index && r.stall.Since <= now {
+	if r.stall.Line != head.Line || r.stall.Index != head.Index || *since > now {
+		r.stall = stall{Line: head.Line, Index: head.Index}
+	}
+	if *since != 0 {
 		return
 	}
-	r.stall = stall{Line: head.Line, Index: head.Index, Since: now}
+	*since = now
 	value, _ := json.Marshal(r.stall) // never fails
 	r.out.Put(valueStall, value)
+}
+
+// isQuiet reports whether this device has come lately, and knows that the voters have had nothing to answer for long
+// enough. Their silence then says nothing. Call it only while another side is in sight, which they answer too.
+func (r *Recovery) isQuiet() bool {
+	r.recordStall(&r.stall.Unanswered)
+	from := r.heardFrom()
+	return r.stall.Unanswered >= from && r.peers.Attendance().RanBetween(from-attendance.DayMs, r.stall.Unanswered-attendance.DayMs)
 }
 
 // isOfferDue reports whether it is this device's turn, and too many voters are silent. If not, it schedules a Review.
@@ -128,21 +142,11 @@ func (r *Recovery) isOfferDue() bool {
 	if wait <= 0 {
 		wait += int64(r.offerRank()) * offerStagger
 	}
-	if wait <= 0 && r.isMajorityHeard(r.hosts.ActingVoters()) && r.isMajorityHeard(r.facts.State().Council) {
+	isSilent := func(voters []demes.DeviceID) bool { return !isMajority(voters, r.isHeard) }
+	if wait <= 0 && !slices.ContainsFunc(r.hosts.Quorums(), isSilent) {
 		wait = attendance.DayMs - now.Wall%attendance.DayMs
 	}
 	return r.elapsed(now.Mono, wait)
-}
-
-// isMajorityHeard reports whether most of the voters were seen today, or on the two days before.
-func (r *Recovery) isMajorityHeard(voters []demes.DeviceID) bool {
-	heard := 0
-	for _, d := range voters {
-		if !r.roster.IsOut(d) && r.peers.Attendance().SeenSince(d, r.facts.Now().Wall-OfferDelay+attendance.DayMs) {
-			heard++
-		}
-	}
-	return 2*heard > len(voters)
 }
 
 // offerRank returns how many devices get the offer before this one, among those that were seen during the stall or

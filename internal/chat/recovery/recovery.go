@@ -19,6 +19,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/outbox"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/voting"
 )
@@ -53,6 +54,7 @@ type Recovery struct {
 	outbox     *outbox.Outbox
 	keys       *keys.Keys
 	voting     *voting.Voting
+	gate       *rollback.Gate
 	reaches    func(line uint64) bool // whether the local log can be moved to a line
 
 	goal          uint64              // the line to move to; valid while Moving
@@ -68,6 +70,9 @@ type Recovery struct {
 	mail       mailRoute
 	stall      stall
 
+	sideQuestion  question // valid while apart asks for a confirmation
+	orderQuestion question // about another order in this device's line
+
 	apart      *demes.ApartView // the recovery step last shown to the user
 	offer      []demes.Peer     // the devices last offered to the user to continue without
 	isOverdue  bool             // the last Review found the offer to continue due
@@ -78,9 +83,9 @@ type Recovery struct {
 // New returns the component that reunites a chat's members after a partition.
 func New(
 	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, status *session.Status, out *session.Turn,
-	members *membership.Membership, own *outbox.Outbox, keys *keys.Keys, voting *voting.Voting, reaches func(line uint64) bool,
+	members *membership.Membership, own *outbox.Outbox, keys *keys.Keys, voting *voting.Voting, gate *rollback.Gate, reaches func(line uint64) bool,
 ) *Recovery {
-	return &Recovery{facts: facts, roster: roster, peers: peers, hosts: hosts, status: status, out: out, membership: members, outbox: own, keys: keys, voting: voting, reaches: reaches, cards: newCards()}
+	return &Recovery{facts: facts, roster: roster, peers: peers, hosts: hosts, status: status, out: out, membership: members, outbox: own, keys: keys, voting: voting, gate: gate, reaches: reaches, cards: newCards()}
 }
 
 // Review detects a failed Raft leader or a partitioned chat, and starts the recovery. It may probe unreachable
@@ -132,7 +137,7 @@ func (r *Recovery) allInSameLine() bool {
 
 // Apart returns the state of this device's recovery from a partition, for display in the UI, or nil if there is
 // nothing to show.
-func (r *Recovery) Apart() *demes.ApartView { return r.apart }
+func (r *Recovery) Apart() *demes.ApartView { return cmp.Or(r.apart, r.orderQuestion.view) }
 
 // LeftBehind reports whether the other members continue in a partition that does not admit this device. The user
 // then has to ask for an invite.
@@ -141,6 +146,9 @@ func (r *Recovery) LeftBehind() bool { return r.apart != nil && r.apart.Step == 
 // updateView stores the partition recovery progress that the UI shows, and notifies the UI if it has changed.
 // missing lists the absent devices; the UI offers to continue the chat without them.
 func (r *Recovery) updateView(step *demes.ApartView, missing []demes.Peer) {
+	if step == nil && r.route.since == 0 {
+		r.dropSideQuestion()
+	}
 	noStep := step == nil && r.apart == nil
 	noOffer := missing == nil && r.offer == nil
 	if noStep && noOffer {

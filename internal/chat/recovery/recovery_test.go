@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/lines"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/recovery"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -17,7 +18,7 @@ func member(s *ledgertest.Script, who *ledgertest.Author) (*sessiontest.Device, 
 	d := sessiontest.As(s, who)
 	own, k := d.NewOutbox(), d.Keys()
 	anyLine := func(uint64) bool { return true }
-	return d, recovery.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Status, d.Session.Turn, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, own, k), own, k, d.NewVoting(), anyLine)
+	return d, recovery.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Status, d.Session.Turn, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, own, k), own, k, d.NewVoting(), rollback.NewGate(d.Facts, d.Roster, d.Peers, nil), anyLine)
 }
 
 func TestSidesAreOrderedByFollowersPeopleAndLine(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -20,12 +21,13 @@ type route struct {
 	since        int64 // Mono ms since when some higher side has been visible
 	line         uint64
 	host         demes.DeviceID
-	contacts     []demes.DeviceID // the devices there that may admit this device, or about which the user is asked
-	needsConsent bool             // the user has to agree first
-	seenAt       int64            // Mono ms since when this side has been the target
-	agreed       []demes.DeviceID // the contacts that the user has approved
-	suspect      bool             // the state that they sent needs the user's approval
-	reentry      *reentry         // nil: this device does not ask to be readmitted
+	contacts     []demes.DeviceID  // the devices there that may admit this device, or about which the user is asked
+	needsConsent bool              // the user has to agree first
+	seenAt       int64             // Mono ms since when this side has been the target
+	agreed       []demes.DeviceID  // the contacts that the user has approved
+	suspect      bool              // the state that they sent needs the user's approval
+	undone       []rollback.Change // by entering that state
+	reentry      *reentry          // nil: this device does not ask to be readmitted
 }
 
 // reentry is this device's request to be readmitted by a higher side.
@@ -51,8 +53,11 @@ func (r *Recovery) approachSide(to *side, own Rank) *demes.ApartView {
 		*w = route{since: cmp.Or(w.since, r.facts.Now().Mono), seenAt: r.facts.Now().Mono, line: to.line}
 	}
 	w.host, w.contacts = to.host, r.contactsOf(to, !w.suspect && to.isSafe(own))
-	w.needsConsent = len(w.contacts) == 0
-	if w.needsConsent {
+	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: len(w.contacts) == 0, Undone: r.undoneByMove(to.line)}
+	p.Undone = append(p.Undone, rollback.Missing(w.undone, p.Undone)...)
+	p = r.gate.CarryOver(p)
+	w.needsConsent = !r.gate.Allows(p, to.known.People)
+	if w.needsConsent || len(w.contacts) == 0 {
 		w.contacts = to.devices
 	}
 	bothSmall := own.Followers == 0 && to.known.Followers < 2
@@ -67,7 +72,7 @@ func (r *Recovery) approachSide(to *side, own Rank) *demes.ApartView {
 		return nil
 	case w.needsConsent:
 		w.reentry = nil
-		return r.newStepView(demes.ApartConfirm, w.contacts...)
+		return r.askAboutSide(p)
 	case byLog && needsMove && r.reaches(to.line):
 		r.StartMove(to.line)
 	case r.isLeaving():
@@ -163,7 +168,7 @@ func (r *Recovery) newReentry(wasMember bool) *reentry {
 type Welcome struct {
 	Base    *wire.Base
 	Secrets *mls.KeyPackageSecrets
-	Agreed  bool // the user trusts the sender. If not, and the state needs trust, the caller calls RequireConsent
+	Agreed  bool // the user trusts the sender
 }
 
 // handleReentryResponse records a peer's response to this device's request to rejoin the chat in another
@@ -183,28 +188,29 @@ func (r *Recovery) handleReentryResponse(from demes.DeviceID, answer *wire.JoinA
 	return &Welcome{Base: answer.GetBase(), Secrets: w.reentry.secrets, Agreed: slices.Contains(w.agreed, from)}
 }
 
-// RequireConsent suspends this device's attempt to join another partition of the chat until the user approves it.
-// Call it when the chat state received from that partition is too risky to accept unverified.
-func (r *Recovery) RequireConsent() { r.route.suspect, r.route.reentry, r.reviewedAt = true, nil, 0 }
+// MayEnter reports whether this device may enter the state of a welcome. isSuspect says that the state needs trust, and
+// undone lists the changes that it lacks. Otherwise the attempt is suspended until the user agrees.
+func (r *Recovery) MayEnter(welcome *Welcome, isSuspect bool, undone []rollback.Change) bool {
+	w := &r.route
+	isSuspect = isSuspect && !welcome.Agreed
+	if !isSuspect && r.gate.Allows(r.gate.CarryOver(rollback.Proposal{Line: w.line, With: w.contacts, Undone: undone}), 0) {
+		return true
+	}
+	w.suspect, w.undone, w.reentry, r.reviewedAt = w.suspect || isSuspect, undone, nil, 0
+	return false
+}
 
-// JoinThem records the user's consent to join another partition of the chat. It fails if there is no partition to
-// join.
-func (r *Recovery) JoinThem() error {
-	if r.route.since == 0 && len(r.mail.asked) > 0 {
-		r.mail.agreed, r.reviewedAt = r.mail.asked, 0
-		return nil
+// trustContacts records that the user trusts the devices of the side in sight, if there is one.
+func (r *Recovery) trustContacts() {
+	w := &r.route
+	if w.since == 0 {
+		return
 	}
-	if r.route.since == 0 || r.apart == nil {
-		return demes.Problem(demes.CodeWrongPhase, "There is nobody to join", "No member who can be reached now is waiting for this device in another copy of the chat.")
+	w.agreed = w.contacts
+	if w.line == r.facts.State().Head.Line {
+		r.hosts.Raft().TrustHost(w.host)
+		w.since = r.facts.Now().Mono // its order is accepted from here on, and gets time to arrive
 	}
-	if r.apart.Step == demes.ApartConfirm {
-		r.route.agreed, r.reviewedAt = r.route.contacts, 0
-		if r.route.line == r.facts.State().Head.Line {
-			r.hosts.Raft().TrustHost(r.route.host)
-			r.route.since = r.facts.Now().Mono // its order is accepted from here on, and gets time to arrive
-		}
-	}
-	return nil
 }
 
 // inviteAdvice returns a UI prompt that advises the user to reunite a split chat with an invite, or nil if no

@@ -149,9 +149,9 @@ func (u *catchUp) isTrustedSource(d demes.DeviceID) bool {
 }
 
 // applyAll validates entries and applies them to the end of the committed log, stopping at the first error. from is
-// the peer that sent them: it is asked again if an entry refers to a missing event. check may refuse each
+// the peer that sent them: it is asked again if an entry refers to a missing event. check may refuse or correct each
 // entry when it is the next.
-func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, check func(ledger.Entry) error) error {
+func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, check func(*ledger.Entry) error) error {
 	opened := u.verifier.OpenEntries(entries)
 	u.keys.Preverify(session.Fresh(opened))
 	for i, entry := range entries {
@@ -166,7 +166,7 @@ func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, ch
 		if wire.RulesIn(s.Record) > u.facts.Config().Rules {
 			return fmt.Errorf("entry %d from %s: %w", u.facts.State().Head.Index+1, from.Short(), wire.ErrNewer)
 		}
-		if err := check(s); err != nil {
+		if err := check(&s); err != nil {
 			return fmt.Errorf("entry %d from %s: %w", u.facts.State().Head.Index+1, from.Short(), err)
 		}
 		if out := u.apply(s); out != ledger.Consumed {
@@ -178,7 +178,7 @@ func (u *catchUp) applyAll(from demes.DeviceID, entries []*wire.SettledEntry, ch
 }
 
 // judgeCommit refuses an entry with an MLS commit that this voter cannot process.
-func (u *catchUp) judgeCommit(s ledger.Entry) error {
+func (u *catchUp) judgeCommit(s *ledger.Entry) error {
 	if s.Event != nil && !u.audit.Accepts(s.Event, true) {
 		return fmt.Errorf("a commit that cannot be processed: %w", wire.ErrInvalid)
 	}

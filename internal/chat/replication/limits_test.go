@@ -36,7 +36,7 @@ func secondOfThree(t *testing.T) (*Replication, session.Owner, *ledgertest.Scrip
 		out, _ := state.Apply(entry)
 		return out
 	}
-	return New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Status, s.Turn, nil, audit.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Turn, k, nil), proof.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Turn, nil, func() bool { return false }), k, recovery.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Status, s.Turn, nil, nil, k, nil, nil), apply), owner, script
+	return New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Status, s.Turn, nil, audit.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Verifier, s.Turn, k, nil), proof.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Turn, nil, func() bool { return false }), k, recovery.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Status, s.Turn, nil, nil, k, nil, nil, nil), apply), owner, script
 }
 
 // TestAWayHasAsManyPartsAsMayBe is told an unproven order in more parts than are

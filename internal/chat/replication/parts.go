@@ -19,8 +19,7 @@ type Part struct {
 // whether all of them are true. So if the log does not grow, it tries again without each sender that has contributed.
 func (u *catchUp) JoinParts(parts []Part) {
 	_, isHosted := u.hosts.CurrentHost()
-	_, isOutranked := u.proofs.Rollback()
-	if isHosted || isOutranked || u.facts.Gone() {
+	if isHosted || u.facts.Gone() {
 		return
 	}
 	start, retained := u.facts.State().Head, u.chain

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/replication"
+	"github.com/demes-chat/demes/internal/chat/rollback"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -28,7 +29,7 @@ func newDevice(s *ledgertest.Script, member *ledgertest.Author) device {
 	d := sessiontest.As(s, member)
 	own, k, vote, lines := d.NewOutbox(), d.Keys(), d.NewVoting(), d.NewChanges()
 	past := history.New(d.Facts, d.Roster, d.Peers, d.Verifier, d.Status, d.Session.Turn, contents.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, own, k, lines), lines)
-	way := recovery.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Status, d.Session.Turn, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, own, k), own, k, vote, func(uint64) bool { return true })
+	way := recovery.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Status, d.Session.Turn, membership.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Session.Turn, own, k), own, k, vote, rollback.NewGate(d.Facts, d.Roster, d.Peers, nil), func(uint64) bool { return true })
 	return device{d, replication.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Verifier, d.Status, d.Session.Turn, past, audit.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Verifier, d.Session.Turn, k, vote), d.NewProofs(), k, way, d.Apply)}
 }
 

@@ -111,10 +111,10 @@ func (u *catchUp) StepUpToFork(from demes.DeviceID, m *wire.Settled) {
 // or keeper reaches the ledger in another way.
 func (u *catchUp) applyProven(from demes.DeviceID, entries []*wire.SettledEntry, evidence *proof.Evidence) error {
 	if evidence == nil {
-		return u.applyAll(from, entries, func(ledger.Entry) error { return nil })
+		return u.applyAll(from, entries, func(*ledger.Entry) error { return nil })
 	}
 	start := u.facts.State().Head.Index
-	err := u.applyAll(from, entries, func(s ledger.Entry) error {
+	err := u.applyAll(from, entries, func(s *ledger.Entry) error {
 		isProven := u.proofs.Accepts(*evidence, s.Record)
 		if !isProven && u.proofs.Follows(from) {
 			u.proofs.SignOrder(evidence, u.acceptable(entries[u.facts.State().Head.Index-start:]))
@@ -123,6 +123,7 @@ func (u *catchUp) applyProven(from demes.DeviceID, entries []*wire.SettledEntry,
 		if !isProven {
 			return errUnproven
 		}
+		u.proofs.Place(*evidence, s)
 		u.audit.MarkUnconfirmed() // a liar among the signers may have signed another order too
 		return nil
 	})

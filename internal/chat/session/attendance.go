@@ -3,6 +3,7 @@ package session
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/attendance"
@@ -68,6 +69,11 @@ func (a *Attendance) Days(d demes.DeviceID) int { return a.record.Count(d) }
 // SeenSince reports whether d is this device, or was seen on the day of a time in Unix ms or later.
 func (a *Attendance) SeenSince(d demes.DeviceID, at int64) bool {
 	return d == a.facts.self || a.record.SeenSince(d, attendance.DayOf(at))
+}
+
+// RanBetween reports whether this device ran on a day from that of one time in Unix ms to that of another.
+func (a *Attendance) RanBetween(from, to int64) bool {
+	return slices.ContainsFunc(a.record.Own, func(day attendance.Day) bool { return attendance.DayOf(from) <= day && day <= attendance.DayOf(to) })
 }
 
 // IsRegular reports whether d comes regularly.

@@ -40,6 +40,7 @@ type Facts struct {
 
 // Mail is the status of the mailbox (store-and-forward queue at Nostr relays) that other components need.
 type Mail struct {
+	On          bool   // the chat has relays, and this device uses them. They may be unreachable
 	Open        bool   // the mailbox has been read to its end and accepts letters
 	First, Last uint64 // range of this device's event sequence numbers stored at a relay
 	Unpushed    uint64 // the first of those for which a browser is still to be woken; 0: none

@@ -21,6 +21,8 @@ type Hosts struct {
 	onlineByHost map[demes.DeviceID]bool // devices online according to the host's last status
 	asleepByHost map[demes.DeviceID]bool // devices asleep according to the host's last status
 	dutyAt       int64                   // Mono ms of the host's next council review; 0 if none is scheduled
+
+	formerCouncil []demes.DeviceID // see SetFormerCouncil
 }
 
 // Raft returns this device's local Raft state for the chat.
@@ -140,6 +142,15 @@ func (hs *Hosts) HasFollowers(host demes.DeviceID, n int) bool {
 		}
 	}
 	return false
+}
+
+// Followers returns the connected members that name the same host as this device, sorted.
+func (hs *Hosts) Followers() []demes.DeviceID {
+	host, known := hs.CurrentHost()
+	if !known {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(hs.peers.ConnectedMembers()), func(d demes.DeviceID) bool { return !hs.follows(d, host) })
 }
 
 // follows reports whether connected device d reports host as its Raft leader and is on the same fork of the log as

@@ -96,31 +96,13 @@ func (a Absent) FillAnswer(answer *wire.JoinAnswer) {
 	answer.Needed = uint32(a.Needed)
 }
 
-// ActingVoters returns the voters to show to the user. The settled log names a new council before Raft changes to it.
-// By mail that change can take weeks, in which the chat still needs a majority of the former voters.
-func (hs *Hosts) ActingVoters() []demes.DeviceID {
-	g := hs.Raft().Group()
-	_, isHosted := hs.CurrentHost()
-	votesByMail := g != nil && (hs.facts.mail.Open || g.Mail().HasIncumbent())
-	if isHosted || !votesByMail {
-		return hs.facts.state.Council
-	}
-	isCurrent := g.Applied() >= hs.facts.state.Slot
-	if voters := g.ActingVoters(); isCurrent && len(voters) > 1 { // an only vote that is passed on waits for its receiver
-		return voters
-	}
-	return hs.facts.state.Council
-}
-
 // WaitsFor returns the offline members that a leaderless chat is waiting for. Normally these members are the Raft
 // voters needed for a quorum.
-func (hs *Hosts) WaitsFor() Absent {
-	absent := hs.Missing(hs.ActingVoters())
-	if absent.Needed == 0 {
-		absent = hs.Missing(hs.facts.state.Council)
-	}
-	if g := hs.Raft().Group(); absent.Needed == 0 && g != nil && !g.IsMajority(hs.peers.Present) {
-		absent = hs.Missing(g.Voters()) // the former voters have yet to confirm a change of the council
+func (hs *Hosts) WaitsFor() (absent Absent) {
+	for _, voters := range hs.Quorums() {
+		if absent.Needed == 0 {
+			absent = hs.Missing(voters)
+		}
 	}
 	// If no voter is missing, list all offline members in two cases: this device needs a peer to confirm that its data
 	// is current, or a peer's longer log suggests that the voters have changed.

@@ -226,7 +226,7 @@ func encloseResponse(request *wire.LetterBody, reply *wire.JoinAnswer) (answer *
 
 // voters returns the members of the chat's council, with their names.
 func voters(c *chat.Chat) (all []*wire.Contact) {
-	for _, d := range c.Hosts().ActingVoters() {
+	for _, d := range c.Hosts().Deciders() {
 		if c.Facts().State().IsMember(d) {
 			all = append(all, &wire.Contact{Device: d[:], Name: c.Roster().Name(d), Votes: true})
 		}

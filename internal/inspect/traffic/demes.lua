@@ -1022,6 +1022,7 @@ schema = {
     [3] = { name = "term", form = "uint", encoding = 0 },
     [4] = { name = "unsettled", form = "uint", encoding = 0 },
     [5] = { name = "seated", form = "bool", encoding = 0 },
+    [6] = { name = "places", form = "uint", encoding = 0, repeated = true },
   },
   ["held"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
