@@ -105,7 +105,8 @@ func continueQuestion(chat demes.ChatView, gone []demes.Peer) string {
 	case wording.IsHostStalled(chat):
 		lines = append(lines, "Nothing gets through at "+console.Plain(chat.Host.Name)+"'s device. If you continue, another device takes over.")
 	case chat.OffersContinue:
-		lines = append(lines, "A change has waited for "+names+" for three days or more. If you continue, it takes effect now.")
+		lines = append(lines, "A change has waited for "+names+" for three days or more. If you continue, it takes effect now.",
+			"One device, usually this one, then decides alone, until three people with DeMes installed are online together.")
 	default:
 		lines = append(lines, "The chat is waiting for "+names+". If they are only offline, do nothing.",
 			"Continue only if their devices are gone for good: lost, broken or uninstalled.")
@@ -181,7 +182,8 @@ device joins them by itself. demes chats says when it needs your word.
 
 This device cannot check what they say about who is in the chat, and the names
 may be ones that they chose themselves. Join only if you know these people.
-What you have here stays.`,
+The command first lists the removals and changes of role that joining may undo.
+Your messages stay.`,
 	}
 	p.AddYesFlag(command)
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
@@ -193,10 +195,13 @@ What you have here stays.`,
 		if apart.Step != demes.ApartConfirm {
 			return demes.Problem(demes.CodeWrongPhase, "There is nothing to confirm", "In this chat, "+wording.ApartAdvice(t.Chat)+".")
 		}
+		for _, line := range wording.ApartCosts(apart) {
+			t.Announce(line)
+		}
 		names := wording.ApartNames(apart, "and")
 		question := "Another copy of this chat goes on with " + names + ".\n" +
 			"This device cannot check their names, or what they say about who is in the chat.\n" +
-			"Join only if you know these people. What you have here stays.\nJoin them?"
+			"Join only if you know these people. Your messages stay.\nJoin them?"
 		if sure, err := t.Confirm(ctx, question); err != nil || !sure {
 			return err
 		}

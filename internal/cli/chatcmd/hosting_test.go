@@ -19,9 +19,24 @@ func TestTheOfferToContinueDoesNotAdviseToWait(t *testing.T) {
 		t.Errorf("the state is %q, want %q", got, want)
 	}
 	want := `A change has waited for Di and Eve for three days or more. If you continue, it takes effect now.
+One device, usually this one, then decides alone, until three people with DeMes installed are online together.
 Nobody is removed and no message is lost, but the order of messages may change.
 Continue without Di and Eve?`
 	if got := continueQuestion(chat, gone); got != want {
 		t.Errorf("the question is %q, want %q", got, want)
+	}
+}
+
+func TestJoiningThemNamesWhatItUndoes(t *testing.T) {
+	ann, di := &demes.ChangePerson{Name: "Ann"}, &demes.ChangePerson{Name: "Di\x1b[2J"}
+	apart := &demes.ApartView{
+		Step: demes.ApartConfirm, People: []demes.Peer{{Name: "Bo"}}, Overruled: []demes.Peer{{Name: "Ann"}, {Name: "Cy"}},
+		Undone: []demes.ChangeView{{Kind: demes.ChangeRemoved, By: ann, Member: di}},
+	}
+	got := strings.Join(wording.ApartCosts(apart), "\n")
+	for _, want := range []string{"are with Ann and Cy.", "Joining Bo may undo these changes:\n  Ann removed Di"} {
+		if !strings.Contains(got, want) || strings.Contains(got, "\x1b") {
+			t.Errorf("the question is %q, want plain text with %q", got, want)
+		}
 	}
 }

@@ -104,6 +104,9 @@ func ApartAdvice(chat demes.ChatView) string {
 	case demes.ApartMoving:
 		return "this device is joining " + all + " by itself: nothing to do"
 	case demes.ApartConfirm:
+		if len(ApartCosts(chat.Apart)) > 0 {
+			return fmt.Sprintf("another copy goes on with %s: to read what joining them would change, run %s", all, commandFor(chat, "chat join-them"))
+		}
 		return fmt.Sprintf("another copy goes on with %s: if you know them, run %s", all, commandFor(chat, "chat join-them"))
 	case demes.ApartKnocking:
 		advice := "you joined while some were away: wait for " + one + " to let you in"
@@ -117,6 +120,21 @@ func ApartAdvice(chat demes.ChatView) string {
 		return fmt.Sprintf("this device is unknown to %s: send them the link that you get with %s", all, commandFor(chat, "invite"))
 	}
 	return "another copy goes on with " + all // a step of a newer node
+}
+
+// ApartCosts returns the lines that say what joining another copy would undo, and whom it would overrule.
+func ApartCosts(apart *demes.ApartView) (lines []string) {
+	if len(apart.Overruled) > 0 {
+		lines = append(lines, "The votes in this copy are with "+Sentence(apart.Overruled)+".",
+			"Unless those devices are gone for good, do nothing: the others come back by themselves.")
+	}
+	if len(apart.Undone) > 0 {
+		lines = append(lines, "Joining "+ApartNames(apart, "and")+" may undo these changes:")
+	}
+	for _, change := range apart.Undone {
+		lines = append(lines, "  "+console.Plain(Change(change)))
+	}
+	return lines
 }
 
 // ApartNames lists the members who go on in another branch of a chat.

@@ -8,6 +8,7 @@ import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { Icon } from '../ui/Icon'
 import { Name } from '../ui/Name'
 import { t, tRich } from '../words/words'
+import { JoinCosts } from './JoinCosts'
 
 /** Says what happens next, or what the user has to do. */
 function sentence({ step, code }: Apart, names: string[]): ReactNode {
@@ -31,23 +32,27 @@ function sentence({ step, code }: Apart, names: string[]): ReactNode {
 }
 
 /** Asks whether the user trusts the people of the other copy, and then takes this device there. */
-function JoinThem({ chat, names }: { chat: string; names: string[] }) {
+function JoinThem({ chat, apart, names }: { chat: Chat; apart: Apart; names: string[] }) {
   const session = useSession()
+  const look = apart.undone === undefined && apart.overruled === undefined ? 'primary' : 'plain'
   const [asking, setAsking] = useState(false)
   return (
     <>
-      <Button look="primary" aria-haspopup="dialog" onClick={() => setAsking(true)}>{t('Join them')}</Button>
+      <Button look={look} aria-haspopup="dialog" onClick={() => setAsking(true)}>{t('Join them')}</Button>
       <ConfirmDialog
         open={asking}
         title={t('Join {who}?', { who: formatList(names) })}
         description={t('Join only if you know these people. This device can’t check their names, or what they say about who is in the chat.')}
         action={t('Join them')}
-        look="primary"
+        look={look}
         cancel={t('Not now')}
-        onConfirm={() => session.attempt(session.api.joinThem(chat))}
+        onConfirm={() => session.attempt(session.api.joinThem(chat.id))}
         onClose={() => setAsking(false)}
       >
-        <p>{t('What you have here stays.')}</p>
+        <div className="stack">
+          <JoinCosts chat={chat} apart={apart} who={formatList(names)} />
+          <p>{t('Your messages stay.')}</p>
+        </div>
       </ConfirmDialog>
     </>
   )
@@ -62,7 +67,7 @@ export function ApartStep({ chat, apart, onInvite }: { chat: Chat; apart: Apart;
       <Icon name={waits ? 'clock' : 'people'} />
       <div className="apart-words">
         <p>{sentence(apart, names)}</p>
-        {apart.step === 'confirm' && <JoinThem chat={chat.id} names={names} />}
+        {apart.step === 'confirm' && <JoinThem chat={chat} apart={apart} names={names} />}
         {apart.step === 'invite' && (
           <Button look="primary" aria-haspopup="dialog" onClick={onInvite}>
             <span>{only === undefined ? t('Send them an invite') : tRich('Send {name} an invite', { name: <Name>{only}</Name> })}</span>

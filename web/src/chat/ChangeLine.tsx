@@ -23,7 +23,8 @@ function nameOf(person: Change['member'], names: ReadonlyMap<string, string>): R
   return <PersonLink person={person} tab={false}><Name>{now.startsWith(`${then} · `) ? now : then}</Name></PersonLink>
 }
 
-function words(change: Change, by: ReactNode, who: ReactNode): ReactNode {
+/** Says who did what to whom. `by` is null if nobody did. */
+export function changeWords(change: Change, by: ReactNode, who: ReactNode): ReactNode {
   switch (change.kind) {
     case 'joined':
       return tRich('{who} joined', { who })
@@ -71,7 +72,7 @@ export const ChangeLine = memo(function ChangeLine({ change, names, pending = fa
   return (
     <p className="notice change">
       <Icon name={ICONS[change.kind]} />
-      <span>{words(change, nameOf(change.by, names), nameOf(change.member, names))} {pending ? t('(waiting)') : <time dateTime={change.at}>{clockTime(change.at)}</time>}</span>
+      <span>{changeWords(change, nameOf(change.by, names), nameOf(change.member, names))} {pending ? t('(waiting)') : <time dateTime={change.at}>{clockTime(change.at)}</time>}</span>
     </p>
   )
 })

@@ -14,7 +14,7 @@ export function ContinueLink({ chat, missing }: { chat: string; missing: Missing
   const question = without.length === 1 ? t('Is that device gone for good?') : t('Are their devices gone for good?')
   const label = overdue ? t('Continue without them…') : question
   const purpose = overdue
-    ? t('If you continue, the change takes effect now, and the members who come regularly decide from then on.')
+    ? t('If you continue, the change takes effect now. One device, usually this one, then decides alone, until three people with DeMes installed are online together.')
     : t('This is for devices that are gone for good: lost, broken, or with DeMes uninstalled.')
   return (
     <>

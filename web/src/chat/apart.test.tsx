@@ -52,11 +52,25 @@ it('joins them only after the warning', async () => {
   const { api } = show(parted('confirm'))
   fireEvent.click(screen.getByRole('button', { name: 'Join them' }))
   const dialog = await screen.findByRole('dialog', { name: 'Join bob and zoe?' })
-  expect(dialog.textContent).toMatch(/Join only if you know these people.*What you have here stays/)
+  expect(dialog.textContent).toMatch(/Join only if you know these people.*Your messages stay/)
   await waitFor(() => expect(document.activeElement?.textContent).toBe('Not now'))
   expect(api.joinThem).not.toHaveBeenCalled()
   fireEvent.click(within(dialog).getByRole('button', { name: 'Join them' }))
   await waitFor(() => expect(api.joinThem).toHaveBeenCalledWith('c1'))
+})
+
+it('says what joining them would undo, and whom it would overrule', async () => {
+  const person = (name: string) => ({ ...who(name), account: `acc-${name}` })
+  const change = { after_position: 0, at: '2027-01-01T00:00:00Z', by: person('alice') }
+  const undone: Apart['undone'] = [
+    { ...change, id: '7-0', kind: 'role', role: 'member', member: person('bob') },
+    { ...change, id: '9-0', kind: 'removed', member: person('<b>eve</b>') },
+  ]
+  show(chat({ apart: { step: 'confirm', people: [who('bob')], undone, overruled: [who('alice'), who('carol')] } }))
+  fireEvent.click(screen.getByRole('button', { name: 'Join them' }))
+  const dialog = await screen.findByRole('dialog', { name: 'Join bob?' })
+  expect(dialog.textContent).toMatch(/votes in this copy are with alice and carol.*Joining bob may undo these changes/)
+  expect(within(dialog).getAllByRole('listitem').map((each) => each.textContent)).toEqual(['alice made bob an ordinary member', 'alice removed <b>eve</b>'])
 })
 
 it('opens the invite', () => {
