@@ -25,3 +25,24 @@ func TestProves(t *testing.T) {
 		}
 	}
 }
+
+func TestSucceeds(t *testing.T) {
+	for name, c := range map[string]struct {
+		former, voters, signers string
+		want                    bool
+	}{
+		"a new voter and a former one":   {"ABC", "ABD", "AD", true},
+		"only former voters have signed": {"ABC", "ABD", "AB", false},
+		"only the new voter has":         {"ABC", "ABD", "D", false},
+		"an only vote is passed on":      {"A", "B", "B", true},
+		"three of five remain":           {"ABCDE", "ABC", "AB", true},
+	} {
+		var acks []Ack
+		for _, d := range devicesNamed(c.signers) {
+			acks = append(acks, Ack{Signer: d, Index: 5, Settled: 5})
+		}
+		if got := Succeeds(devicesNamed(c.former), devicesNamed(c.voters), acks, 5); got != c.want {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
+	}
+}

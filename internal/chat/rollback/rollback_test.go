@@ -14,7 +14,7 @@ var (
 )
 
 func roleChange(index uint64, role demes.Role) Change {
-	return Change{Index: index, Device: bo, View: demes.ChangeView{Kind: demes.ChangeRole, Member: demes.Peer{Account: "bo"}, Role: role}}
+	return Change{Index: index, Device: bo, View: demes.ChangeView{Kind: demes.ChangeRole, Member: &demes.ChangePerson{Account: "bo"}, Role: role}}
 }
 
 func TestDecide(t *testing.T) {
