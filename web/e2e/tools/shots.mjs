@@ -41,6 +41,11 @@ const isApart = (step, ...names) => (chat) => ({
   apart: { step, people: names.map((name) => person(chat, name)), code: step === 'knocking' ? '482913' : undefined },
   ...(step === 'ask_invite' && { problem: { code: 'wrong-phase', title: 'The others continue without this device', detail: 'Ask a member for a new invite.' } }),
 })
+const isUndoing = (chat) => {
+  const change = (id, kind, by, member) => ({ id, kind, role: 'member', at: new Date().toISOString(), after_position: 0, by: person(chat, by), member: person(chat, member) })
+  const undone = [change('1', 'role', 'alice', 'bob'), change('2', 'removed', 'alice', 'Zoe')]
+  return { apart: { step: 'confirm', people: [person(chat, 'bob')], overruled: [person(chat, 'alice'), person(chat, 'carol')], undone } }
+}
 const isStalled = (chat) => ({ host: person(chat, 'bob'), can_continue: [person(chat, 'bob')] })
 const shown = (fields, act) => ({ ...told([], act), fields })
 const apart = (...how) => shown(isApart(...how), (page) => page.locator('.banner-apart').waitFor())
@@ -151,6 +156,7 @@ const SHOTS = {
   'apart-moving': apart('moving', 'bob', 'carol'),
   'apart-confirm': apart('confirm', 'bob', 'Zoe'),
   'apart-join': shown(isApart('confirm', 'bob', 'Zoe'), (page) => page.locator('.banner-apart button').click()),
+  'apart-undoing': shown(isUndoing, (page) => page.locator('.banner-apart button').click()),
   'apart-knocking': apart('knocking', 'bob', 'carol'),
   'apart-ask-invite': apart('ask_invite', 'bob', 'carol'),
   'apart-invite': apart('invite', 'Zoe'),
