@@ -2,9 +2,11 @@ package chat
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Leave removes the user and all their devices from the chat. Their later events have no effect, and the next MLS
@@ -78,4 +80,21 @@ func (c *Chat) LeavingNow() bool {
 	leaveSettled := me != nil && me.Leaving
 	leaves := c.outbox.Leaving() || c.outbox.Left() || leaveSettled
 	return leaves && !c.facts.Gone() && len(c.peers.ConnectedMembers()) > 0
+}
+
+// departureFor returns the events that have taken this device out of the chat, if a member's card still lists it.
+func departureFor(c *Chat, visitor demes.DeviceID, card *wire.Card) []*wire.Event {
+	isMember := c.facts.State().IsMember(visitor) && !c.roster.IsOut(visitor)
+	if !c.facts.Gone() || !isMember || !card.GetKnows() {
+		return nil
+	}
+	return replication.Departure(c.facts, visitor, wire.GetHead(card.GetHead()))
+}
+
+// acceptDeparture accepts the events with which a member has answered a visit, as if it had sent them in a frame.
+func acceptDeparture(c *Chat, from demes.DeviceID, events []*wire.Event) {
+	isMember := c.facts.State().IsMember(from) && !c.roster.IsRevoked(from)
+	if len(events) > 0 && isMember && !c.facts.Gone() && !c.peers.IsIncompatible(from) {
+		_ = c.stepEvents(from, &wire.Events{Events: events}) // it has accepted the valid ones
+	}
 }

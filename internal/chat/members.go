@@ -11,6 +11,7 @@ import (
 // request until it is refused or admitted (spec/members.md#joining).
 func (c *Chat) HandleJoinRequest(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {
 	answer := c.answerJoin(now, from, address, ask)
+	answer.Departure = departureFor(c, from, ask.GetCard())
 	c.stageCommit()
 	return answer
 }

@@ -19,7 +19,9 @@ import (
 // If this device should switch to the member's copy of the chat, the result is the Chat that replaces c. Otherwise
 // it is nil.
 func (c *Chat) HandleVisitResponse(now demes.Now, from demes.DeviceID, answer *wire.JoinAnswer) *Chat {
-	welcome := c.At(now).recovery.HandleVisitResponse(from, answer)
+	c.At(now)
+	acceptDeparture(c, from, answer.GetDeparture())
+	welcome := c.recovery.HandleVisitResponse(from, answer)
 	c.updatePhase()
 	if welcome == nil {
 		return nil

@@ -53,14 +53,16 @@ func silence() []byte { return nil }
 // guarded starts a node with a doorman.
 func (w *world) guarded(name string) (*party, *doorman) {
 	d := &doorman{}
-	p := w.add(name, func(c *node.Config) {
-		open := c.OpenTransport
-		c.OpenTransport = func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
-			d.Handler = handler
-			return open(key, d)
-		}
-	})
-	return p, d
+	return w.add(name, d.guard), d
+}
+
+// guard puts the doorman in front of a node that is opened with c.
+func (d *doorman) guard(c *node.Config) {
+	open := c.OpenTransport
+	c.OpenTransport = func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
+		d.Handler = handler
+		return open(key, d)
+	}
 }
 
 // following looks at a join after some time.

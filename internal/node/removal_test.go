@@ -11,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 func (p *party) has(id demes.ChatID, name string) bool {
@@ -106,6 +107,12 @@ func TestAMemberWhoMissedARemovalCannotUndoIt(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Carol", "Xavier")
 		alice, bob, carol, x := all[0], all[1], all[2], all[3]
+		x.close()
+		door := &doorman{}
+		door.guard(&x.config)
+		x.open()
+		w.live(id, all...)
+		door.say(answering(wire.JoinAnswer_REFUSED, "")) // he does not tell a visitor of his removal
 		old := bob.invite(id)
 		time.Sleep(time.Second)
 		bob.close()
@@ -129,6 +136,26 @@ func TestAMemberWhoMissedARemovalCannotUndoIt(t *testing.T) {
 		alice.open()
 		carol.open()
 		w.until("Xavier is refused", func() bool { return state() == demes.JoinRefused })
+	})
+}
+
+func TestAMemberWhoMissedARemovalLearnsItFromTheRemovedDevice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		id, all := w.group("Alice", "Bob", "Carol", "Xavier")
+		alice, bob, carol, x := all[0], all[1], all[2], all[3]
+		old := bob.invite(id)
+		time.Sleep(time.Second)
+		bob.close()
+		alice.remove(id, x.device())
+		w.until("Xavier is out", func() bool { return x.chat(id).Phase == demes.PhaseRemoved })
+		alice.close()
+		carol.close()
+		bob.open()
+		time.Sleep(5 * time.Second)
+		if v := x.following(old)(2 * time.Minute); v.State != demes.JoinRefused {
+			t.Errorf("with only Bob online, Xavier's join is %s", v.State)
+		}
 	})
 }
 

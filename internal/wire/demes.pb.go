@@ -13598,8 +13598,9 @@ type JoinAnswer struct {
 	NeedsOwn  bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
 	Server    *ServerOffer  `protobuf:"bytes,16,opt,name=server,proto3" json:"server,omitempty"`                        // in answer to a ServeAsk, without a pass
 	// WAITING: what detail says in English, for a receiver that translates it. Earlier releases send only detail.
-	Awaited       []string `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"` // the names of members who are offline
-	Needed        uint32   `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`  // how many of them have to come online
+	Awaited       []string `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"`     // the names of members who are offline
+	Needed        uint32   `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`      // how many of them have to come online
+	Departure     []*Event `protobuf:"bytes,19,rep,name=departure,proto3" json:"departure,omitempty"` // of a device that is out, to a member that still lists it (spec/log.md#cards)
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -13758,6 +13759,13 @@ func (x *JoinAnswer) GetNeeded() uint32 {
 		return x.Needed
 	}
 	return 0
+}
+
+func (x *JoinAnswer) GetDeparture() []*Event {
+	if x != nil {
+		return x.Departure
+	}
+	return nil
 }
 
 // DeviceAdded makes the receiver a device of the sender's account.
@@ -16605,7 +16613,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12!\n" +
-	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xb2\x05\n" +
+	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xe1\x05\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -16627,7 +16635,8 @@ const file_demes_proto_rawDesc = "" +
 	"\tneeds_own\x18\x0f \x01(\bR\bneedsOwn\x12-\n" +
 	"\x06server\x18\x10 \x01(\v2\x15.demes.v1.ServerOfferR\x06server\x12\x18\n" +
 	"\aawaited\x18\x11 \x03(\tR\aawaited\x12\x16\n" +
-	"\x06needed\x18\x12 \x01(\rR\x06needed\"[\n" +
+	"\x06needed\x18\x12 \x01(\rR\x06needed\x12-\n" +
+	"\tdeparture\x18\x13 \x03(\v2\x0f.demes.v1.EventR\tdeparture\"[\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
@@ -17265,35 +17274,36 @@ var file_demes_proto_depIdxs = []int32{
 	17,  // 242: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
 	17,  // 243: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
 	86,  // 244: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	17,  // 245: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	174, // 246: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	175, // 247: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	10,  // 248: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	11,  // 249: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	183, // 250: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	191, // 251: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	184, // 252: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	187, // 253: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	179, // 254: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	179, // 255: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	180, // 256: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	16,  // 257: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	16,  // 258: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	16,  // 259: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	16,  // 260: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	65,  // 261: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	190, // 262: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	12,  // 263: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	189, // 264: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	192, // 265: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	194, // 266: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	175, // 267: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	175, // 268: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	269, // [269:269] is the sub-list for method output_type
-	269, // [269:269] is the sub-list for method input_type
-	269, // [269:269] is the sub-list for extension type_name
-	269, // [269:269] is the sub-list for extension extendee
-	0,   // [0:269] is the sub-list for field type_name
+	13,  // 245: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	17,  // 246: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	174, // 247: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	175, // 248: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	10,  // 249: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	11,  // 250: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	183, // 251: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	191, // 252: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	184, // 253: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	187, // 254: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	179, // 255: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	179, // 256: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	180, // 257: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	16,  // 258: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	16,  // 259: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	16,  // 260: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	16,  // 261: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	65,  // 262: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	190, // 263: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	12,  // 264: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	189, // 265: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	192, // 266: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	194, // 267: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	175, // 268: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	175, // 269: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	270, // [270:270] is the sub-list for method output_type
+	270, // [270:270] is the sub-list for method input_type
+	270, // [270:270] is the sub-list for extension type_name
+	270, // [270:270] is the sub-list for extension extendee
+	0,   // [0:270] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }

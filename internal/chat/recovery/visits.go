@@ -77,6 +77,13 @@ func (r *Recovery) isUnlinkedOnSameSide(d demes.DeviceID, theirs *card) bool {
 	return mutualMembers && followsSameHost && theirs.GetHead().GetLine() == state.Head.Line
 }
 
+// wantsDepartureOf reports whether to ask a removed device for the commit that removes it. That is the last resort: a
+// higher side may have the commit too, and once it has settled here, moving there would need the user's consent.
+func (r *Recovery) wantsDepartureOf(d demes.DeviceID) bool {
+	at, isReached := r.cards.reached[d]
+	return isReached && r.membership.IsRemovalOutstanding(d) && r.route.since == 0 && r.elapsed(at, 2*MoveDelay)
+}
+
 // toVisit returns the devices to probe because they may be in another partition of the chat, sorted.
 func (r *Recovery) toVisit() []demes.DeviceID {
 	set := map[demes.DeviceID]bool{}
@@ -96,7 +103,7 @@ func (r *Recovery) toVisit() []demes.DeviceID {
 		if !visit || r.isConnectedInLine(d) {
 			return true
 		}
-		return r.facts.State().IsMember(d) && r.roster.IsOut(d)
+		return r.facts.State().IsMember(d) && r.roster.IsOut(d) && !r.wantsDepartureOf(d)
 	})
 	if r.route.reentry != nil {
 		for _, d := range r.route.contacts {
@@ -155,7 +162,8 @@ func (r *Recovery) planVisits(ownSize Rank) {
 // newVisit builds the request that sends d the summary of this device's partition. It includes a join request if
 // this device wants d to readmit it.
 func (r *Recovery) newVisit(d demes.DeviceID) Visit {
-	v := Visit{To: d, Addresses: r.roster.LastAddresses(d), Ask: &wire.JoinAsk{Card: r.cardFor(d, true)}}
+	trusted := !r.membership.IsRemovalOutstanding(d)
+	v := Visit{To: d, Addresses: r.roster.LastAddresses(d), Ask: &wire.JoinAsk{Card: r.cardFor(d, trusted)}}
 	if m := r.facts.State().Members[d]; m != nil {
 		v.Addresses = m.Addresses
 	} else if heard := r.cards.received[d]; heard != nil && len(heard.GetAddresses()) > 0 {

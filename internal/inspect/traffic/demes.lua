@@ -1080,6 +1080,7 @@ schema = {
     [16] = { name = "server", form = "message", encoding = 2, inner = "server_offer" },
     [17] = { name = "awaited", form = "size", encoding = 2, repeated = true },
     [18] = { name = "needed", form = "uint", encoding = 0 },
+    [19] = { name = "departure", form = "message", encoding = 2, repeated = true, inner = "event" },
   },
   ["join_ask"] = {
     [1] = { name = "request", form = "message", encoding = 2, inner = "join_request" },
