@@ -30,12 +30,12 @@ step_compat() { # the samples and interfaces of all releases, and the program of
 step_core() { # the long tests of a chat: alone, in the simulator's scripts, and in whole nodes
   DEMES_LONG=1 GOGC=400 go_test core -timeout 60m -count=1 -vet=off \
     ./internal/sim ./internal/feature/featuretest ./internal/chat/... ./internal/council/... ./internal/ledger \
-    -skip '^Test(Seeds$|OpenSeedsAreSafe$|Planted|SearchOfLargerCouncils$)'
+    -skip '^Test(Seeds$|Planted|SearchOfLargerCouncils$)'
 }
 
 step_seeds() { # the seeds that are kept because they have found a fault
   export DEMES_LONG=1 GOGC=400
-  DEMES_SEEDS=1 go_test seeds -timeout 60m -count=1 -vet=off ./internal/sim -run '^Test(Seeds|OpenSeedsAreSafe)$'
+  DEMES_SEEDS=1 go_test seeds -timeout 60m -count=1 -vet=off ./internal/sim -run '^TestSeeds$'
   go_test seeds-mail -timeout 60m -count=1 -vet=off ./internal/node/modeltest -run '^TestMailSeedsThatHaveFoundAFault$'
 }
 

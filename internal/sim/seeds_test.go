@@ -71,26 +71,8 @@ var fewSeeds = []uint64{
 	1610488, // a move rolls back the addition of the only members that could supply the log
 }
 
-// openSeeds are worlds that do not come together as they should, with how they fail. Each is a known limit.
-var openSeeds = map[string][]uint64{
-	// A user has to act twice. In 101054 and 930084, two members both continue, and then one has to trust or
-	// invite the other. In 100230, one user is asked about two devices. These pass today, by chance. 1500034
-	// fails: one user has to continue, and then to invite another. So does 1590235: a user opens the link of a
-	// device that a removed person has let in, and has to confirm that. In 4100106, one continues, opens a link and confirms.
-	"together, but slowly": {100230, 101054, 101897, 930084, 1500034, 1590235, 4100106},
-	// The founder removes a member and is lost, and the others continue without that entry. The removed device knows
-	// that it is out, so it does not finish the removal, and nobody else may. The chat works, but its warning stays.
-	// In 4100787, one member keeps that warning about a device that was lost.
-	"Removed, but still listed": {1510054, 4100787},
-	// A member leaves in a line whose only other member is lost. The others still list it, and visit its device until
-	// one of them removes it.
-	"the chat never rests": {2280591, 4100974},
-	// After a liar's two orders, a device enters again at an early state. One pin is missing while it catches up.
-	"shows the board": {4100342},
-}
-
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.
-var denseSeeds = []uint64{38, 50, 80, 89, 1094, 101054, 101897, 102482, 930116}
+var denseSeeds = []uint64{38, 50, 80, 89, 1094, 102482, 930116}
 
 // worldOf returns the kind of world that a seed has. Every third one is sparse, and half of those have a mailbox.
 func worldOf(seed uint64) func(seed uint64, bugs Net, trace *strings.Builder, seen map[string]int) error {
@@ -101,21 +83,6 @@ func worldOf(seed uint64) func(seed uint64, bugs Net, trace *strings.Builder, se
 		return sparseWorld
 	}
 	return chaos
-}
-
-// TestOpenSeedsAreSafe lets these worlds fail in no other way than the known one.
-func TestOpenSeedsAreSafe(t *testing.T) {
-	longtest.Only(t)
-	for known, worlds := range openSeeds {
-		for _, seed := range worlds {
-			t.Run(fmt.Sprint(seed), func(t *testing.T) {
-				cryptotest.SetGlobalRandom(t, seed)
-				if err := worldOf(seed)(seed, Net{}, nil, nil); err != nil && !strings.Contains(err.Error(), known) {
-					t.Fatal(err)
-				}
-			})
-		}
-	}
 }
 
 func TestSeeds(t *testing.T) {

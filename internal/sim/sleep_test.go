@@ -23,8 +23,8 @@ type sleepUse struct{ *rand.Rand }
 // awakeSeeds were chosen for worlds in which nobody sleeps, and keep theirs.
 var awakeSeeds = []uint64{1, 79}
 
-// drawSleep lets devices sleep in every sixth world. It must not depend on fewSeeds or openSeeds: listing a
-// seed there would change its world.
+// drawSleep lets devices sleep in every sixth world. It must not depend on fewSeeds: listing a seed
+// there would change its world.
 func drawSleep(seed uint64) sleepUse {
 	const chosenWithSleep = 930116
 	if (seed%6 != 1 || slices.Contains(awakeSeeds, seed)) && seed != chosenWithSleep {
