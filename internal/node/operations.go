@@ -200,7 +200,17 @@ func restDecidesByMail(v demes.ChatView, without []demes.DeviceID, versionOf fun
 // JoinThem resolves a split of a chat into two independent groups by moving this device to the other group. Call
 // it once the user has confirmed that they trust the other group's members.
 func (cs *chats) JoinThem(ctx context.Context, id demes.ChatID) error {
-	return cs.mutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error { return c.At(now).Recovery().JoinThem() })
+	return cs.JoinThemAsRead(ctx, id, "")
+}
+
+// JoinThemAsRead is like JoinThem, but fails unless the chat still shows the question that the user has read.
+func (cs *chats) JoinThemAsRead(ctx context.Context, id demes.ChatID, question string) error {
+	return cs.mutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		if err := c.At(now).Recovery().CheckQuestion(question); err != nil {
+			return err
+		}
+		return c.Recovery().JoinThem()
+	})
 }
 
 // stillAwaited returns the name of an unresponsive Raft leader or voter that a stalled chat would still wait for

@@ -52,8 +52,7 @@ const (
 	Unrenewed              // C4: a removed device knows the secret of the mailbox
 	Hasty                  // S1: a leader by mail takes a vote for an acknowledgement
 	Revisionist            // S13: a device takes back a removal or a change of role unasked
-	Docile                 // S13: a keeper follows one person, whatever that undoes
-	Misplaced              // S1: a reader takes slots and terms on the sender's word
+	Misplaced              // B2: a reader takes slots and terms on the sender's word
 
 	Count // how many there are
 )
@@ -97,4 +96,5 @@ const (
 	Hospitable                      // L8: visitors and browsers get votes like anybody else
 	Swayed                          // B8: a device follows a continuation by mail while most voters come
 	Nostalgic                       // B8: a council that has been replaced outranks its successors
+	Docile                          // S13: a keeper follows one person, whatever that undoes
 )

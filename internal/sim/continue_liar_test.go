@@ -13,11 +13,14 @@ import (
 )
 
 // falseLine returns a letter in which a member says that it has continued the chat at any head, with all people.
-func (liar *Node) falseLine(base demes.Head) *wire.LetterBody {
+func (liar *Node) falseLine(base demes.Head) *wire.LetterBody { return liar.falseLineAgain(base, 0) }
+
+// falseLineAgain is falseLine for the liar's n-th further line.
+func (liar *Node) falseLineAgain(base demes.Head, n uint64) *wire.LetterBody {
 	chat := liar.world.Chat
-	raw := wire.Marshal(&wire.Continuation{Chat: chat[:], Parent: base.Line, Base: wire.PutHead(base), First: liar.ID[:]})
+	raw := wire.Marshal(&wire.Continuation{Chat: chat[:], Parent: base.Line, Base: wire.PutHead(base), First: liar.ID[:], Again: n})
 	base.Line = lines.LineNumber(raw)
-	stand := wire.SealStand(liar.key, chat, base.Line, 1)
+	stand := wire.SealStand(liar.key, chat, base.Line, n+1)
 	return &wire.LetterBody{
 		Chat: chat[:], Number: uint64(liar.clock().Wall), Have: &wire.Have{Head: wire.PutHead(base)}, Proof: &wire.ProofLetter{},
 		Side: &wire.Side{

@@ -69,7 +69,7 @@ func readAlteredOrder(t *testing.T, bugs planted.Bugs, alter func(int, *wire.Set
 	for _, got := range victim.disk.Entries[had:] {
 		want := host.disk.Entries[got.Index-host.disk.Entries[0].Index]
 		if got.Slot != want.Slot || got.Term != want.Term {
-			misplaced = fmt.Errorf("entry %d has slot %d and term %d, want %d and %d", got.Index, got.Slot, got.Term, want.Slot, want.Term)
+			misplaced = fmt.Errorf("%w: entry %d has slot %d and term %d, want %d and %d", B2, got.Index, got.Slot, got.Term, want.Slot, want.Term)
 		}
 	}
 	if len(victim.disk.Entries) == had {

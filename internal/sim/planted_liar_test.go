@@ -26,6 +26,10 @@ func bugsOfProofsLetALiarWin(t *testing.T) {
 		},
 		planted.Swayed:    func() bool { return continueInSilentChat(t, lan.Planted) },
 		planted.Nostalgic: func() bool { return missChange(t, lan.Planted, func(*comeback) {}).isLiarsOrderTaken() },
+		planted.Docile: func() bool {
+			_, keeper, _ := splitBeforeDemotion(t, lan.Planted)
+			return keeper.chat.Facts().State().Head.Line != 0
+		},
 		planted.Proud: func() bool {
 			p, honest := tellTwoOrders(t, 4)
 			for _, n := range slices.Repeat(honest, 5) {

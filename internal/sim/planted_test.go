@@ -67,9 +67,8 @@ var plantedBugs = []struct {
 	{"events of which the mailbox is not told", with(planted.Unmarked), S11, asOldCopy, false},
 	{"a mailbox whose secret outlives a removal", with(planted.Unrenewed), C4, byLetter, false},
 	{"a vote by mail counts as an acknowledgement", with(planted.Hasty), S1, withLostLeader, false},
-	{"slots on a keeper's word", with(planted.Misplaced), S1, withAlteredSlots, false},
+	{"slots on a keeper's word", with(planted.Misplaced), B2, withAlteredSlots, false},
 	{"a demotion that is undone unasked", with(planted.Revisionist), S13, afterPause, false},
-	{"a keeper that follows one person", with(planted.Docile), S13, withLoneContinuation, false},
 }
 
 // TestPlantedBugsAreCaught proves that the checks can fail. A world that fails for another
@@ -127,11 +126,6 @@ func withAlteredSlots(t *testing.T, _ uint64, bug Net) error {
 func afterPause(t *testing.T, _ uint64, bug Net) error {
 	p, _, _ := continueAfterPause(t, bug.Planted)
 	return p.Err()
-}
-
-func withLoneContinuation(t *testing.T, _ uint64, bug Net) error {
-	w, _, _ := splitBeforeDemotion(t, bug.Planted)
-	return w.Err()
 }
 
 func withLostLeader(t *testing.T, seed uint64, bug Net) error {

@@ -166,3 +166,47 @@ func TestADivergedLogKeepsItsChangesOrAsks(t *testing.T) {
 		})
 	}
 }
+
+// An admin with a vote signs her demotion. She then gives the third voter an order in which she first removes a member.
+func TestADemotedAdminsRemovalInASecondOrderLoses(t *testing.T) {
+	longtest.Only(t)
+	d := deceivedChat(t)
+	d.visit(d.ann, func() { d.ann.setRole(d.liar, demes.RoleAdmin) })
+	d.visitUntilAll(8, d.Nodes, hasRole(d.liar, demes.RoleAdmin))
+	d.daily(2, silently, d.Nodes...)
+	d.start, d.check.lied = d.settledState(d.ann), true
+	d.visit(d.ann, func() { d.ann.setRole(d.liar, demes.RoleMember) })
+	d.agreeWith(d.ann, true)
+	var events []*demes.Event
+	d.relay.forget()
+	d.visit(d.liar, func() {
+		removes(t, d.liar, d.idle)
+		d.Run(30_000)
+		events = slices.Clone(d.liar.chat.Facts().Pending().Logs[d.liar.ID])
+	})
+	d.relay.forget()
+	for _, e := range d.ann.disk.Entries {
+		if e.Index > d.start.Head.Index && e.Event != nil && e.Event.Kind == demes.KindRole {
+			events = append(events, e.Event)
+		}
+	}
+	l := asLeader(d.liar.falseOrder(d.start, d.start.Term+50, d.start.Council...))
+	head, first := wire.GetHead(l.Have.Head), l.Order.Entries[0]
+	for i, e := range events {
+		entry := &wire.SettledEntry{Term: first.Term, Slot: first.Slot + uint64(i) + 1, LogMs: first.LogMs, What: &wire.SettledEntry_Event{Event: wire.PutEvent(e)}}
+		l.Order.Entries = append(l.Order.Entries, entry)
+		head.Index, head.Hash = head.Index+1, ledger.NextHash(head.Hash, entry.LogMs, wire.EntryHash(entry))
+	}
+	l.Have.Head, l.Order.Signed = wire.PutHead(head), wire.SealHead(d.liar.key, d.Chat, head)
+	d.post(l)
+	if d.settledState(d.bo).IsMember(d.idle.ID) {
+		t.Fatal("the scene needs a third voter who has settled the removal")
+	}
+	d.daily(5, greet, d.ann, d.bo)
+	if !d.settledState(d.ann).IsMember(d.idle.ID) {
+		t.Error("the founder has taken a removal that the liar made after her demotion")
+	}
+	if undone := undoneIn(d.viewOf(d.bo).Apart); len(undone) != 1 {
+		t.Errorf("the third voter is asked about %q, want the removal", undone)
+	}
+}

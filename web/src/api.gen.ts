@@ -2231,6 +2231,8 @@ export interface components {
             /** @description With the step confirm: the voters who have not gone there, if they are a majority and still come. */
             overruled?: components["schemas"]["Peer"][];
             people: components["schemas"]["Peer"][];
+            /** @description With the step confirm: identifies these people and changes. Pass it to join-them. */
+            question?: string;
             /** @enum {string} */
             step: "moving" | "confirm" | "knocking" | "ask_invite" | "invite";
             /** @description With the step confirm: the settled removals and changes of role that joining them may undo, oldest first. */
@@ -7313,7 +7315,10 @@ export interface operations {
     };
     "join-them": {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The apart.question that the user has read. The call fails if the chat now asks another. Default: whatever it asks. */
+                question?: string;
+            };
             header?: never;
             path: {
                 /** @description The chat's id. */

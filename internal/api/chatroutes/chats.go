@@ -70,8 +70,7 @@ func registerChats(r *route.Registry) {
 	route.Register(r, route.Operation("decide-knock", http.MethodPost, "/chats/{chat}/knocks/{device}", http.StatusAccepted, "Admit or refuse a person who asks to join"), decideKnock)
 	route.Register(r, route.Operation("hand-over", http.MethodPost, "/chats/{chat}/handover", http.StatusAccepted, "Let another member host the chat, or the next one in line"), handOver)
 	route.Register(r, route.Operation("continue-chat", http.MethodPost, "/chats/{chat}/continue", http.StatusAccepted, "Continue a chat without members who are gone for good, or without a host at which nothing gets through. The chat's can_continue names them"), continueChat)
-	route.Register(r, route.Operation("join-them", http.MethodPost, "/chats/{chat}/join-them", http.StatusAccepted, "Join the members who go on in another copy of a chat, when its apart.step is confirm. This device cannot check what they say about who is in the chat"),
-		onChat((*node.Node).JoinThem))
+	route.Register(r, route.Operation("join-them", http.MethodPost, "/chats/{chat}/join-them", http.StatusAccepted, "Join the members who go on in another copy of a chat, when its apart.step is confirm. This device cannot check what they say about who is in the chat"), joinThem)
 	route.Register(r, route.Operation("remove-member", http.MethodDelete, "/chats/{chat}/members/{device}", http.StatusAccepted, "Remove a member with all their devices. This cancels all open invite links of the chat"), removeMember)
 }
 
@@ -339,6 +338,15 @@ func handOver(ctx context.Context, n *node.Node, in *handoverInput) (*route.Empt
 		return nil, err
 	}
 	return route.Done(n.Handover(ctx, in.ChatID(), &device))
+}
+
+type joinThemInput struct {
+	route.ChatPath
+	Question string `query:"question" maxLength:"64" doc:"The apart.question that the user has read. The call fails if the chat now asks another. Default: whatever it asks."`
+}
+
+func joinThem(ctx context.Context, n *node.Node, in *joinThemInput) (*route.Empty, error) {
+	return route.Done(n.JoinThemAsRead(ctx, in.ChatID(), in.Question))
 }
 
 type continueInput struct {

@@ -216,11 +216,14 @@ func (l *Lines) sorted() []*Continuation {
 }
 
 // Path returns the ancestry of the given fork of the chat's log: the chain of forks that leads to it from the
-// original log, oldest first. ok is false if one of them is unknown.
+// original log, oldest first. ok is false if one of them is unknown, or begins before its parent.
 func (l *Lines) Path(to uint64) (out []*Continuation, ok bool) {
 	for at := to; at != 0; {
 		one := l.Known[at]
 		if one == nil || len(out) > MaxLines {
+			return nil, false
+		}
+		if len(out) > 0 && out[len(out)-1].Base.Index < one.Base.Index {
 			return nil, false
 		}
 		out, at = append(out, one), one.Parent

@@ -80,7 +80,7 @@ func (m *Mailbox) reviewClock() {
 // secrets that nobody else uses yet.
 func (m *Mailbox) discardFuture(now int64) {
 	k := &m.stored
-	times := []*int64{&k.ReadAt, &k.StaleBefore, &k.AskedAt, &k.PartAt, &k.WantedSince, &k.LineAt, &k.LinkAt}
+	times := []*int64{&k.ReadAt, &k.StaleBefore, &k.AskedAt, &k.PartAt, &k.WantedSince, &k.LineAt, &k.ContestedAt, &k.LinkAt}
 	for _, b := range k.allBoxes() {
 		b.Cursor = nil
 		times = append(times, &b.Since)

@@ -169,6 +169,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	m.membership.HandleRemovalNotes(l.GetHave().GetRemovals())
 	m.schedule.received = m.schedule.received || len(l.Events) > 0 || l.Order != nil
 	m.recordCopyEvidence(l)
+	m.recordContest(l)
 	m.receipts.Collector().Record(l.from, l.GetEarly())
 	if l.GetNumber() < r.Number {
 		return

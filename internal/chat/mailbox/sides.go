@@ -1,6 +1,7 @@
 package mailbox
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -16,6 +17,13 @@ type sideNews struct {
 	Line      uint64
 	Known     int    // how many continuations it knows
 	Followers uint32 // only while another side writes letters
+	Day       int64  `json:",omitempty"` // only while this device has to show daily that it still comes
+}
+
+// adds reports whether the news is worth a letter after an earlier one.
+func (n sideNews) adds(posted sideNews) bool {
+	n.Day = cmp.Or(n.Day, posted.Day)
+	return n != posted
 }
 
 // recordSide stores the report in a member's letter, which must be that member's newest. A member who is being
@@ -79,7 +87,18 @@ func (m *Mailbox) currentSideNews() sideNews {
 	if news.Known > 0 && m.HasRival() {
 		news.Followers = m.recovery.SideForLetter(false).GetFollowers()
 	}
+	if m.wall()-m.stored.ContestedAt < letterTTL && slices.Contains(slices.Concat(m.hosts.Quorums()...), m.facts.Self()) {
+		news.Day = m.wall() / day
+	}
 	return news
+}
+
+// recordContest records a letter from a line that this device's does not continue. Even an outdated one counts: another
+// member may have read it as the newest, and follows it unless the voters show that they still come.
+func (m *Mailbox) recordContest(l *letter) {
+	if l.GetSide() != nil && !m.facts.Lines().Continues(m.facts.State().Head.Line, l.GetHave().GetHead().GetLine()) {
+		m.stored.ContestedAt = max(m.stored.ContestedAt, int64(min(l.GetNumber(), uint64(max(m.wall(), 0)))))
+	}
 }
 
 // isReported reports whether the newest letter of some member comes from a line.
@@ -103,7 +122,7 @@ func (m *Mailbox) followLine() {
 	k.Line = line
 	m.unmarkOrder(shared)
 	m.inbox.order, m.inbox.hasNewSides = 0, true
-	k.LineAt = m.wall()
+	k.LineAt, k.ContestedAt = m.wall(), 0
 	k.Asked = nil // members answer only requests from their own line
 	for _, r := range k.Recipients {
 		r.Index = min(r.Index, shared)

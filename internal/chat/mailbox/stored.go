@@ -44,12 +44,13 @@ type storedState struct {
 	HasInventory bool                    // false: an earlier release has stored this
 	Posted       map[demes.DeviceID]span `json:",omitempty"` // that release's posted events, by author
 
-	Recipients map[demes.DeviceID]*recipient
-	Unheard    uint64 // log index at which the mailbox was turned on, until another member knows of it; then 0
-	LineAt     int64  `json:",omitempty"` // Unix ms when this device entered Line
-	RelaysAt   uint64 `json:",omitempty"` // log index at which the relays last changed
-	SparesAt   uint64 `json:",omitempty"` // the same for the spare relays
-	OnSpares   bool   `json:",omitempty"` // only a spare relay has taken this device's last letter
+	Recipients  map[demes.DeviceID]*recipient
+	Unheard     uint64 // log index at which the mailbox was turned on, until another member knows of it; then 0
+	LineAt      int64  `json:",omitempty"` // Unix ms when this device entered Line
+	ContestedAt int64  `json:",omitempty"` // Unix ms of the last letter from a rival line
+	RelaysAt    uint64 `json:",omitempty"` // log index at which the relays last changed
+	SparesAt    uint64 `json:",omitempty"` // the same for the spare relays
+	OnSpares    bool   `json:",omitempty"` // only a spare relay has taken this device's last letter
 
 	Expelled     map[demes.DeviceID]*recipient `json:",omitempty"` // former members that may not know it
 	Untold       map[demes.DeviceID]bool       `json:",omitempty"` // stragglers for which a slip is due

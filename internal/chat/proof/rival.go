@@ -101,6 +101,7 @@ func (p *Proofs) isOutrankedBy(other *rival) bool {
 		return false
 	}
 	ours, theirs := p.replay(own, atFork), p.replay(&other.branch, atFork)
+	ours.changes, theirs.changes = rollback.Uncontested(ours.changes, theirs.changes), rollback.Uncontested(theirs.changes, ours.changes)
 	ours.KeepsChanges = len(rollback.Missing(theirs.changes, ours.changes)) == 0
 	theirs.KeepsChanges = len(rollback.Missing(ours.changes, theirs.changes)) == 0
 	if bugs.Has(planted.Nostalgic) {

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"fmt"
 	"reflect"
 
 	"github.com/demes-chat/demes"
@@ -19,9 +20,12 @@ type question struct {
 // newQuestion returns the question for a proposal that the gate has refused.
 func (r *Recovery) newQuestion(p rollback.Proposal) question {
 	view := r.newStepView(demes.ApartConfirm, p.With...)
+	identity := fmt.Append(nil, p.Line, p.With)
 	for _, c := range p.Undone {
 		view.Undone = append(view.Undone, c.View)
+		identity = fmt.Append(identity, c.Index, c.Device)
 	}
+	view.Question = demes.Sum(identity).String()
 	view.Undone = r.roster.MaskBlockedNames(view.Undone)
 	for _, d := range p.Overruled {
 		view.Overruled = append(view.Overruled, *r.roster.PeerView(d))
@@ -64,6 +68,14 @@ func (r *Recovery) undoneByMove(line uint64) []rollback.Change {
 		return nil
 	}
 	return r.gate.ChangesAfter(r.facts.Lines().SharedUpTo(line, r.facts.State().Head.Line))
+}
+
+// CheckQuestion fails if Apart no longer shows the question that the user has read. "" stands for any.
+func (r *Recovery) CheckQuestion(read string) error {
+	if shown := r.Apart(); read != "" && shown != nil && shown.Step == demes.ApartConfirm && shown.Question != read {
+		return demes.Problem(demes.CodeWrongPhase, "The question has changed", "Nothing was changed. Read again what joining the others would undo.")
+	}
+	return nil
 }
 
 // JoinThem records the user's consent to what Apart shows. It fails if there is no other side or order.

@@ -200,17 +200,23 @@ func (r *Recovery) approachMailedSide() *demes.ApartView {
 	}
 	mailed := r.mailedClaims()
 	own, _ := r.rankByMail(mailed)
-	to := r.highestOf(r.mailedSides(mailed), own)
-	if to == nil || r.isLeaving() {
+	sides := slices.DeleteFunc(r.mailedSides(mailed), func(s *side) bool {
+		_, knowsPath := r.facts.Lines().Path(s.line)
+		return !knowsPath
+	})
+	highest := r.highestOf(sides, own)
+	if highest == nil || r.isLeaving() {
 		return nil
 	}
-	if _, knowsPath := r.facts.Lines().Path(to.line); !knowsPath {
-		return nil
+	// A side that needs the user must not hide a lower one that does not.
+	to := highest
+	for to != nil && !r.gate.Allows(r.proposalByMail(to, own), to.known.People) {
+		sides = slices.DeleteFunc(sides, func(s *side) bool { return s == to })
+		to = r.highestOf(sides, own)
 	}
-	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: !to.isSafe(own), Overruled: r.overruledBy(to), Undone: r.undoneByMove(to.line)}
 	switch {
-	case !r.gate.Allows(p, to.known.People):
-		return r.askAboutSide(p)
+	case to == nil:
+		return r.askAboutSide(r.proposalByMail(highest, own))
 	case !r.reaches(to.line): // a state cannot be checked, so entering again needs a link
 		return r.newStepView(demes.ApartAskInvite, to.devices...)
 	case !w.tried:
@@ -220,21 +226,44 @@ func (r *Recovery) approachMailedSide() *demes.ApartView {
 	return r.newStepView(demes.ApartMoving, to.devices...)
 }
 
-// overruledBy returns the voters who still come and are not on another side, if they are a majority. This device alone
-// is no such majority against two people: it may be the one that was missed.
+// proposalByMail describes the move to a side that letters tell of. own is the rank of this device's side.
+func (r *Recovery) proposalByMail(to *side, own Rank) rollback.Proposal {
+	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: !to.isSafe(own), Undone: r.undoneByMove(to.line)}
+	line, all := r.facts.State().Head.Line, r.facts.Lines()
+	isAlone := line != 0 && r.rankOf(line, nil).People < 2
+	isWayBack, isOnePerson := all.Continues(line, to.line), to.known.Followers < 2
+	switch {
+	case isWayBack && (isAlone || !isOnePerson):
+	case isAlone && !all.Continues(to.line, line): // two have continued, and either may be mistaken
+		p.IsUnverified = p.IsUnverified || isOnePerson && r.hasBystander(to)
+	default:
+		p.Overruled = r.overruledBy(to)
+	}
+	return p
+}
+
+// isOn reports whether a device has gone to a side.
+func (r *Recovery) isOn(to *side, d demes.DeviceID) bool {
+	return slices.Contains(to.devices, d) || to.line != 0 && r.facts.Lines().Stands[d].Line == to.line
+}
+
+// hasBystander reports whether another person who still comes has not gone to a side.
+func (r *Recovery) hasBystander(to *side) bool {
+	return slices.ContainsFunc(demes.SortedDevices(r.facts.State().Members), func(d demes.DeviceID) bool {
+		return !r.roster.IsMine(d) && !r.isOn(to, d) && r.isHeard(d)
+	})
+}
+
+// overruledBy returns the voters who still come and are not on another side, if they are a majority of those who have
+// not begun it. This device alone is no such majority against two people: it may be the one that was missed.
 func (r *Recovery) overruledBy(to *side) []demes.DeviceID {
-	state, self := r.facts.State(), r.facts.Self()
-	line := state.Head.Line
-	hasContinuedAlone := line != 0 && r.rankOf(line, nil).People < 2 && !r.facts.Lines().Continues(to.line, line)
-	if hasContinuedAlone {
-		return nil
-	}
-	isQuiet := r.isQuiet()
+	line, self, isQuiet := r.facts.State().Head.Line, r.facts.Self(), r.isQuiet()
 	comes := func(d demes.DeviceID) bool {
-		isThere := slices.Contains(to.devices, d) || r.facts.Lines().Stands[d].Line == to.line && to.line != 0
-		return !isThere && !r.roster.IsOut(d) && (isQuiet || r.isHeard(d) || r.writesFrom(d, line))
+		return !r.isOn(to, d) && !r.roster.IsOut(d) && (isQuiet || r.isHeard(d) || r.writesFrom(d, line))
 	}
-	for _, voters := range r.hosts.Quorums() {
+	begun := r.facts.Lines().Known[to.line]
+	for _, quorum := range r.hosts.Quorums() {
+		voters := slices.DeleteFunc(slices.Clone(quorum), func(d demes.DeviceID) bool { return begun != nil && d == begun.First && r.isOn(to, d) })
 		coming := slices.DeleteFunc(slices.Clone(voters), func(d demes.DeviceID) bool { return !comes(d) })
 		isOnlySelf := slices.Equal(coming, []demes.DeviceID{self}) && to.known.Followers > 1
 		if isMajority(voters, comes) && !isOnlySelf {
@@ -242,4 +271,14 @@ func (r *Recovery) overruledBy(to *side) []demes.DeviceID {
 		}
 	}
 	return nil
+}
+
+// seesOtherLine reports whether a member's newest letter comes from another line.
+func (r *Recovery) seesOtherLine() bool {
+	for d, report := range r.mail.reports {
+		if report.Line != r.facts.State().Head.Line && !r.roster.IsOut(d) {
+			return true
+		}
+	}
+	return false
 }

@@ -65,8 +65,13 @@ func (r *Recovery) Overdue() (out []demes.Peer) {
 // reviewOffer decides whether the offer is due, and notifies the UI of a change.
 func (r *Recovery) reviewOffer() {
 	isOverdue := false
-	if r.facts.Mail().Open && r.facts.Pending().Len() > 0 {
+	switch {
+	case !r.facts.Mail().Open:
+	case r.facts.Pending().Len() > 0:
 		r.recordStall(&r.stall.Unanswered)
+	case r.stall.Unanswered != 0 && r.mail.reports != nil && !r.seesOtherLine():
+		r.stall.Unanswered = 0
+		r.saveStall()
 	}
 	if r.isWaitingForVoters() && r.hasPendingChange() && r.canHearVoters() {
 		r.recordStall(&r.stall.Since)
@@ -123,6 +128,10 @@ func (r *Recovery) recordStall(since *int64) {
 		return
 	}
 	*since = now
+	r.saveStall()
+}
+
+func (r *Recovery) saveStall() {
 	value, _ := json.Marshal(r.stall) // never fails
 	r.out.Put(valueStall, value)
 }

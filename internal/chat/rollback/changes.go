@@ -60,6 +60,23 @@ func Missing(changes, others []Change) (missing []Change) {
 	return missing
 }
 
+// Uncontested returns the changes of one order, up to the first that another order lacks and whose author it demotes or
+// removes. The author may have made that one afterwards, in an order of its own.
+func Uncontested(changes, others []Change) []Change {
+	takesRights := func(from *demes.ChangePerson) bool {
+		return from != nil && slices.ContainsFunc(others, func(c Change) bool {
+			isDemotion := c.View.Kind == demes.ChangeRole && c.View.Role == demes.RoleMember
+			return c.View.Member.Account == from.Account && (isDemotion || c.View.Kind == demes.ChangeRemoved)
+		})
+	}
+	for _, c := range Missing(changes, others) {
+		if takesRights(c.View.By) {
+			return slices.DeleteFunc(slices.Clone(changes), func(later Change) bool { return later.Index >= c.Index })
+		}
+	}
+	return changes
+}
+
 // Collector reads the changes from consecutive settled entries.
 type Collector struct {
 	members *memberlog.Snapshot

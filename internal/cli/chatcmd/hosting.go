@@ -2,6 +2,7 @@ package chatcmd
 
 import (
 	"context"
+	"net/url"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -205,7 +206,7 @@ Your messages stay.`,
 		if sure, err := t.Confirm(ctx, question); err != nil || !sure {
 			return err
 		}
-		if err := t.Node.Call(ctx, "POST", t.InChat("join-them"), nil, nil); err != nil {
+		if err := t.Node.Call(ctx, "POST", t.InChat("join-them")+"?question="+url.QueryEscape(apart.Question), nil, nil); err != nil {
 			return err
 		}
 		t.PrintResult(nil, "This device is joining %s.\n", names)

@@ -92,6 +92,7 @@ func TestContinueByMailAfterMostVotersAreLost(t *testing.T) {
 	inMailWorld(t, func(w *mailWorld) {
 		ann, ben, cy, dan := w.person("Ann"), w.person("Ben"), w.person("Cy"), w.person("Dan")
 		w.together(ann, ben, cy, dan)
+		time.Sleep(4 * 24 * time.Hour)
 		w.visit(dan, w.continues(dan, ann, ben, cy), w.says(dan, "One"))
 		w.visit(cy, w.says(cy, "Two"))
 		w.agreeOn([]*nodetest.Person{dan, cy}, "One", "Two")

@@ -170,7 +170,7 @@ export class Api {
     this.#send('post', '/chats/{chat}/continue', { path: { chat }, body: { without } })
 
   /** Takes this device to the members who go on in another copy of the chat. */
-  joinThem = (chat: string) => this.#send('post', '/chats/{chat}/join-them', { path: { chat }, body: {} })
+  joinThem = (chat: string, question: string) => this.#send('post', '/chats/{chat}/join-them', { path: { chat }, query: { question }, body: {} })
 
   answerKnock = (chat: string, device: string, admit: boolean) =>
     this.#send('post', '/chats/{chat}/knocks/{device}', { path: { chat, device }, body: { admit } })

@@ -35,19 +35,21 @@ function sentence({ step, code }: Apart, names: string[]): ReactNode {
 function JoinThem({ chat, apart, names }: { chat: Chat; apart: Apart; names: string[] }) {
   const session = useSession()
   const look = apart.undone === undefined && apart.overruled === undefined ? 'primary' : 'plain'
-  const [asking, setAsking] = useState(false)
+  const { question = '' } = apart
+  // The dialog closes if the question changes, so that nobody agrees to what they have not read.
+  const [opened, setOpened] = useState<string>()
   return (
     <>
-      <Button look={look} aria-haspopup="dialog" onClick={() => setAsking(true)}>{t('Join them')}</Button>
+      <Button look={look} aria-haspopup="dialog" onClick={() => setOpened(question)}>{t('Join them')}</Button>
       <ConfirmDialog
-        open={asking}
+        open={opened === question}
         title={t('Join {who}?', { who: formatList(names) })}
         description={t('Join only if you know these people. This device can’t check their names, or what they say about who is in the chat.')}
         action={t('Join them')}
         look={look}
         cancel={t('Not now')}
-        onConfirm={() => session.attempt(session.api.joinThem(chat.id))}
-        onClose={() => setAsking(false)}
+        onConfirm={() => session.attempt(session.api.joinThem(chat.id, question))}
+        onClose={() => setOpened(undefined)}
       >
         <div className="stack">
           <JoinCosts chat={chat} apart={apart} who={formatList(names)} />

@@ -56,7 +56,7 @@ it('joins them only after the warning', async () => {
   await waitFor(() => expect(document.activeElement?.textContent).toBe('Not now'))
   expect(api.joinThem).not.toHaveBeenCalled()
   fireEvent.click(within(dialog).getByRole('button', { name: 'Join them' }))
-  await waitFor(() => expect(api.joinThem).toHaveBeenCalledWith('c1'))
+  await waitFor(() => expect(api.joinThem).toHaveBeenCalledWith('c1', ''))
 })
 
 it('says what joining them would undo, and whom it would overrule', async () => {
@@ -66,11 +66,13 @@ it('says what joining them would undo, and whom it would overrule', async () => 
     { ...change, id: '7-0', kind: 'role', role: 'member', member: person('bob') },
     { ...change, id: '9-0', kind: 'removed', member: person('<b>eve</b>') },
   ]
-  show(chat({ apart: { step: 'confirm', people: [who('bob')], undone, overruled: [who('alice'), who('carol')] } }))
+  const { api } = show(chat({ apart: { step: 'confirm', question: 'q1', people: [who('bob')], undone, overruled: [who('alice'), who('carol')] } }))
   fireEvent.click(screen.getByRole('button', { name: 'Join them' }))
   const dialog = await screen.findByRole('dialog', { name: 'Join bob?' })
   expect(dialog.textContent).toMatch(/votes in this copy are with alice and carol.*Joining bob may undo these changes/)
   expect(within(dialog).getAllByRole('listitem').map((each) => each.textContent)).toEqual(['alice made bob an ordinary member', 'alice removed <b>eve</b>'])
+  fireEvent.click(within(dialog).getByRole('button', { name: 'Join them' }))
+  await waitFor(() => expect(api.joinThem).toHaveBeenCalledWith('c1', 'q1'))
 })
 
 it('opens the invite', () => {
