@@ -32,11 +32,11 @@ type changeLog struct {
 
 // settledChange is a removal if it has no role.
 type settledChange struct {
-	index     uint64
-	of, by    *Node
-	role      demes.Role
-	isCarried bool // it is a removal, and its remover was online with the node at the rollback: C4 checks the rest
-	isAgreed  bool // the user has agreed to go elsewhere since it settled
+	index, line uint64
+	of, by      *Node
+	role        demes.Role
+	isCarried   bool // it is a removal, and the node has made it in a later line, or met its remover at the rollback: C4 checks the rest
+	isAgreed    bool // the user has agreed to go elsewhere since it settled
 }
 
 func (s settledChange) String() string {
@@ -68,7 +68,8 @@ func (c *checker) recordChanges(n *Node, b *journal.Batch) {
 	if b.Unsettle != nil {
 		l.takeBack(*b.Unsettle, n.keeper && c.haveMostMoved(n))
 		for i, s := range l.undone {
-			l.undone[i].isCarried = s.isCarried || s.role == "" && n.meets(s.by)
+			isOwn := s.by == n && s.line != 0
+			l.undone[i].isCarried = s.isCarried || s.role == "" && (isOwn || n.meets(s.by))
 		}
 	}
 	for _, s := range b.Settled {
@@ -129,7 +130,7 @@ func (c *checker) changesIn(s journal.Entry, roles map[demes.DeviceID]demes.Role
 		switch {
 		case !wasIn:
 		case e.Kind == demes.KindCommit && ledger.Removes(e, n.ID) && c.world.removed[n.ID]:
-			changes = append(changes, settledChange{index: s.Index, of: n, by: c.world.node(e.ID.Device)})
+			changes = append(changes, settledChange{index: s.Index, line: s.Line, of: n, by: c.world.node(e.ID.Device)})
 		case isRoleChange && had != given && slices.Equal(role.GetAccount(), n.cert.GetAccount()):
 			changes = append(changes, settledChange{index: s.Index, of: n, role: given})
 		}

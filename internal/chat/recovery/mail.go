@@ -231,6 +231,9 @@ func (r *Recovery) proposalByMail(to *side, own Rank) rollback.Proposal {
 	p := rollback.Proposal{Line: to.line, With: to.devices, IsUnverified: !to.isSafe(own), Undone: r.undoneByMove(to.line)}
 	line, all := r.facts.State().Head.Line, r.facts.Lines()
 	isAlone := line != 0 && r.rankOf(line, nil).People < 2
+	if begun := all.Known[line]; isAlone && begun != nil {
+		p = r.gate.CarryOverAfter(begun.Base.Index, p)
+	}
 	isWayBack, isOnePerson := all.Continues(line, to.line), to.known.Followers < 2
 	switch {
 	case isWayBack && (isAlone || !isOnePerson):

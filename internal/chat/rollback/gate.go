@@ -63,11 +63,15 @@ func (g *Gate) ChangesAfter(index uint64) []Change {
 
 // CarryOver moves the removals that will be repeated from p.Undone to p.Carried (spec/members.md#removals). Use it only
 // for an order with a host over a link: a host that leaves a removal out is replaced, and a leader by mail is not.
-func (g *Gate) CarryOver(p Proposal) Proposal {
+func (g *Gate) CarryOver(p Proposal) Proposal { return g.CarryOverAfter(0, p) }
+
+// CarryOverAfter is CarryOver for the removals after an index. By mail, that is for those that only this device has
+// settled.
+func (g *Gate) CarryOverAfter(index uint64, p Proposal) Proposal {
 	undone := p.Undone
 	p.Undone = nil
 	for _, c := range undone {
-		if g.isRepeated(c) {
+		if c.Index > index && g.isRepeated(c) {
 			p.Carried = append(p.Carried, c)
 		} else {
 			p.Undone = append(p.Undone, c)

@@ -10,6 +10,9 @@ import (
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
+// votersSilence is long enough for a continuation to be followed unasked.
+const votersSilence = 4 * day
+
 // continues has somebody continue the chat without the given people, and wait until it has a host.
 func (w *mailWorld) continues(p *nodetest.Person, without ...*nodetest.Person) func() {
 	return func() {
@@ -60,6 +63,7 @@ func TestContinueBringsTheOthersAlongByMail(t *testing.T) {
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy")
 		ann, ben, cy, eve := people[0], people[1], people[2], w.offline("Eve")
+		time.Sleep(votersSilence)
 		w.visit(ben, w.continues(ben, ann), w.says(ben, "One"))
 		w.joinByMail(ben, eve)
 		w.visit(eve, w.says(eve, "Two"))
@@ -92,7 +96,7 @@ func TestContinueByMailAfterMostVotersAreLost(t *testing.T) {
 	inMailWorld(t, func(w *mailWorld) {
 		ann, ben, cy, dan := w.person("Ann"), w.person("Ben"), w.person("Cy"), w.person("Dan")
 		w.together(ann, ben, cy, dan)
-		time.Sleep(4 * 24 * time.Hour)
+		time.Sleep(votersSilence)
 		w.visit(dan, w.continues(dan, ann, ben, cy), w.says(dan, "One"))
 		w.visit(cy, w.says(cy, "Two"))
 		w.agreeOn([]*nodetest.Person{dan, cy}, "One", "Two")
@@ -105,6 +109,7 @@ func TestContinueByMailFinishesARemovalThatWaited(t *testing.T) {
 		people := w.apart("Ann", "Ben", "Cy", "Dan")
 		ann, ben, cy, dan := people[0], people[1], people[2], people[3]
 		w.visit(ben, func() { w.must(ben.RemoveMember(ctx, w.chat, dan.DeviceID)) }, w.says(ben, "One"))
+		time.Sleep(votersSilence)
 
 		// The removed member continues first, and brings nobody along.
 		w.visit(dan, w.continues(dan, ann))
@@ -130,6 +135,7 @@ func TestTwoWhoContinueAtOnceMeetInOneLineByMail(t *testing.T) {
 		ann, ben, cy, dan := people[0], people[1], people[2], people[3]
 		w.visit(ann, func() { w.must(ann.SetRole(ctx, w.chat, cy.AccountID, demes.RoleAdmin)) })
 		w.turns(1, ben, cy)
+		time.Sleep(votersSilence)
 		both := []*nodetest.Person{ben, cy}
 		for _, p := range both {
 			p.Start()
