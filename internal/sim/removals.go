@@ -139,6 +139,7 @@ func (w *World) relink(n, contact *Node, ask *wire.JoinAsk) *wire.JoinAsk {
 		return ask
 	}
 	w.trace(n, "gets", "a new link from "+contact.Name)
+	w.check.changes.of(n).agree() // its user opens it
 	for _, r := range w.check.removals {
 		r.over = r.over || r.of == n
 	}

@@ -69,6 +69,7 @@ var fewSeeds = []uint64{
 	1600166, // mail: the nominee does not know its nominators as voters
 	1610216, // mail: the same, and the others have voted for a member who is being removed
 	1610488, // a move rolls back the addition of the only members that could supply the log
+	7100888, // mail: a member without a vote waits for a former voter
 }
 
 // denseSeeds were chosen before there were sparse worlds, and keep theirs.

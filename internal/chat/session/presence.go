@@ -99,7 +99,11 @@ func (a Absent) FillAnswer(answer *wire.JoinAnswer) {
 // WaitsFor returns the offline members that a leaderless chat is waiting for. Normally these members are the Raft
 // voters needed for a quorum.
 func (hs *Hosts) WaitsFor() (absent Absent) {
-	for _, voters := range hs.Quorums() {
+	quorums := hs.Quorums()
+	if !hs.facts.state.Votes(hs.facts.self) { // it cannot tell whether the last change of the council has ended
+		quorums = append(quorums, hs.formerCouncil)
+	}
+	for _, voters := range quorums {
 		if absent.Needed == 0 {
 			absent = hs.Missing(voters)
 		}
