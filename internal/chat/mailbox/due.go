@@ -44,8 +44,9 @@ type schedule struct {
 	proven uint64 // the index up to which the log was proven at the last review
 	own    uint64 // this device's last sequence number then
 
-	backlog  backlog // by the last survey
-	surveyAt int64   // Unix ms of the next one; 0: at once
+	reviewedAt timing.Wall // of the last reviewObligations
+	backlog    backlog     // by the last survey
+	surveyAt   int64       // Unix ms of the next one; 0: at once
 
 	received      bool   // a letter has brought data since this device last posted
 	hasNewMessage bool   // that includes an event, whose author waits for a tick
@@ -73,7 +74,7 @@ func (s *schedule) earliest() int64 {
 // begin schedules the first check for events to post to the store-and-forward relays, and the first check for
 // missing data. It is called once the relays have been read to the end.
 func (s *schedule) begin(now int64) {
-	s.surveyAt = 0
+	s.surveyAt, s.reviewedAt = 0, 0
 	s.scheduleScan(now, batchDelay, allEvents)
 	s.scheduleGapCheck(now)
 }

@@ -218,8 +218,7 @@ func (m *Mailbox) Restore(values journal.Values) error {
 	for _, r := range m.stored.Recipients {
 		r.holds = r.Pending
 	}
-	m.restoreLegacyServers()
-	m.restoreInventory()
+	m.restoreLegacy(values[Value])
 	if m.stored.Vouches { // it used the mailbox in its last run
 		m.inbox.firstReadBy = m.now() + firstReadTimeout
 	}
@@ -345,6 +344,9 @@ func (m *Mailbox) Review() {
 		return
 	}
 	m.retryWaiting()
+	if m.read {
+		m.reviewObligations()
+	}
 	m.joinBoxes.Update(m.outbox.LastOwn())
 	m.reviewLeads()
 	m.reviewChoice()

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -42,8 +43,10 @@ func (m *Mailbox) recordPosted(l *letter) {
 	m.recordOrderPosted(l)
 	for _, r := range m.stored.Recipients {
 		r.Service.charge(repeated)
-		if slices.Contains(l.GetResent(), r.Resend) {
-			r.Answered, r.Service.ResentUntil = true, max(r.Service.ResentUntil, l.expiry)
+	}
+	for _, o := range m.stored.Owed.Of(inventory.Resent) {
+		if slices.Contains(l.GetResent(), o.Version) {
+			o.Hold(timing.Wall(l.expiry))
 		}
 	}
 	for _, one := range l.GetEnclosures() {
@@ -114,21 +117,4 @@ func (m *Mailbox) mailedSpan() (own span) {
 	k := &m.stored
 	own.First, own.Last = k.Inventory.Events[m.facts.Self()].LastRun(func(r inventory.Range) bool { return r.Until != 0 || !k.Refilling })
 	return own
-}
-
-// restoreInventory builds the inventory from the state of a release without one. That had posted all up to its cursor
-// since its last repetition, or had given up on the reader.
-func (m *Mailbox) restoreInventory() {
-	k, self := &m.stored, m.facts.Self()
-	if k.HasInventory {
-		return
-	}
-	if me := m.facts.State().Members[self]; me != nil && k.anyRecipient((*recipient).hasLapsed) {
-		k.Inventory.AddEvents(self, inventory.Range{First: 1, Last: min(me.LastSeq, k.Marked)})
-	}
-	for author, s := range k.Posted {
-		k.Inventory.AddEvents(author, inventory.Range{First: s.First, Last: s.Last, Until: k.Reposted + letterTTL})
-	}
-	k.Inventory.Order = k.Inventory.Order.With(inventory.Range{First: 1, Last: k.Order, Until: k.Reposted + letterTTL})
-	k.Posted = nil
 }

@@ -210,11 +210,11 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	m.peers.Attendance().RecordSeen(l.from, r.WroteAt)
 	m.recordOnline(l.from)
 	r.Subscription, r.Wakes = m.waking.HandleLetter(l.from, l.LetterBody), l.GetWakes()
-	m.updateService(l, r)
-	if id := l.GetResend(); id != 0 && id != r.Resend && !m.roster.IsOut(l.from) {
-		r.Resend, r.Answered, r.Index = id, false, index
-		m.repostFor(l.from, r)
-	} else if m.hasMissedOff(l.from, r) {
+	isNewResend := m.updateService(l, r)
+	if isNewResend {
+		r.Index = index
+	}
+	if isNewResend || m.hasMissedOff(l.from, r) {
 		m.repostFor(l.from, r)
 	}
 	m.queueEnclosureRequest(l, r)

@@ -18,8 +18,6 @@ type recipient struct {
 	Number  uint64 // of its last letter; 0: none has arrived
 	WroteAt int64  // Unix ms of that letter, at most that of its arrival
 
-	Resend    uint64 // ID of its last resend request
-	Answered  bool   // a letter has answered that request
 	Ask       []byte // its encoded EnclosureAsk that has no response yet
 	Rest      []byte `json:",omitempty"` // the same for the next part of its history
 	Parts     int    `json:",omitempty"` // how many this device has posted for it

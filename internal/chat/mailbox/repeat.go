@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
@@ -85,7 +86,6 @@ func (m *Mailbox) repeatIfDue() {
 	case now-k.Reposted >= letterTTL-minLifeLeft || now < k.Reposted-day:
 		m.repeatOwn()
 	}
-	m.renewAnswers()
 	stagger := int64(journal.ReadNumber(m.facts.RawSelf()) % hour) // of the members who are online, one goes first
 	s.backlog, s.surveyAt = b, min(now+day, b.until-minLifeLeft+stagger, k.Reposted+letterTTL-minLifeLeft)
 }
@@ -108,6 +108,9 @@ func (m *Mailbox) repeatOwn() {
 	k := &m.stored
 	k.Reposted, k.changed = m.wall(), true
 	m.dispatches.Repost()
+	for _, o := range k.Owed.Of(inventory.Resent) {
+		m.dispatches.Renew(o.Reader)
+	}
 	m.stragglers.markAll()
 	m.skipsOldBoxes = true
 	for d, r := range k.Recipients {
@@ -130,8 +133,9 @@ func (m *Mailbox) repostUnacknowledged() {
 	m.readers.updateRecipients()
 	m.stored.Inventory.MarkLost()
 	for _, r := range m.stored.Recipients {
-		r.Service.ResentUntil, r.Service.EnclosedUntil = 0, 0
+		r.Service.EnclosedUntil = 0
 	}
+	m.stored.Owed.MarkLost()
 	m.repeatOwn()
 	m.repostAfter(m.readers.acknowledgedIndex())
 }

@@ -70,12 +70,6 @@ func (m *Mailbox) SetServers(known Servers) {
 // which chat a mailbox was inherited.
 func (m *Mailbox) LegacyServers() Servers { return m.legacyServers }
 
-func (m *Mailbox) restoreLegacyServers() {
-	if last := m.stored.lastOpen(); last != nil && !m.stored.ChecksServers {
-		m.legacyServers = ServersAt(slices.Concat(last.Relays, last.Spares, m.stored.LinkRelays)...)
-	}
-}
-
 // UsesServer reports whether the chat's mailbox is at its own server, was there before it was turned off, or is moving
 // there by a link that the user has opened. That needs no consent to public relays (spec/server.md#consent).
 func (m *Mailbox) UsesServer() bool {

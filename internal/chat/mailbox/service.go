@@ -4,7 +4,9 @@ import (
 	"cmp"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -27,13 +29,9 @@ type service struct {
 	Spent int    `json:",omitempty"` // bytes of the serviceBudget
 	Ask   []byte `json:",omitempty"` // the encoded EnclosureAsk
 
-	AwaitsResent bool `json:",omitempty"` // its last letter has a resend request
-	AwaitsKeys   bool `json:",omitempty"` // its last letter asks to rejoin
+	AwaitsKeys bool `json:",omitempty"` // its last letter asks to rejoin
 
-	// Unix ms until which the relays hold the answer to the resend request, and the first one to Ask.
-	ResentUntil, EnclosedUntil int64 `json:",omitempty"`
-	// The same for this device's renewed dispatches, which the answer of another member lacks.
-	DispatchedUntil int64 `json:",omitempty"`
+	EnclosedUntil int64 `json:",omitempty"` // Unix ms until which the relays hold the first answer to Ask
 }
 
 // begin restarts the timeout and the budget for a request of a Unix time in ms.
@@ -49,21 +47,27 @@ func (s *service) isActive(now int64) bool {
 	return s.Since != 0 && now-s.Since < serviceTimeout && s.Spent < serviceBudget
 }
 
-// updateService applies a device's newest letter, before the requests in it are queued. A device writes only after it
-// has read the box, so the letter confirms an enclosure that was posted in full.
-func (m *Mailbox) updateService(l *letter, r *recipient) {
-	s := &r.Service
-	s.AwaitsResent, s.AwaitsKeys = l.GetResend() != 0, m.rejoins.keyless[l.from]
+// updateService applies a device's newest letter, before a request for an enclosure in it is queued. A device writes
+// only after it has read the box, so the letter confirms an enclosure that was posted in full.
+func (m *Mailbox) updateService(l *letter, r *recipient) (isNewResend bool) {
+	k, s, key := &m.stored, &r.Service, inventory.Key{Kind: inventory.Resent, Reader: l.from}
+	s.AwaitsKeys = m.rejoins.keyless[l.from]
 	if r.Ask == nil && r.Rest == nil {
 		s.Ask = nil
 	}
-	isNewResend := s.AwaitsResent && l.GetResend() != r.Resend
+	if o := k.Owed.Find(key); l.GetResend() == 0 || m.roster.IsOut(l.from) {
+		k.Owed.Delete(key)
+	} else if o == nil || o.Version != l.GetResend() {
+		isNewResend = true
+		k.Owed.Put(inventory.Obligation{Key: key, Version: l.GetResend(), Ends: timing.Wall(r.WroteAt + serviceTimeout)})
+	}
 	switch {
 	case isNewResend || s.AwaitsKeys:
 		s.begin(r.WroteAt, m.facts.State().Head.Index)
-	case !s.AwaitsResent && s.Ask == nil && r.Index >= s.UpTo:
+	case l.GetResend() == 0 && s.Ask == nil && r.Index >= s.UpTo:
 		*s = service{}
 	}
+	return isNewResend
 }
 
 // queueAsk stores a request for an enclosure, of a Unix time in ms.
@@ -90,35 +94,20 @@ func (m *Mailbox) MayServe(d demes.DeviceID) bool {
 	return !m.roster.IsOut(d) && (r == nil || r.OffAt == 0)
 }
 
-// renewAnswers reopens the requests whose answers are running out at the relays, and ends the services that are over.
-func (m *Mailbox) renewAnswers() {
-	k, horizon := &m.stored, m.wall()+minLifeLeft
+// endServices ends the services that are over.
+func (m *Mailbox) endServices() {
+	k := &m.stored
 	for d, r := range k.Recipients {
 		s := &r.Service
-		if s.Since == 0 || !m.IsOn() {
-			continue
-		}
-		k.changed = true
 		if s.Spent >= serviceBudget {
 			m.joinBoxes.Forget(d)
 		}
-		if !s.isActive(m.wall()) || !m.MayServe(d) {
-			*s = service{}
-			continue
+		if s.Since != 0 && (!s.isActive(m.wall()) || !m.MayServe(d)) {
+			*s, k.changed = service{}, true
 		}
-		if s.AwaitsResent && s.ResentUntil <= horizon {
-			r.Answered = false
-		}
-		if s.AwaitsResent && max(s.DispatchedUntil, s.Since+letterTTL) <= horizon {
-			s.DispatchedUntil = m.wall() + letterTTL
-			m.dispatches.Renew(d)
-		}
-		if s.Ask != nil && s.EnclosedUntil <= horizon {
+		if s.Ask != nil && s.EnclosedUntil <= m.wall()+minLifeLeft && m.IsOn() {
 			r.Ask, r.Rest = s.Ask, nil
 		}
-	}
-	if k.hasOpenRequests() {
-		m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
 	}
 }
 

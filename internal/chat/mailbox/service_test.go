@@ -35,7 +35,7 @@ func TestWhatTheLastReleaseHasPostedStaysMailed(t *testing.T) {
 	if err := json.Unmarshal([]byte(stored), &m.stored); err != nil {
 		t.Fatal(err)
 	}
-	m.restoreInventory()
+	m.restoreLegacy([]byte(stored))
 	if m.mailedSpan() != (span{2, 5}) || m.stored.cursor != (cursor{7, 8}) {
 		t.Errorf("events %v are mailed, and the cursor is %v", m.mailedSpan(), m.stored.cursor)
 	}

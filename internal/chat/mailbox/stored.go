@@ -37,12 +37,12 @@ type storedState struct {
 	Cut    cutOrder   `json:",omitzero"`
 
 	Inventory   inventory.Inventory `json:",omitzero"`
+	Owed        inventory.Table     `json:",omitzero"`
 	StaleBefore int64               `json:",omitempty"` // Unix ms; copies from before have been marked stale
 	Refilling   bool                `json:",omitempty"` // a reader lacks something older that it cannot get at the relays yet
 	Reposted    int64               // Unix ms of the last repeatOwn; 0: no copy at the relays can be relied on
 
-	HasInventory bool                    // false: an earlier release has stored this
-	Posted       map[demes.DeviceID]span `json:",omitempty"` // that release's posted events, by author
+	HasInventory bool // false: an earlier release has stored this
 
 	Recipients  map[demes.DeviceID]*recipient
 	Unheard     uint64 // log index at which the mailbox was turned on, until another member knows of it; then 0

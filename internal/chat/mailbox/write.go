@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/platform/timing"
@@ -40,11 +41,11 @@ func (m *Mailbox) wantsResend() bool {
 // hasOpenRequests reports whether any member has an unanswered request for a resend or for message contents.
 func (k *storedState) hasOpenRequests() bool {
 	for _, r := range k.Recipients {
-		if r.Resend != 0 && !r.Answered || r.Ask != nil {
+		if r.Ask != nil {
 			return true
 		}
 	}
-	return false
+	return len(k.Owed.Due(inventory.Resent)) > 0
 }
 
 // Letter is a signed store-and-forward message that is ready to be posted to the relays.
@@ -115,10 +116,9 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 	if signed := (&wire.SignedHead{}); len(p.order) > 0 && wire.Unmarshal(p.signed.Raw, signed) == nil {
 		body.Order = &wire.Settled{From: p.from, Entries: p.order, Signed: m.proofs.Attach(signed, p.from)}
 	}
-	answersResends := earlier == nil && !p.isAhead
-	for _, d := range demes.SortedDevices(k.Recipients) {
-		if r := k.Recipients[d]; r.Resend != 0 && !r.Answered && answersResends {
-			body.Resent = append(body.Resent, r.Resend)
+	if earlier == nil && !p.isAhead {
+		for _, o := range k.Owed.Due(inventory.Resent) {
+			body.Resent = append(body.Resent, o.Version)
 		}
 	}
 	if m.pinsCursors() {

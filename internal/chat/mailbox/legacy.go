@@ -1,0 +1,60 @@
+package mailbox
+
+import (
+	"encoding/json"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
+	"github.com/demes-chat/demes/internal/platform/timing"
+)
+
+// legacyState has the fields that only earlier releases have stored. Each is read once, and never written.
+type legacyState struct {
+	Posted map[demes.DeviceID]span // up to 0.0.6: the posted events, by author
+
+	Recipients map[demes.DeviceID]struct {
+		Resend   uint64
+		Answered bool
+		Service  struct {
+			AwaitsResent bool
+			ResentUntil  timing.Wall
+		}
+	}
+}
+
+// restoreLegacy converts what an earlier release has stored in raw, which is in m.stored otherwise.
+func (m *Mailbox) restoreLegacy(raw []byte) {
+	k, old := &m.stored, legacyState{}
+	_ = json.Unmarshal(raw, &old) // it has been parsed before
+	if last := k.lastOpen(); last != nil && !k.ChecksServers {
+		m.legacyServers = ServersAt(union(last.Relays, last.Spares, k.LinkRelays)...)
+	}
+	if !k.HasInventory {
+		m.restoreInventory(old.Posted)
+	}
+	restore := func(o inventory.Obligation, isHeld bool, until timing.Wall) {
+		o.Ends = timing.Wall(m.wall() + serviceTimeout)
+		if isHeld {
+			o.HeldUntil = max(until, 1)
+		}
+		k.Owed.Put(o)
+	}
+	for d, r := range old.Recipients {
+		if r.Service.AwaitsResent || r.Resend != 0 && !r.Answered {
+			restore(inventory.Obligation{Key: inventory.Key{Kind: inventory.Resent, Reader: d}, Version: r.Resend}, r.Answered, r.Service.ResentUntil)
+		}
+	}
+}
+
+// restoreInventory builds the inventory of a release without one. That had posted all up to its cursor since its last
+// repetition, or had given up on the reader.
+func (m *Mailbox) restoreInventory(posted map[demes.DeviceID]span) {
+	k, self := &m.stored, m.facts.Self()
+	if me := m.facts.State().Members[self]; me != nil && k.anyRecipient((*recipient).hasLapsed) {
+		k.Inventory.AddEvents(self, inventory.Range{First: 1, Last: min(me.LastSeq, k.Marked)})
+	}
+	for author, s := range posted {
+		k.Inventory.AddEvents(author, inventory.Range{First: s.First, Last: s.Last, Until: k.Reposted + letterTTL})
+	}
+	k.Inventory.Order = k.Inventory.Order.With(inventory.Range{First: 1, Last: k.Order, Until: k.Reposted + letterTTL})
+}

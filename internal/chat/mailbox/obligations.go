@@ -1,0 +1,42 @@
+package mailbox
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
+	"github.com/demes-chat/demes/internal/platform/timing"
+)
+
+// isOver has a row for each kind of obligation: when one is deleted, although its reader has not confirmed it
+// (spec/members.md#obligations).
+var isOver = map[inventory.Kind]func(m *Mailbox, o *inventory.Obligation) bool{
+	inventory.Resent: isUnserved,
+}
+
+func isUnserved(m *Mailbox, o *inventory.Obligation) bool {
+	r := m.stored.Recipients[o.Reader]
+	return r == nil || !r.Service.isActive(m.wall()) || !m.MayServe(o.Reader)
+}
+
+// reviewObligations deletes the obligations that are over, and schedules those whose copies are running out. It does so
+// hourly, and when the box has been read. A mailbox that is off repeats nothing.
+func (m *Mailbox) reviewObligations() {
+	k, s, now := &m.stored, &m.schedule, timing.Wall(m.wall())
+	if now/hour == s.reviewedAt/hour {
+		return
+	}
+	s.reviewedAt = now
+	k.Owed.SetHorizon(0)
+	if m.IsOn() {
+		k.Owed.SetHorizon(inventory.Horizon(m.facts.Self(), now))
+	}
+	m.endServices()
+	k.changed = k.Owed.DeleteFunc(func(o *inventory.Obligation) bool { return isOver[o.Kind](m, o) }) || k.changed
+	if k.hasOpenRequests() {
+		s.scheduleScan(m.now(), batchDelay, allEvents)
+	}
+}
+
+// owed returns a reader's obligation of a kind without topics, or nil.
+func (k *storedState) owed(kind inventory.Kind, reader demes.DeviceID) *inventory.Obligation {
+	return k.Owed.Find(inventory.Key{Kind: kind, Reader: reader})
+}
