@@ -2,6 +2,7 @@ package mailbox
 
 import (
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -20,7 +21,7 @@ const (
 func (m *Mailbox) queueEnclosureRequest(l *letter, r *recipient) {
 	ask := l.GetAsk()
 	if len(ask.GetKey()) == wire.EnvelopeKeyBytes && len(ask.GetContents()) <= maxRequested && l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line {
-		m.queueAsk(r, ask, r.WroteAt)
+		m.queueAsk(l.from, ask, r.WroteAt)
 		m.schedule.scheduleScan(m.now(), batchDelay+m.jitter(authorDelay), allEvents)
 	}
 }
@@ -72,14 +73,13 @@ func (m *Mailbox) writtenUnawareOf(index uint64) (refs []*wire.EventRef) {
 // never finishes cannot block other posts.
 func (m *Mailbox) sealEnclosures() (out []*wire.Enclosure) {
 	room := maxLetterBytes
-	for _, d := range demes.SortedDevices(m.stored.Recipients) {
-		r := m.stored.Recipients[d]
-		if r.Ask == nil || room < 0 {
-			continue
+	for _, o := range m.stored.Owed.Due(inventory.Enclosure) {
+		if room < 0 {
+			break
 		}
-		one := m.responder.answer(d, r.Ask)
+		one := m.responder.answer(o.Reader, o.Detail)
 		if one == nil {
-			r.Ask, r.Service.Ask = nil, nil
+			m.stored.Owed.Delete(o.Key)
 			continue
 		}
 		out, room = append(out, one), room-len(one.GetSealed())

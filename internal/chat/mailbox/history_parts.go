@@ -4,7 +4,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -74,23 +76,23 @@ func (m *Mailbox) queuePart() {
 // recordAnswer discards the request that an enclosure at the relays answers, and keeps what is left of it. The
 // enclosure stays there until expiry, in Unix ms.
 func (m *Mailbox) recordAnswer(by demes.DeviceID, one *wire.Enclosure, expiry int64) {
-	for _, r := range m.stored.Recipients {
-		if s := &r.Service; expiry > s.EnclosedUntil && answeredBy(s.Ask, one) != nil {
-			isRenewal := expiry-s.EnclosedUntil > day
-			if isRenewal {
-				r.Ask = s.Ask // its later parts are due again
-			}
-			s.EnclosedUntil = expiry
+	for _, o := range m.stored.Owed.Of(inventory.Enclosure) {
+		r, ask := m.stored.Recipients[o.Reader], answeredBy(o.Detail, one)
+		isRenewal := timing.Wall(expiry)-o.HeldUntil > day // its later parts are due again
+		if ask != nil {
+			o.Hold(timing.Wall(expiry))
 		}
-		ask := answeredBy(r.Ask, one)
-		if r.Ask == nil && one.GetFrom() != nil {
+		if !isRenewal {
+			ask = nil
+		}
+		if ask == nil && r != nil && one.GetFrom() != nil {
 			ask = answeredBy(r.Rest, one)
 		}
-		if ask == nil {
+		if r == nil || ask == nil {
 			continue
 		}
 		r.Service.charge(len(one.GetSealed()))
-		r.Ask, r.Rest, m.stored.changed = nil, nil, true
+		r.Rest, m.stored.changed = nil, true
 		rest := one.GetRest()
 		if one.GetFrom() == nil { // its sender could not give the history
 			rest = ask.GetCursor()

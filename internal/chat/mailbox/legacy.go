@@ -15,9 +15,11 @@ type legacyState struct {
 	Recipients map[demes.DeviceID]struct {
 		Resend   uint64
 		Answered bool
+		Ask      []byte
 		Service  struct {
-			AwaitsResent bool
-			ResentUntil  timing.Wall
+			AwaitsResent               bool
+			Ask                        []byte
+			ResentUntil, EnclosedUntil timing.Wall
 		}
 	}
 }
@@ -38,10 +40,19 @@ func (m *Mailbox) restoreLegacy(raw []byte) {
 			o.HeldUntil = max(until, 1)
 		}
 		k.Owed.Put(o)
+		if s := &k.Recipients[o.Reader].Service; s.Since == 0 {
+			s.begin(m.wall(), m.facts.State().Head.Index)
+		}
 	}
 	for d, r := range old.Recipients {
 		if r.Service.AwaitsResent || r.Resend != 0 && !r.Answered {
 			restore(inventory.Obligation{Key: inventory.Key{Kind: inventory.Resent, Reader: d}, Version: r.Resend}, r.Answered, r.Service.ResentUntil)
+		}
+		if r.Ask != nil {
+			r.Service.Ask = r.Ask
+		}
+		if r.Service.Ask != nil {
+			restore(inventory.Obligation{Key: inventory.Key{Kind: inventory.Enclosure, Reader: d}, Detail: r.Service.Ask}, r.Ask == nil, r.Service.EnclosedUntil)
 		}
 	}
 }

@@ -9,7 +9,8 @@ import (
 // isOver has a row for each kind of obligation: when one is deleted, although its reader has not confirmed it
 // (spec/members.md#obligations).
 var isOver = map[inventory.Kind]func(m *Mailbox, o *inventory.Obligation) bool{
-	inventory.Resent: isUnserved,
+	inventory.Resent:    isUnserved,
+	inventory.Enclosure: isUnserved,
 }
 
 func isUnserved(m *Mailbox, o *inventory.Obligation) bool {
@@ -39,4 +40,14 @@ func (m *Mailbox) reviewObligations() {
 // owed returns a reader's obligation of a kind without topics, or nil.
 func (k *storedState) owed(kind inventory.Kind, reader demes.DeviceID) *inventory.Obligation {
 	return k.Owed.Find(inventory.Key{Kind: kind, Reader: reader})
+}
+
+// isDue reports whether that obligation exists, and needs a new copy.
+func (k *storedState) isDue(kind inventory.Kind, reader demes.DeviceID) bool {
+	return k.Owed.IsDue(k.owed(kind, reader))
+}
+
+// hasOpenRequests reports whether a member's request for a resend or an enclosure needs an answer.
+func (k *storedState) hasOpenRequests() bool {
+	return len(k.Owed.Due(inventory.Resent))+len(k.Owed.Due(inventory.Enclosure)) > 0
 }

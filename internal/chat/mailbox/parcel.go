@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -96,7 +97,7 @@ func (m *Mailbox) gather() parcel {
 	k := &m.stored
 	p := m.fill(m.nextRange(k.cursor))
 	isLongRepetition := p.repeats && (p.more || p.size > smallBacklog)
-	hasAsk := k.anyRecipient(func(r *recipient) bool { return r.Ask != nil })
+	hasAsk := len(k.Owed.Due(inventory.Enclosure)) > 0
 	if isLongRepetition || hasAsk && m.HasUnpostedNews() {
 		if news := m.gatherNews(); news.oldest != 0 && !news.isOld {
 			return news

@@ -124,7 +124,7 @@ func (rs *readers) isLacked(id demes.EventID, index uint64, counts func(demes.De
 // holds reports whether a device is known to have an event. index is the event's log index, or 0 if it is pending.
 func (rs *readers) holds(d demes.DeviceID, r *recipient, id demes.EventID, index uint64) bool {
 	hasSettled := index != 0 && r.Index >= index
-	hasOwn := d == id.Device && !rs.stored.Owed.IsDue(rs.stored.owed(inventory.Resent, d))
+	hasOwn := d == id.Device && !rs.stored.isDue(inventory.Resent, d)
 	knownByLetter := hasSettled || r.holds[id.Device] >= id.Seq || hasOwn
 	return knownByLetter || rs.peers.IsConnected(d) && rs.peers.Peer(d).Holds()[id.Device] >= id.Seq
 }

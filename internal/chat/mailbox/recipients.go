@@ -18,8 +18,7 @@ type recipient struct {
 	Number  uint64 // of its last letter; 0: none has arrived
 	WroteAt int64  // Unix ms of that letter, at most that of its arrival
 
-	Ask       []byte // its encoded EnclosureAsk that has no response yet
-	Rest      []byte `json:",omitempty"` // the same for the next part of its history
+	Rest      []byte `json:",omitempty"` // the encoded EnclosureAsk for the next part of its history
 	Parts     int    `json:",omitempty"` // how many this device has posted for it
 	OwnBefore uint64 `json:",omitempty"` // this device's last settled event when it welcomed that one
 

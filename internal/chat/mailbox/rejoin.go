@@ -3,6 +3,7 @@ package mailbox
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
@@ -114,9 +115,9 @@ func (rj *rejoins) keyFrameToPost(offer bool) *wire.Frame {
 // if no member has. Such a member would never find the response in the newest box.
 func (m *Mailbox) boxOfAsker() *box {
 	k := &m.stored
-	for _, d := range demes.SortedDevices(k.Recipients) {
+	for _, o := range k.Owed.Due(inventory.Enclosure) {
 		ask := &wire.EnclosureAsk{}
-		if k.Recipients[d].Ask == nil || wire.Unmarshal(k.Recipients[d].Ask, ask) != nil {
+		if wire.Unmarshal(o.Detail, ask) != nil {
 			continue
 		}
 		for at, b := range k.Boxes[1:] {

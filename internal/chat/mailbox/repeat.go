@@ -132,9 +132,6 @@ func (m *Mailbox) repeatOwn() {
 func (m *Mailbox) repostUnacknowledged() {
 	m.readers.updateRecipients()
 	m.stored.Inventory.MarkLost()
-	for _, r := range m.stored.Recipients {
-		r.Service.EnclosedUntil = 0
-	}
 	m.stored.Owed.MarkLost()
 	m.repeatOwn()
 	m.repostAfter(m.readers.acknowledgedIndex())

@@ -27,11 +27,8 @@ type service struct {
 	Since int64  `json:",omitempty"` // Unix ms of the last request
 	UpTo  uint64 `json:",omitempty"` // this device's head then
 	Spent int    `json:",omitempty"` // bytes of the serviceBudget
-	Ask   []byte `json:",omitempty"` // the encoded EnclosureAsk
 
 	AwaitsKeys bool `json:",omitempty"` // its last letter asks to rejoin
-
-	EnclosedUntil int64 `json:",omitempty"` // Unix ms until which the relays hold the first answer to Ask
 }
 
 // begin restarts the timeout and the budget for a request of a Unix time in ms.
@@ -52,8 +49,8 @@ func (s *service) isActive(now int64) bool {
 func (m *Mailbox) updateService(l *letter, r *recipient) (isNewResend bool) {
 	k, s, key := &m.stored, &r.Service, inventory.Key{Kind: inventory.Resent, Reader: l.from}
 	s.AwaitsKeys = m.rejoins.keyless[l.from]
-	if r.Ask == nil && r.Rest == nil {
-		s.Ask = nil
+	if !k.isDue(inventory.Enclosure, l.from) && r.Rest == nil {
+		k.Owed.Delete(inventory.Key{Kind: inventory.Enclosure, Reader: l.from})
 	}
 	if o := k.Owed.Find(key); l.GetResend() == 0 || m.roster.IsOut(l.from) {
 		k.Owed.Delete(key)
@@ -64,17 +61,18 @@ func (m *Mailbox) updateService(l *letter, r *recipient) (isNewResend bool) {
 	switch {
 	case isNewResend || s.AwaitsKeys:
 		s.begin(r.WroteAt, m.facts.State().Head.Index)
-	case l.GetResend() == 0 && s.Ask == nil && r.Index >= s.UpTo:
+	case l.GetResend() == 0 && k.owed(inventory.Enclosure, l.from) == nil && r.Index >= s.UpTo:
 		*s = service{}
 	}
 	return isNewResend
 }
 
 // queueAsk stores a request for an enclosure, of a Unix time in ms.
-func (m *Mailbox) queueAsk(r *recipient, ask *wire.EnclosureAsk, at int64) {
-	r.Ask, r.Rest = wire.Marshal(ask), nil
+func (m *Mailbox) queueAsk(d demes.DeviceID, ask *wire.EnclosureAsk, at int64) {
+	r, key := m.readers.recipient(d), inventory.Key{Kind: inventory.Enclosure, Reader: d}
+	m.stored.Owed.Put(inventory.Obligation{Key: key, Detail: wire.Marshal(ask), Ends: timing.Wall(at + serviceTimeout)})
+	r.Rest = nil
 	r.Service.begin(at, m.facts.State().Head.Index)
-	r.Service.Ask, r.Service.EnclosedUntil = r.Ask, 0
 }
 
 // queueGuestAsk is queueAsk for a welcome of some bytes. One that answers the same join request again restarts neither
@@ -82,7 +80,7 @@ func (m *Mailbox) queueAsk(r *recipient, ask *wire.EnclosureAsk, at int64) {
 func (m *Mailbox) queueGuestAsk(guest demes.DeviceID, ask *wire.EnclosureAsk, welcomeSize int) {
 	r := m.readers.recipient(guest)
 	before := r.Service
-	m.queueAsk(r, ask, cmp.Or(m.joinBoxes.RequestedAt(guest), m.wall()))
+	m.queueAsk(guest, ask, cmp.Or(m.joinBoxes.RequestedAt(guest), m.wall()))
 	if r.Service.Since == before.Since {
 		r.Service.charge(before.Spent + welcomeSize)
 	}
@@ -104,9 +102,6 @@ func (m *Mailbox) endServices() {
 		}
 		if s.Since != 0 && (!s.isActive(m.wall()) || !m.MayServe(d)) {
 			*s, k.changed = service{}, true
-		}
-		if s.Ask != nil && s.EnclosedUntil <= m.wall()+minLifeLeft && m.IsOn() {
-			r.Ask, r.Rest = s.Ask, nil
 		}
 	}
 }

@@ -38,16 +38,6 @@ func (m *Mailbox) wantsResend() bool {
 	return m.hasGap() && mayRequest || needsConfirmation
 }
 
-// hasOpenRequests reports whether any member has an unanswered request for a resend or for message contents.
-func (k *storedState) hasOpenRequests() bool {
-	for _, r := range k.Recipients {
-		if r.Ask != nil {
-			return true
-		}
-	}
-	return len(k.Owed.Due(inventory.Resent)) > 0
-}
-
 // Letter is a signed store-and-forward message that is ready to be posted to the relays.
 type Letter struct {
 	Box    uint64 // the ID of a box in the Plan

@@ -28,7 +28,8 @@ type Kind string
 
 // The kinds.
 const (
-	Resent Kind = "resent" // the answer to a resend request; its Version is that request's number
+	Resent    Kind = "resent"    // the answer to a resend request; its Version is that request's number
+	Enclosure Kind = "enclosure" // contents or a history; its Detail is the encoded EnclosureAsk
 )
 
 // Key identifies an obligation.
