@@ -2,8 +2,10 @@ package mailbox
 
 import (
 	"encoding/json"
+	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
@@ -12,6 +14,11 @@ import (
 type legacyState struct {
 	Posted map[demes.DeviceID]span // up to 0.0.6: the posted events, by author
 
+	Dispatched map[string]struct { // by device and topic, with a space between
+		To           demes.DeviceID
+		Version, Key demes.Hash
+		Until        timing.Wall
+	}
 	Recipients map[demes.DeviceID]struct {
 		Resend   uint64
 		Answered bool
@@ -33,6 +40,11 @@ func (m *Mailbox) restoreLegacy(raw []byte) {
 	}
 	if !k.HasInventory {
 		m.restoreInventory(old.Posted)
+	}
+	for name, d := range old.Dispatched {
+		_, topic, _ := strings.Cut(name, " ")
+		key := inventory.Key{Kind: inventory.Dispatch, Reader: d.To, Topic: topic}
+		k.Owed.Put(inventory.Obligation{Key: key, Version: dispatch.VersionOf(d.Version), Detail: d.Key[:], HeldUntil: timing.Wall(k.Reposted + letterTTL), Ends: d.Until})
 	}
 	restore := func(o inventory.Obligation, isHeld bool, until timing.Wall) {
 		o.Ends = timing.Wall(m.wall() + serviceTimeout)

@@ -172,7 +172,7 @@ func New(
 func (m *Mailbox) initParts() {
 	k := &m.stored
 	m.readers = &readers{localLog: m.localLog, roster: m.roster, peers: m.peers, hosts: m.hosts, reads: m.reads, out: m.out, stored: k}
-	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.storedDispatches, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.readers.isCutOff})
+	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.Owed, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.readers.isCutOff})
 	m.joinBoxes = joinbox.New(m.facts, m.peers, m.membership, &k.storedJoinBoxes, joinbox.Owner{Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce})
 	m.waking = waking.NewSchedule(m.facts, m.roster, m.readers, &k.storedWaking, m.wakingChanged)
 	m.stragglers = &stragglers{

@@ -9,8 +9,12 @@ import (
 // isOver has a row for each kind of obligation: when one is deleted, although its reader has not confirmed it
 // (spec/members.md#obligations).
 var isOver = map[inventory.Kind]func(m *Mailbox, o *inventory.Obligation) bool{
-	inventory.Resent:    isUnserved,
-	inventory.Enclosure: isUnserved,
+	inventory.Resent: isUnserved,
+	inventory.Enclosure: func(m *Mailbox, o *inventory.Obligation) bool {
+		return isUnserved(m, o) && (m.stored.Recipients[o.Reader] == nil || m.stored.Recipients[o.Reader].Rest == nil)
+	},
+	// One that has ended stays as a tombstone, or its sender would post it anew.
+	inventory.Dispatch: func(m *Mailbox, o *inventory.Obligation) bool { return !m.facts.State().IsMember(o.Reader) },
 }
 
 func isUnserved(m *Mailbox, o *inventory.Obligation) bool {
@@ -32,6 +36,7 @@ func (m *Mailbox) reviewObligations() {
 	}
 	m.endServices()
 	k.changed = k.Owed.DeleteFunc(func(o *inventory.Obligation) bool { return isOver[o.Kind](m, o) }) || k.changed
+	m.scheduleDispatches()
 	if k.hasOpenRequests() {
 		s.scheduleScan(m.now(), batchDelay, allEvents)
 	}

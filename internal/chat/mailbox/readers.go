@@ -147,7 +147,7 @@ func (rs *readers) nextPartRecipient() (to demes.DeviceID, next *recipient) {
 		if r.Rest == nil {
 			continue
 		}
-		if rs.peers.IsConnected(d) || !rs.isExpected(d, r) {
+		if rs.peers.IsConnected(d) || !rs.isExpected(d, r) || rs.stored.owed(inventory.Enclosure, d) == nil {
 			r.Rest, rs.stored.changed = nil, true // it asks again if it has to
 			continue
 		}

@@ -102,12 +102,11 @@ func (m *Mailbox) renewFrom(index uint64, b *backlog) {
 	m.postAfter(index - 1)
 }
 
-// repeatOwn schedules what no other member can repeat: this device's dispatches, pointers, revocations, Raft state and
-// request.
+// repeatOwn schedules what no other member can repeat: this device's pointers, revocations, Raft state and request,
+// and its expired dispatches for those who wait for a resend.
 func (m *Mailbox) repeatOwn() {
 	k := &m.stored
 	k.Reposted, k.changed = m.wall(), true
-	m.dispatches.Repost()
 	for _, o := range k.Owed.Of(inventory.Resent) {
 		m.dispatches.Renew(o.Reader)
 	}
@@ -133,6 +132,7 @@ func (m *Mailbox) repostUnacknowledged() {
 	m.readers.updateRecipients()
 	m.stored.Inventory.MarkLost()
 	m.stored.Owed.MarkLost()
+	m.scheduleDispatches()
 	m.repeatOwn()
 	m.repostAfter(m.readers.acknowledgedIndex())
 }

@@ -2,7 +2,6 @@ package mailbox
 
 import (
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
 	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
@@ -12,9 +11,8 @@ import (
 
 // These name the embedded fields of storedState.
 type (
-	storedDispatches = dispatch.Stored
-	storedJoinBoxes  = joinbox.Stored
-	storedWaking     = waking.Stored
+	storedJoinBoxes = joinbox.Stored
+	storedWaking    = waking.Stored
 )
 
 // storedState is the part of the mailbox that survives a restart. It is stored as JSON under its field names.
@@ -28,7 +26,6 @@ type storedState struct {
 	Interim     *box         `json:",omitempty"` // only while the newest box has no relays
 	ConfirmedAt int64        `json:",omitempty"` // the confirmed time in Unix ms; see clock.go
 	storedJoinBoxes
-	storedDispatches
 	storedWaking
 
 	cursor

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -50,7 +49,7 @@ type Letter struct {
 	asked   []byte // hash of its enclosure request
 
 	staleBefore int64 // as stored when it was composed
-	dispatched  dispatch.Records
+	dispatched  []inventory.Obligation
 	side        sideNews
 	onSpares    bool // only a spare relay has taken it
 }
@@ -180,7 +179,7 @@ func (m *Mailbox) Posted(l *Letter) {
 	if f := l.body.GetKeys(); f != nil && !l.parcel.isOld {
 		m.rejoins.posted = demes.Sum(wire.Marshal(f))
 	}
-	m.dispatches.Posted(l.dispatched)
+	m.dispatches.Posted(l.dispatched, timing.Wall(m.wall()+letterTTL))
 	m.council.Posted(l.body.GetCouncil())
 	m.proofs.Posted(l.body.GetProof())
 	m.recordWherePosted(l)

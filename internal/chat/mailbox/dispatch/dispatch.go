@@ -3,12 +3,16 @@
 package dispatch
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -43,31 +47,23 @@ type Received struct {
 type Queue struct {
 	facts  *session.Facts
 	roster *session.Roster
-	stored *Stored
+	owed   *inventory.Table // has the last version that was posted on each topic
 	owner  Owner
 
-	queued   map[string]queuedDispatch // by topicKey
+	queued   map[inventory.Key]queuedDispatch
 	received []Received
 }
 
-// Stored is the part of a Queue that its owner persists, as JSON.
-type Stored struct {
-	Dispatched Records `json:",omitempty"`
-}
-
-// Records describes posted dispatches, by topicKey.
-type Records map[string]dispatchRecord
-
 // Owner has the callbacks of the mailbox that posts a Queue's frames.
 type Owner struct {
-	Persist    func()                    // Stored has changed
+	Persist    func()                    // the obligations have changed
 	Reschedule func()                    // DueAt may have changed
 	IsCutOff   func(demes.DeviceID) bool // whether a device is not known to read the relays in use
 }
 
-// NewQueue returns an empty queue that records its posts in stored.
-func NewQueue(facts *session.Facts, roster *session.Roster, stored *Stored, owner Owner) *Queue {
-	return &Queue{facts: facts, roster: roster, stored: stored, owner: owner, queued: map[string]queuedDispatch{}}
+// NewQueue returns an empty queue that records its posts in a table.
+func NewQueue(facts *session.Facts, roster *session.Roster, owed *inventory.Table, owner Owner) *Queue {
+	return &Queue{facts: facts, roster: roster, owed: owed, owner: owner, queued: map[inventory.Key]queuedDispatch{}}
 }
 
 type queuedDispatch struct {
@@ -75,15 +71,23 @@ type queuedDispatch struct {
 	dueAt int64 // Mono ms
 }
 
-// dispatchRecord is what this device persists of the last version that it posted on a topic.
-type dispatchRecord struct {
-	To      demes.DeviceID
-	Version demes.Hash
-	Key     demes.Hash // hash of the key that it was encrypted to; zero: the relays may have lost it
-	Until   int64      // Unix ms when it expires; 0: the recipient has this version
+func topicKey(to demes.DeviceID, topic string) inventory.Key {
+	return inventory.Key{Kind: inventory.Dispatch, Reader: to, Topic: topic}
 }
 
-func topicKey(to demes.DeviceID, topic string) string { return to.String() + " " + topic }
+// VersionOf returns the Version of the obligation for a dispatch with the given one.
+func VersionOf(version demes.Hash) uint64 { return journal.ReadNumber(version[:8]) }
+
+func (q *Queue) now() timing.Wall { return timing.Wall(q.facts.Now().Wall) }
+
+// lastPost returns the obligation for the version that is queued on a topic, or nil if that was never posted.
+func (q *Queue) lastPost(key inventory.Key) *inventory.Obligation {
+	d, isQueued := q.queued[key]
+	if o := q.owed.Find(key); isQueued && o != nil && o.Version == VersionOf(d.Version) {
+		return o
+	}
+	return nil
+}
 
 // Send queues a frame for delivery to one device through the store-and-forward relays. It is idempotent. The queue
 // is not persisted, so the caller must send the frame again after a restart if it is still needed.
@@ -100,8 +104,8 @@ func (q *Queue) Send(d Dispatch) {
 func (q *Queue) Withdraw(to demes.DeviceID, topic string) {
 	key := topicKey(to, topic)
 	delete(q.queued, key)
-	if _, posted := q.stored.Dispatched[key]; posted {
-		delete(q.stored.Dispatched, key)
+	if q.owed.Find(key) != nil {
+		q.owed.Delete(key)
 		q.owner.Persist()
 	}
 	q.owner.Reschedule()
@@ -110,7 +114,11 @@ func (q *Queue) Withdraw(to demes.DeviceID, topic string) {
 // MarkDelivered records that a device already has a frame, so that it need not be sent through the
 // store-and-forward relays. The topic and version identify the frame.
 func (q *Queue) MarkDelivered(to demes.DeviceID, topic string, version demes.Hash) {
-	q.recordDispatch(topicKey(to, topic), dispatchRecord{To: to, Version: version})
+	key := topicKey(to, topic)
+	if o := q.owed.Find(key); o == nil || o.Version != VersionOf(version) || o.Ends != 0 {
+		q.owed.Put(inventory.Obligation{Key: key, Version: VersionOf(version)}) // it has ended
+		q.owner.Persist()
+	}
 	q.owner.Reschedule()
 }
 
@@ -118,10 +126,8 @@ func (q *Queue) MarkDelivered(to demes.DeviceID, topic string, version demes.Has
 // recipient and topic identify the frame.
 func (q *Queue) IsPosted(to demes.DeviceID, topic string) bool {
 	key := topicKey(to, topic)
-	d, queued := q.queued[key]
-	record := q.stored.Dispatched[key]
-	isCurrent := queued && record.Version == d.Version && q.facts.Now().Wall < record.Until
-	return isCurrent && !q.needsPosting(key) && !q.owner.IsCutOff(to)
+	o := q.lastPost(key)
+	return o != nil && q.now() < o.Ends && !q.needsPosting(key) && !q.owner.IsCutOff(to)
 }
 
 // DrainReceived returns the frames that were mailed to this device since the last call.
@@ -129,16 +135,6 @@ func (q *Queue) DrainReceived() []Received {
 	received := q.received
 	q.received = nil
 	return received
-}
-
-func (q *Queue) recordDispatch(key string, record dispatchRecord) {
-	if q.stored.Dispatched == nil {
-		q.stored.Dispatched = Records{}
-	}
-	if q.stored.Dispatched[key] != record {
-		q.stored.Dispatched[key] = record
-		q.owner.Persist()
-	}
 }
 
 // leafOf returns a member device's position in the MLS tree, and the hash of its encryption key there. ok is false
@@ -157,15 +153,14 @@ func (q *Queue) leafOf(d demes.DeviceID) (index mls.LeafIndex, key demes.Hash, o
 
 // needsPosting reports whether the queued frame with the given key has to be posted to the store-and-forward
 // relays, for the first time or again.
-func (q *Queue) needsPosting(key string) bool {
-	d := q.queued[key]
-	_, leafKey, ok := q.leafOf(d.To)
-	record, posted := q.stored.Dispatched[key]
-	if !posted || record.Version != d.Version {
+func (q *Queue) needsPosting(key inventory.Key) bool {
+	_, leafKey, ok := q.leafOf(key.Reader)
+	o := q.lastPost(key)
+	if o == nil {
 		return ok
 	}
-	// An unexpired frame is posted again if its recipient has replaced its key or the relays may have lost it.
-	return ok && q.facts.Now().Wall < record.Until && record.Key != leafKey
+	hasNewKey := !bytes.Equal(o.Detail, leafKey[:])
+	return ok && q.now() < o.Ends && (hasNewKey || q.owed.IsDue(o))
 }
 
 // DueAt returns when the first queued frame has to be posted, in monotonic ms, or 0 if none has to.
@@ -180,11 +175,10 @@ func (q *Queue) DueAt() (at int64) {
 }
 
 // Seal encrypts the queued dispatches (frames for a single device), as many as fit into one post to the
-// relays. It also returns a record of each, to persist once a relay has accepted the post.
-func (q *Queue) Seal(maxBytes int) (sealed [][]byte, records Records) {
-	records = Records{}
+// relays. It also returns the obligation of each, for Posted.
+func (q *Queue) Seal(maxBytes int) (sealed [][]byte, owed []inventory.Obligation) {
 	size := 0
-	for _, key := range slices.Sorted(maps.Keys(q.queued)) {
+	for _, key := range slices.SortedFunc(maps.Keys(q.queued), inventory.Key.Compare) {
 		if len(sealed) == maxDispatchesPerLetter || size > maxBytes {
 			break
 		}
@@ -193,55 +187,51 @@ func (q *Queue) Seal(maxBytes int) (sealed [][]byte, records Records) {
 		}
 		d := q.queued[key]
 		leaf, leafKey, _ := q.leafOf(d.To) // needsPosting has found it
-		record := dispatchRecord{To: d.To, Version: d.Version, Key: leafKey, Until: q.facts.Now().Wall + d.TTL}
-		if old, posted := q.stored.Dispatched[key]; posted && old.Version == d.Version {
-			record.Until = old.Until
+		o := inventory.Obligation{Key: key, Version: VersionOf(d.Version), Detail: leafKey[:], Ends: q.now() + timing.Wall(d.TTL)}
+		if old := q.lastPost(key); old != nil {
+			o.Ends = old.Ends
 		}
-		records[key] = record // also if the key is invalid: a retry would fail too
-		one, err := encryptDispatch(q.facts.State().Group, leaf, q.facts.ChatID(), q.facts.Self(), &wire.Dispatch{Frame: d.Frame, NotAfterMs: record.Until})
+		owed = append(owed, o) // also if the key is invalid: a retry would fail too
+		one, err := encryptDispatch(q.facts.State().Group, leaf, q.facts.ChatID(), q.facts.Self(), &wire.Dispatch{Frame: d.Frame, NotAfterMs: int64(o.Ends)})
 		if err == nil {
 			sealed = append(sealed, one)
 			size += len(one)
 		}
 	}
-	return sealed, records
+	return sealed, owed
 }
 
-// Posted records that a relay has accepted the given dispatches (frames for a single device). It also
-// deletes obsolete records of earlier dispatches.
-func (q *Queue) Posted(records Records) {
-	for key, record := range records {
-		if _, queued := q.queued[key]; queued {
-			q.recordDispatch(key, record)
+// Posted records until when a relay holds what Seal has returned. It also deletes the obligations that have ended, and
+// whose frames are no longer queued.
+func (q *Queue) Posted(owed []inventory.Obligation, until timing.Wall) {
+	for _, o := range owed {
+		if _, isQueued := q.queued[o.Key]; isQueued {
+			q.owed.Put(o).Hold(until)
 		}
 	}
-	maps.DeleteFunc(q.stored.Dispatched, func(key string, record dispatchRecord) bool {
-		_, queued := q.queued[key]
-		isAbandoned := !queued && record.Until != 0 && record.Until < q.facts.Now().Wall
-		return isAbandoned || !q.facts.State().IsMember(record.To)
-	})
-	q.owner.Reschedule()
-}
-
-// Repost schedules a retransmission of the unexpired frames, because the relays may have lost them.
-func (q *Queue) Repost() {
-	for key, record := range q.stored.Dispatched {
-		record.Key = demes.Hash{}
-		q.recordDispatch(key, record)
-	}
-	q.owner.Reschedule()
-}
-
-// Renew is like Repost for a device that has asked for what it missed. Its lasting frames are posted even if they have
-// expired, as long as their senders queue them.
-func (q *Queue) Renew(to demes.DeviceID) {
-	maps.DeleteFunc(q.stored.Dispatched, func(key string, record dispatchRecord) bool {
-		d, queued := q.queued[key]
-		isFleeting := queued && d.TTL < minLastingTTL
-		return record.To == to && record.Until != 0 && !isFleeting
+	q.owed.DeleteFunc(func(o *inventory.Obligation) bool {
+		_, isQueued := q.queued[o.Key]
+		return o.Kind == inventory.Dispatch && !isQueued && o.Ends != 0 && o.Ends < q.now()
 	})
 	q.owner.Persist()
-	q.Repost()
+	q.owner.Reschedule()
+}
+
+// Renew posts the frames for a device again, which has asked for what it missed. The lasting ones are posted even if
+// they have expired, as long as their senders queue them.
+func (q *Queue) Renew(to demes.DeviceID) {
+	for _, o := range q.owed.Of(inventory.Dispatch) {
+		d, isQueued := q.queued[o.Key]
+		switch {
+		case o.Reader != to || o.Ends == 0:
+		case isQueued && d.TTL < minLastingTTL:
+			o.HeldUntil = 0
+		default:
+			q.owed.Delete(o.Key)
+		}
+	}
+	q.owner.Persist()
+	q.owner.Reschedule()
 }
 
 // Open decrypts those of a letter's dispatches that are for this device, and queues them for DrainReceived. It

@@ -5,17 +5,19 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 func queueOf(d *sessiontest.Device) *Queue {
-	return NewQueue(d.Facts, d.Roster, &Stored{}, Owner{Persist: func() {}, Reschedule: func() {}, IsCutOff: func(demes.DeviceID) bool { return false }})
+	return NewQueue(d.Facts, d.Roster, &inventory.Table{}, Owner{Persist: func() {}, Reschedule: func() {}, IsCutOff: func(demes.DeviceID) bool { return false }})
 }
 
 func post(q *Queue) [][]byte {
 	sealed, records := q.Seal(1 << 20)
-	q.Posted(records)
+	q.Posted(records, q.now()+session.LetterTTL)
 	return sealed
 }
 
@@ -41,14 +43,14 @@ func TestAnExpiredDispatchIsRenewedOnlyOnRequestAndIfItLasts(t *testing.T) {
 	q.Send(Dispatch{To: to, Topic: "lasting", TTL: minLastingTTL})
 	post(q)
 	d.Wait(2 * minLastingTTL)
-	q.Repost()
+	q.owed.MarkLost()
 	if got := len(post(q)); got != 0 {
 		t.Errorf("%d expired dispatches are repeated", got)
 	}
 	q.Renew(to)
 	post(q)
 	if q.IsPosted(to, "fleeting") || !q.IsPosted(to, "lasting") {
-		t.Errorf("after a request, the records are %v", q.stored.Dispatched)
+		t.Errorf("after a request, the records are %v", q.owed.Rows)
 	}
 }
 

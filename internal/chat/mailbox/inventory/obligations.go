@@ -30,6 +30,7 @@ type Kind string
 const (
 	Resent    Kind = "resent"    // the answer to a resend request; its Version is that request's number
 	Enclosure Kind = "enclosure" // contents or a history; its Detail is the encoded EnclosureAsk
+	Dispatch  Kind = "dispatch"  // a frame; its Detail is the hash of the key that it was encrypted to
 )
 
 // Key identifies an obligation.
@@ -39,7 +40,8 @@ type Key struct {
 	Topic  string `json:",omitempty"`
 }
 
-func (k Key) compare(other Key) int {
+// Compare orders keys by kind, reader and topic.
+func (k Key) Compare(other Key) int {
 	return cmp.Or(cmp.Compare(k.Kind, other.Kind), k.Reader.Compare(other.Reader), cmp.Compare(k.Topic, other.Topic))
 }
 
@@ -71,7 +73,7 @@ func (t *Table) IsDue(o *Obligation) bool {
 }
 
 func (t *Table) search(key Key) (at int, exists bool) {
-	return slices.BinarySearchFunc(t.Rows, key, func(o *Obligation, key Key) int { return o.compare(key) })
+	return slices.BinarySearchFunc(t.Rows, key, func(o *Obligation, key Key) int { return o.Compare(key) })
 }
 
 // Find returns the obligation with a key, or nil.
