@@ -253,9 +253,7 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	k.LookedAt, k.ListensUntil = m.wall(), 0
 	m.hasLooked = true
 	k.OwesLetter = k.OwesLetter || !m.peers.AnyMemberConnected() // it confirms the box
-	for _, r := range k.Recipients {
-		r.ToldAt = 0
-	}
+	m.stragglers.forget()
 	m.planChanged()
 	m.publishStatus()
 	m.out.Notify(session.Notice{Kind: session.NoticeMembers})

@@ -70,9 +70,6 @@ func (m *Mailbox) endOffPeriod(next *box) {
 		k.Boxes = k.Boxes[:len(k.Boxes)-1] // the box before gets them
 		return
 	}
-	for _, r := range k.Recipients {
-		r.ToldAt = 0 // of the interim box
-	}
 	k.Reposted = 0 // a repetition sends pointers to next, which gets them unless there is an interim box
 	if interim != nil {
 		interim.Index, interim.Proof = off.Index, off.Proof

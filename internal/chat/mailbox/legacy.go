@@ -14,6 +14,7 @@ import (
 type legacyState struct {
 	Posted map[demes.DeviceID]span // up to 0.0.6: the posted events, by author
 
+	Untold     map[demes.DeviceID]bool
 	Dispatched map[string]struct { // by device and topic, with a space between
 		To           demes.DeviceID
 		Version, Key demes.Hash
@@ -40,6 +41,9 @@ func (m *Mailbox) restoreLegacy(raw []byte) {
 	}
 	if !k.HasInventory {
 		m.restoreInventory(old.Posted)
+	}
+	for d := range old.Untold {
+		m.stragglers.mark(d)
 	}
 	for name, d := range old.Dispatched {
 		_, topic, _ := strings.Cut(name, " ")

@@ -13,6 +13,10 @@ var isOver = map[inventory.Kind]func(m *Mailbox, o *inventory.Obligation) bool{
 	inventory.Enclosure: func(m *Mailbox, o *inventory.Obligation) bool {
 		return isUnserved(m, o) && (m.stored.Recipients[o.Reader] == nil || m.stored.Recipients[o.Reader].Rest == nil)
 	},
+	inventory.Pointer: func(m *Mailbox, o *inventory.Obligation) bool {
+		r := m.stored.everybody()[o.Reader]
+		return r == nil || !m.stragglers.isStraggler(o.Reader, r) && o.HeldUntil != 0
+	},
 	// One that has ended stays as a tombstone, or its sender would post it anew.
 	inventory.Dispatch: func(m *Mailbox, o *inventory.Obligation) bool { return !m.facts.State().IsMember(o.Reader) },
 }

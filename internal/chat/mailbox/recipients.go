@@ -39,7 +39,6 @@ type recipient struct {
 	Revoked   []byte `json:",omitempty"` // the hash of the revocations in its last letter
 	OwedSince int64  `json:",omitempty"` // Unix ms of the first post that it has not answered; 0: none
 	OwedUntil int64  `json:",omitempty"` // and of the last one
-	ToldAt    int64  `json:",omitempty"` // Unix ms of the last slip in its personal box
 	HailedAt  int64  `json:",omitempty"` // Unix ms of its last hail, by its clock
 
 	OffAt    uint64 `json:",omitempty"` // it reads no letters, until it writes one with a higher number; 0: it does
@@ -73,6 +72,7 @@ func (m *Mailbox) checkLastLetter() {
 		m.repostUnacknowledged()
 	}
 	if m.needsInterim() {
+		m.stragglers.forget()
 		m.stragglers.markAll() // a member whose pointer is lost sees nothing to ask for
 	}
 }

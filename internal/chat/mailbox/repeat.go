@@ -131,6 +131,7 @@ func (m *Mailbox) repeatOwn() {
 func (m *Mailbox) repostUnacknowledged() {
 	m.readers.updateRecipients()
 	m.stored.Inventory.MarkLost()
+	m.stragglers.forget()
 	m.stored.Owed.MarkLost()
 	m.scheduleDispatches()
 	m.repeatOwn()

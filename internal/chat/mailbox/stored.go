@@ -50,7 +50,6 @@ type storedState struct {
 	OnSpares    bool   `json:",omitempty"` // only a spare relay has taken this device's last letter
 
 	Expelled     map[demes.DeviceID]*recipient `json:",omitempty"` // former members that may not know it
-	Untold       map[demes.DeviceID]bool       `json:",omitempty"` // stragglers for which a slip is due
 	FormerRelays []string                      `json:",omitempty"` // newest first
 	Leads        []*lead                       `json:",omitempty"`
 	LinkRelays   []string                      `json:",omitempty"` // of the last invite link that the user opened

@@ -1,14 +1,15 @@
 package mailbox
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -16,11 +17,8 @@ import (
 // each repetition, the members tell it in its personal box (spec/members.md#the-way-back). leads.go has its side.
 
 const (
-	// maxStragglers bounds the devices that one repetition tells. The next one begins with the others.
+	// maxStragglers bounds the devices that are owed a slip unasked. The others follow as those confirm, or in turns.
 	maxStragglers = 16
-	// The minimum time between two slips to a straggler, in ms: while it is expected, and otherwise.
-	expectedTellInterval = hour
-	lapsedTellInterval   = 6 * day
 	// expulsionTimeout is how long a removed device is told, in ms.
 	expulsionTimeout = 90 * day
 	// cutOffTimeout is how long a silent member is told whose requests might reach nobody, in ms.
@@ -49,8 +47,7 @@ func (r *recipient) reads(b *box) bool {
 	return r.Box >= b.Index || !r.NamesBox && r.Index >= b.Index
 }
 
-// markAll schedules a slip for the stragglers that were told least recently. In a large chat, only the
-// council does.
+// markAll owes a slip to the stragglers. In a large chat, only the council does.
 func (st *stragglers) markAll() {
 	k := st.stored
 	maps.DeleteFunc(k.Expelled, func(d demes.DeviceID, r *recipient) bool {
@@ -60,19 +57,22 @@ func (st *stragglers) markAll() {
 		return
 	}
 	all := k.everybody()
-	due := slices.DeleteFunc(demes.SortedDevices(all), func(d demes.DeviceID) bool {
-		r, interval := all[d], int64(lapsedTellInterval)
-		if st.readers.isExpected(d, r) && !r.hasLapsed() {
-			interval = expectedTellInterval
-		}
-		since := st.wall() - r.ToldAt
-		wasToldLately := since >= 0 && since < interval
-		return wasToldLately || !st.isStraggler(d, r)
-	})
-	slices.SortStableFunc(due, func(a, b demes.DeviceID) int { return cmp.Compare(all[a].ToldAt, all[b].ToldAt) })
-	for _, d := range due[:min(len(due), maxStragglers)] {
-		st.mark(d)
+	due := slices.DeleteFunc(demes.SortedDevices(all), func(d demes.DeviceID) bool { return !st.isStraggler(d, all[d]) })
+	if len(due) > maxStragglers {
+		st.forget()
+		first := st.jitter(uint64(len(due)))
+		due = slices.Concat(due[first:], due[:first])[:maxStragglers]
 	}
+	for _, d := range due {
+		if k.owed(inventory.Pointer, d) == nil {
+			st.mark(d)
+		}
+	}
+}
+
+// forget deletes the obligations whose slips are posted, so that the next markAll begins anew.
+func (st *stragglers) forget() {
+	st.stored.Owed.DeleteFunc(func(o *inventory.Obligation) bool { return o.Kind == inventory.Pointer && o.HeldUntil != 0 })
 }
 
 // markNewcomers schedules a slip for the members that have never written a letter. Call it when the mailbox is turned
@@ -91,11 +91,8 @@ func (st *stragglers) markNewcomers() {
 
 // mark schedules a slip for one device.
 func (st *stragglers) mark(d demes.DeviceID) {
-	k := st.stored
-	if k.Untold == nil {
-		k.Untold = map[demes.DeviceID]bool{}
-	}
-	k.Untold[d], k.changed = true, true
+	st.stored.Owed.Put(inventory.Obligation{Key: inventory.Key{Kind: inventory.Pointer, Reader: d}, Ends: timing.Wall(st.wall() + cutOffTimeout)})
+	st.stored.changed = true
 }
 
 // everybody returns the records of the members and of the removed devices that may not know it.
@@ -128,23 +125,23 @@ func (st *stragglers) isGivenUp(r *recipient) bool {
 // queueSlips queues the slips that are scheduled, once the earlier ones are posted.
 func (st *stragglers) queueSlips() {
 	k := st.stored
-	if len(k.Untold) == 0 || !st.slips.isEmpty() || st.facts.Config().Planted.Has(planted.Untold) {
+	due := k.Owed.Due(inventory.Pointer)
+	if len(due) == 0 || !st.slips.isEmpty() || st.facts.Config().Planted.Has(planted.Untold) {
 		return
 	}
 	all, newest := k.everybody(), k.newest()
-	for _, d := range demes.SortedDevices(k.Untold) {
-		r := all[d]
-		s := st.slipFor(d, r)
+	for _, o := range due {
+		r := all[o.Reader]
+		s := st.slipFor(o.Reader, r)
 		if s == nil {
-			delete(k.Untold, d)
+			k.Owed.Delete(o.Key)
 			continue
 		}
 		s.onPosted = func() {
 			if k.newest() != newest { // the slip is outdated already
 				return
 			}
-			delete(k.Untold, d)
-			r.ToldAt = st.wall()
+			k.Owed.Put(*o).Hold(timing.Wall(st.wall() + letterTTL))
 			r.owe(st.wall())
 			k.changed = true
 		}

@@ -216,6 +216,7 @@ func (m *Mailbox) Failed(l *Letter) {
 			k.Order, k.Settled = max(k.Order, l.parcel.to), max(k.Settled, l.parcel.to)
 		}
 		m.skipsOldBoxes, s.failures, k.changed = true, 0, true
+		m.stragglers.forget()
 		m.stragglers.markAll()
 		k.Unheard = k.RelaysAt // the others may not find the new relays
 		m.publishStatus()

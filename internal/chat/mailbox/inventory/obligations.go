@@ -31,6 +31,7 @@ const (
 	Resent    Kind = "resent"    // the answer to a resend request; its Version is that request's number
 	Enclosure Kind = "enclosure" // contents or a history; its Detail is the encoded EnclosureAsk
 	Dispatch  Kind = "dispatch"  // a frame; its Detail is the hash of the key that it was encrypted to
+	Pointer   Kind = "pointer"   // the newest box, or an expulsion, in a personal box
 )
 
 // Key identifies an obligation.
