@@ -117,6 +117,9 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 	c.mailbox = mailbox.New(c.facts, c.roster, c.peers, c.hosts, c.reads, c.status, c.out, mailbox.Components{
 		Outbox: c.outbox, Keys: c.keys, Contents: c.contents, History: c.history, Membership: c.membership, Voting: c.voting, Receipts: c.receipts,
 		Recovery: c.recovery, Proofs: c.proofs, Replication: c.replication, Council: c.mailRaft, StepEvents: c.stepEvents, UpdatePhase: c.updatePhase,
+		HandleJoin: func(from demes.DeviceID, ask *wire.JoinAsk) *wire.JoinAnswer {
+			return c.answerJoin(c.facts.Now(), from, membership.MailAddress, ask)
+		},
 	})
 	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)
 	c.pushes = server.NewPushes(c.facts, c.roster, c.out)

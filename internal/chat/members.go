@@ -2,7 +2,6 @@ package chat
 
 import (
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -14,12 +13,6 @@ func (c *Chat) HandleJoinRequest(now demes.Now, from demes.DeviceID, address str
 	answer.Departure = departureFor(c, from, ask.GetCard())
 	c.stageCommit()
 	return answer
-}
-
-// HandleMailedJoin is like HandleJoinRequest, but leaves the commit to the next Output. So one commit takes all
-// requests that the caller has passed by then.
-func (c *Chat) HandleMailedJoin(from demes.DeviceID, ask *wire.JoinAsk) *wire.JoinAnswer {
-	return c.answerJoin(c.facts.Now(), from, membership.MailAddress, ask)
 }
 
 func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, ask *wire.JoinAsk) *wire.JoinAnswer {

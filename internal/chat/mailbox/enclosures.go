@@ -26,11 +26,11 @@ func (m *Mailbox) queueEnclosureRequest(l *letter, r *recipient) {
 	}
 }
 
-// Welcomed helps a newly admitted member catch up, by scheduling an immediate post of events and chat history to
+// welcomed helps a newly admitted member catch up, by scheduling an immediate post of events and chat history to
 // the store-and-forward relays.
 //
 // Pass the ask in its join request, the log index at which the member's log starts, and the size of the welcome.
-func (m *Mailbox) Welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, index uint64, size int) {
+func (m *Mailbox) welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, index uint64, size int) {
 	if m.phase().reads() != readsAll || !m.facts.State().IsMember(guest) {
 		return
 	}

@@ -30,7 +30,7 @@
 //	sides.go       following members into another line
 //	rejoin.go      regaining lost keys
 //	waking/        which browsers to wake by Web Push
-//	joinbox/       the boxes in which guests ask to join
+//	joinbox/       joining by mail
 //
 // The caller reads the boxes of the Plan, and passes their letters to Step. When it has read them to the end, it
 // calls SetRead. While IsDue, it posts what Compose returns, and calls Posted or Failed. Beside that it posts the
@@ -93,6 +93,7 @@ type Mailbox struct {
 	replication *replication.Replication
 	council     *mailraft.Raft
 	stepEvents  func(from demes.DeviceID, m *wire.Events) error // handles events as if they had arrived in a frame
+	handleJoin  func(demes.DeviceID, *wire.JoinAsk) *wire.JoinAnswer
 	updatePhase func()
 
 	stored storedState
@@ -147,6 +148,8 @@ type Components struct {
 	Council     *mailraft.Raft
 	// StepEvents applies the events of a letter, as if its sender had sent them in a frame.
 	StepEvents func(from demes.DeviceID, m *wire.Events) error
+	// HandleJoin returns the reply to a join request by mail, and leaves the commit to the end of the turn.
+	HandleJoin func(demes.DeviceID, *wire.JoinAsk) *wire.JoinAnswer
 	// UpdatePhase is called when this device may have learned that it is out.
 	UpdatePhase func()
 }
@@ -162,6 +165,7 @@ func New(
 		localLog: localLog{facts, &clock{}}, roster: roster, peers: peers, hosts: hosts, reads: reads, status: status, out: out,
 		outbox: c.Outbox, keys: c.Keys, contents: c.Contents, history: c.History, membership: c.Membership, voting: c.Voting, receipts: c.Receipts,
 		proofs: c.Proofs, replication: c.Replication, council: c.Council, recovery: c.Recovery, stepEvents: c.StepEvents, updatePhase: c.UpdatePhase,
+		handleJoin: c.HandleJoin,
 	}
 	m.initParts()
 	c.Contents.Metadata().OnMailboxChange(m.boxSettled)
@@ -173,7 +177,15 @@ func (m *Mailbox) initParts() {
 	k := &m.stored
 	m.readers = &readers{localLog: m.localLog, roster: m.roster, peers: m.peers, hosts: m.hosts, reads: m.reads, out: m.out, stored: k}
 	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.Owed, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.readers.isCutOff})
-	m.joinBoxes = joinbox.New(m.facts, m.peers, m.membership, &k.storedJoinBoxes, joinbox.Owner{Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce})
+	m.joinBoxes = joinbox.New(m.facts, m.roster, m.peers, m.hosts, m.membership, &k.storedJoinBoxes, &k.Owed, joinbox.Owner{
+		Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce, MayServe: m.MayServe,
+		HandleJoin: m.handleJoin, Welcomed: m.welcomed,
+		Post: func(box demes.Hash, raw []byte, onPosted func()) func() bool {
+			s := &Slip{Relays: m.Plan().Invites.Relays, Secret: box, Raw: raw, IsUrgent: true}
+			m.slips[Responses].Post(s, onPosted)
+			return func() bool { return m.slips[Responses].Has(s) }
+		},
+	})
 	m.waking = waking.NewSchedule(m.facts, m.roster, m.readers, &k.storedWaking, m.wakingChanged)
 	m.stragglers = &stragglers{
 		localLog: m.localLog, roster: m.roster, hosts: m.hosts, stored: k, readers: m.readers, joinBoxes: m.joinBoxes, revocations: &m.revocations, slips: &m.slips[Short],
@@ -289,6 +301,7 @@ func (m *Mailbox) SetRead(version uint64, caughtUp bool) {
 		m.checkCopy()
 		m.checkBehind()
 		m.schedule.begin(m.now())
+		m.joinBoxes.Pause() // the chat may have ignored the last submission
 		m.scheduleDispatches()
 	}
 	m.publishSides()
@@ -348,6 +361,11 @@ func (m *Mailbox) Review() {
 		m.reviewObligations()
 	}
 	m.joinBoxes.Update(m.outbox.LastOwn())
+	if m.read {
+		m.joinBoxes.Answer()
+	} else {
+		m.joinBoxes.Pause()
+	}
 	m.reviewLeads()
 	m.reviewChoice()
 	m.reviewInterim()
@@ -413,7 +431,10 @@ func (m *Mailbox) hasEnded() bool {
 // Deadline returns the time at which Review and Save must next be called, in monotonic ms, or 0 if the chat has no
 // mailbox.
 func (m *Mailbox) Deadline() int64 {
-	at := session.Earlier(m.slips[Short].retryAt, m.slips[Bulk].retryAt)
+	var at int64
+	for _, lane := range m.slips {
+		at = session.Earlier(at, lane.retryAt)
+	}
 	if m.now() < m.partingUntil {
 		return session.Earlier(at, m.partingUntil)
 	}
@@ -429,7 +450,7 @@ func (m *Mailbox) Deadline() int64 {
 		}
 	}
 	if m.read {
-		at = session.Earlier(at, m.waking.Deadline())
+		at = session.Earlier(at, session.Earlier(m.waking.Deadline(), m.joinBoxes.Deadline()))
 	}
 	return at
 }

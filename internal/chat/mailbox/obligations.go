@@ -17,6 +17,7 @@ var isOver = map[inventory.Kind]func(m *Mailbox, o *inventory.Obligation) bool{
 		r := m.stored.everybody()[o.Reader]
 		return r == nil || !m.stragglers.isStraggler(o.Reader, r) && o.HeldUntil != 0
 	},
+	inventory.Welcome: func(m *Mailbox, o *inventory.Obligation) bool { return m.joinBoxes.RequestedAt(o.Reader) == 0 },
 	// One that has ended stays as a tombstone, or its sender would post it anew.
 	inventory.Dispatch: func(m *Mailbox, o *inventory.Obligation) bool { return !m.facts.State().IsMember(o.Reader) },
 }
@@ -41,6 +42,7 @@ func (m *Mailbox) reviewObligations() {
 	m.endServices()
 	k.changed = k.Owed.DeleteFunc(func(o *inventory.Obligation) bool { return isOver[o.Kind](m, o) }) || k.changed
 	m.scheduleDispatches()
+	m.joinBoxes.RenewWelcomes()
 	if k.hasOpenRequests() {
 		s.scheduleScan(m.now(), batchDelay, allEvents)
 	}

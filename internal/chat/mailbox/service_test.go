@@ -49,7 +49,7 @@ func TestARepeatedWelcomeRestartsNoBudget(t *testing.T) {
 	log := sessiontest.Chat(t, 2)
 	m, guest := &Mailbox{localLog: localLog{facts: sessiontest.As(log, log.A[0]).Facts}}, log.A[1].ID
 	m.readers = &readers{localLog: m.localLog, stored: &m.stored}
-	m.joinBoxes = joinbox.New(m.facts, nil, nil, &joinbox.Stored{Requests: []joinbox.Request{{Device: guest, Since: day}}}, joinbox.Owner{})
+	m.joinBoxes = joinbox.New(m.facts, nil, nil, nil, nil, &joinbox.Stored{Requests: []joinbox.Request{{Device: guest, Since: day}}}, nil, joinbox.Owner{})
 	for i, want := range []bool{true, true, false} {
 		m.queueGuestAsk(guest, &wire.EnclosureAsk{}, serviceBudget/2)
 		if got := m.readers.recipient(guest).Service.isActive(2 * day); got != want {

@@ -16,9 +16,10 @@ type Lane int
 
 // The lanes.
 const (
-	Short Lane = iota // pointers, expulsions, hails and farewells
-	Bulk              // parts of a history
-	Lanes             // how many there are
+	Short     Lane = iota // pointers, expulsions, hails and farewells
+	Bulk                  // parts of a history
+	Responses             // to join requests
+	Lanes                 // how many there are
 )
 
 // maxSlipAttempts is how often a slip is posted before it is left to the next repetition.

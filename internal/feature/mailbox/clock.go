@@ -3,7 +3,7 @@ package mailbox
 import (
 	"time"
 
-	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
 // RelayTime returns the latest time that the chats' relays tell, or the zero time if none does.
@@ -24,13 +24,6 @@ func (co *Courier) relayTime() time.Time {
 	return box.Time()
 }
 
-// reportTime passes the relays' time to the chat, in the chat's goroutine.
-func (co *Courier) reportTime(c *chat.Chat) {
-	if at := co.relayTime(); !at.IsZero() {
-		c.Mailbox().SetRelayTime(at.UnixMilli())
-	}
-}
-
 // discardFuture forgets the file letters that this device has posted while its date was ahead. Their readers have
 // ignored them, and would ignore all higher numbers too.
 func (m *fileMail) discardFuture() {
@@ -46,3 +39,5 @@ func (m *fileMail) discardFuture() {
 		}
 	}
 }
+
+func wallNow() timing.Wall { return timing.Wall(time.Now().UnixMilli()) }

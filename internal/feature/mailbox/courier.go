@@ -12,12 +12,16 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/files/replicate"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 const (
 	// callRetryDelay is the delay before a failed call into the chat is retried; its disk may be full.
 	callRetryDelay = time.Second
+	// requestsTimeout is how long a chat that has read its letters waits for the join requests. Anybody with a link can
+	// fill their box.
+	requestsTimeout = time.Second
 	// reconnectInterval is the minimum interval at which new messages trigger an immediate retry of unreachable
 	// relays.
 	reconnectInterval = 5 * time.Second
@@ -45,7 +49,7 @@ type Courier struct {
 	// Only the courier's goroutine uses these.
 	boxes     []*openBox // of the chat, oldest first
 	invites   *openBox
-	guests    guests
+	awaitedAt time.Time // since when the chat waits for the join requests; zero: it does not
 	reported  readStatus
 	isCutOff  bool // as last reported: no relay of the newest box answers
 	slipPosts [mailbox.Lanes]slipPost
@@ -64,26 +68,19 @@ type state struct {
 	due     bool
 	hasNews bool                         // a letter is due, and the user's own new message or removal waits
 	slips   [mailbox.Lanes]*mailbox.Slip // the next of each lane
-	members membershipVersion
 
-	hasJoinRequests bool // the chat has stored some
-	isEnabled       bool
-	allowsPublic    bool // the user's consent
-	hasNoBudget     bool // nothing goes to a public relay
+	isEnabled    bool
+	allowsPublic bool // the user's consent
+	hasNoBudget  bool // nothing goes to a public relay
 }
 
 // hasMailbox reports whether the chat has relays that this device uses.
 func (s state) hasMailbox() bool { return len(s.relays) > 0 && len(s.plan.Boxes) > 0 }
 
-// membershipVersion changes whenever the response to a guest's join request may change.
-type membershipVersion struct {
-	head    demes.Head
-	checked bool
-}
-
 type readStatus struct {
-	version uint64
-	read    bool
+	version  uint64
+	read     bool
+	requests bool // the boxes of invites are read too
 }
 
 // openBox is a mailbox that is open for reading at its relays.
@@ -147,19 +144,15 @@ func (co *Courier) Update(c *chat.Chat) {
 		s.hasNoBudget = m.UsesOnlyServers()
 	}
 	s.isEnabled, s.allowsPublic = m.IsEnabled(), co.ms.Allowed()
-	s.due, s.members = m.IsDue(), membershipVersion{c.Facts().State().Head, c.Facts().Checked()}
-	s.hasJoinRequests = len(m.JoinBoxes().Requests()) > 0
+	s.due = m.IsDue()
 	s.hasNews = s.due && m.HasUnpostedNews()
 	for lane := range mailbox.Lanes {
 		s.slips[lane] = m.Slips(lane).Next()
 	}
 	planChanged := s.plan.Version != before.plan.Version || s.allowsPublic != before.allowsPublic
 	becameDue := s.due && !before.due || s.slips != before.slips
-	affectsGuests := s.members != before.members && len(s.plan.Invites.Secrets) > 0
 	gotNews := s.hasNews && !before.hasNews
-	hasWork := becameDue || gotNews
-	affectsGuests = affectsGuests || s.hasJoinRequests && !before.hasJoinRequests
-	changed := planChanged || hasWork || affectsGuests
+	changed := planChanged || becameDue || gotNews
 	hasMailbox := s.hasMailbox()
 	co.mu.Unlock()
 	if planChanged && co.files != nil {
@@ -351,7 +344,7 @@ func (co *Courier) reportCutOff(ctx context.Context) {
 // whether it has caught up with the relays. The version argument identifies the relay configuration that is being
 // read.
 func (co *Courier) deliverLetters(ctx context.Context, version uint64) {
-	now := readStatus{version, len(co.boxes) > 0}
+	now := readStatus{version: version, read: len(co.boxes) > 0}
 	for i, b := range co.boxes {
 		batch := b.mail.Drain()
 		co.watchOwn(b, batch.Letters)
@@ -371,7 +364,61 @@ func (co *Courier) deliverLetters(ctx context.Context, version uint64) {
 		co.files.checkForLoss()
 		co.files.save() // before the chat posts a letter, which would hide the loss
 	}
-	co.reportRead(ctx, now)
+	now.requests = co.deliverRequests(ctx)
+	if now != co.reported && co.snapshot().plan.Version == version && !co.awaitsRequests(now) {
+		co.reportRead(ctx, now)
+	}
+}
+
+// deliverRequests hands the chat the letters from the boxes of its invites, and reports whether that was all.
+func (co *Courier) deliverRequests(ctx context.Context) (caughtUp bool) {
+	if co.invites == nil {
+		return false
+	}
+	batch := co.invites.mail.Drain()
+	for _, l := range batch.Letters {
+		if body, from, err := wire.OpenLetter(l.Body, co.id); err == nil && len(body.GetJoin().GetRevocations()) > 0 {
+			co.ms.cfg.OnRevocations(from, body.GetJoin().GetRevocations())
+		}
+	}
+	step := func(c *chat.Chat) {
+		c.Mailbox().JoinBoxes().SetRead(co.reported.requests) // a response may be in the next batch
+		for _, l := range batch.Letters {
+			c.Mailbox().JoinBoxes().Step(l.Body, demes.Hash(l.Secret), timing.Wall(l.WrittenAt().UnixMilli()))
+		}
+	}
+	co.invites.Cursor = batch.Cursor
+	co.reported.requests = co.reported.requests && (batch.CaughtUp || len(batch.Letters) == 0)
+	return (len(batch.Letters) == 0 || co.doWithRetry(ctx, step)) && batch.CaughtUp
+}
+
+// awaitsRequests reports whether to put off telling the chat that its letters are read. It then makes a commit at once,
+// which should take the guests too.
+func (co *Courier) awaitsRequests(now readStatus) bool {
+	isReadable := func(s nostr.RelayState) bool { return s.State == nostr.Ready }
+	if !now.read || now.requests || co.invites == nil || !slices.ContainsFunc(co.invites.mail.States(), isReadable) {
+		co.awaitedAt = time.Time{}
+		return false
+	}
+	if co.awaitedAt.IsZero() {
+		co.awaitedAt = time.Now()
+		time.AfterFunc(requestsTimeout, co.signal)
+	}
+	return time.Since(co.awaitedAt) < requestsTimeout
+}
+
+// reportRead tells the chat which of its boxes are read.
+func (co *Courier) reportRead(ctx context.Context, status readStatus) {
+	report := func(c *chat.Chat) {
+		if at := co.relayTime(); !at.IsZero() {
+			c.Mailbox().SetRelayTime(at.UnixMilli())
+		}
+		c.Mailbox().SetRead(status.version, status.read)
+		c.Mailbox().JoinBoxes().SetRead(status.requests)
+	}
+	if co.doWithRetry(ctx, report) {
+		co.reported = status
+	}
 }
 
 // applyBatch applies what was read from a box. Revocations go first, so that nothing is encrypted to a revoked device

@@ -10,7 +10,6 @@
 //	            files_post.go posts
 //	slips.go    posts the letters that go beside those
 //	budget.go   the daily limit on posted files
-//	guests.go   the members' side of joining through a mailbox; guests_answer.go decides the responses
 //	join.go     the side of the device that joins
 //	serve.go    answers requests that concern no chat: those of a new device of the user
 package mailbox
@@ -213,4 +212,8 @@ func (ms *Mailboxes) Relays(id demes.ChatID) []string {
 		return nil
 	}
 	return ms.permitted(co.snapshot().relays)
+}
+
+func (ms *Mailboxes) self() demes.DeviceID {
+	return demes.DeviceID(ms.cfg.Key.Public().(ed25519.PublicKey))
 }

@@ -21,24 +21,20 @@ func (co *Courier) inBackground(work func() (then func())) {
 }
 
 // postNext starts posting the next outgoing message to the Nostr relays, unless a post is already in progress.
-// Responses to join requests take priority over the chat's regular messages.
 //
 // A letter without news is composed only when the rate limit has room beyond its reserve. News interrupt that wait. A
 // chat posts one letter at a time, so one that is already composed inherits their priority.
 func (co *Courier) postNext(ctx context.Context) {
 	hasNews := co.snapshot().hasNews
-	if co.hurry != nil && (hasNews || co.guests.hasResponse()) {
+	if co.hurry != nil && hasNews {
 		co.hurry()
 	}
-	if co.busy || len(co.boxes) == 0 {
-		return
-	}
-	if co.postJoinResponse(ctx) || !co.snapshot().due {
+	if co.busy || len(co.boxes) == 0 || !co.snapshot().due {
 		return
 	}
 	box := co.boxes[len(co.boxes)-1].mail
 	waiting, ready := ctx, box.Ready
-	if !hasNews && !co.guests.hasResponse() {
+	if !hasNews {
 		waiting, ready = co.untilHurried(ctx), box.ReadyForRoutine
 	}
 	co.inBackground(func() func() {
@@ -106,7 +102,7 @@ func (co *Courier) flush(ctx context.Context) {
 		if err != nil {
 			return
 		}
-		if s := co.snapshot(); !s.due && s.slips[mailbox.Short] == nil && !co.guests.waiting.Load() {
+		if s := co.snapshot(); !s.due && s.slips[mailbox.Short] == nil && s.slips[mailbox.Responses] == nil {
 			return
 		}
 		select {

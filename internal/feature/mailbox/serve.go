@@ -1,12 +1,11 @@
 package mailbox
 
 import (
-	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -18,7 +17,7 @@ func (ms *Mailboxes) Serve(
 	ctx context.Context, route wire.MailRoute, changed <-chan struct{},
 	respond func(demes.DeviceID, *wire.JoinAsk) *wire.JoinAnswer, onPosted func(*wire.JoinAnswer),
 ) {
-	s := &server{ms: ms, route: route, changed: changed, respond: respond, onPosted: onPosted}
+	s := &server{ms: ms, route: route, changed: changed, respond: respond, onPosted: onPosted, requests: joinbox.Inbox{Scope: route.Scope, Self: ms.self()}}
 	for ctx.Err() == nil {
 		ms.whileAllowed(ctx, route.Relays, requestCheckInterval, s.run)
 	}
@@ -31,7 +30,7 @@ type server struct {
 	changed  <-chan struct{}
 	respond  func(demes.DeviceID, *wire.JoinAsk) *wire.JoinAnswer
 	onPosted func(*wire.JoinAnswer)
-	requests guests
+	requests joinbox.Inbox
 }
 
 // run reads the route's box and answers its requests until ctx ends.
@@ -41,7 +40,7 @@ func (s *server) run(ctx context.Context) {
 	for {
 		batch := box.Drain()
 		for _, l := range batch.Letters {
-			s.requests.handleLetter(l, s.route.Scope, s.ms.self())
+			s.requests.Add(l.Body, demes.Hash(l.Secret), wallNow())
 		}
 		var retry <-chan time.Time
 		if batch.CaughtUp && s.answerAll(ctx, box) != nil {
@@ -59,28 +58,22 @@ func (s *server) run(ctx context.Context) {
 
 // answerAll posts the responses to all open requests that can be decided. It stops at the first post that fails.
 func (s *server) answerAll(ctx context.Context, box *nostr.Box) error {
-	g, self := &s.requests, s.ms.self()
-	devices := demes.SortedDevices(g.open)
-	slices.SortStableFunc(devices, func(a, b demes.DeviceID) int {
-		return cmp.Compare(g.open[a].letter.GetNumber(), g.open[b].letter.GetNumber())
-	})
-	for _, d := range devices {
-		one := g.open[d]
-		if g.isAnswered(one, []demes.DeviceID{self}, true) {
+	for _, one := range s.requests.Open() {
+		if s.requests.AnsweredUntil(one, []demes.DeviceID{s.ms.self()}, true) != 0 {
 			continue
 		}
-		reply := s.respond(d, one.letter.GetJoin())
+		reply := s.respond(one.Device, one.Letter.GetJoin())
 		if reply.GetState() == wire.JoinAnswer_WAITING {
 			continue
 		}
-		answer, isInvalid := encloseResponse(one.letter, reply)
-		if isInvalid {
+		raw := one.Seal(s.ms.cfg.Key, reply)
+		if raw == nil {
 			continue
 		}
-		if err := box.Post(ctx, one.box, wire.SealLetter(s.ms.cfg.Key, answer)); err != nil {
+		if err := box.Post(ctx, nostr.Secret(one.Box), raw); err != nil {
 			return err
 		}
-		g.recordResponse(answer, self, true, time.Now())
+		s.requests.Add(raw, one.Box, wallNow())
 		s.onPosted(reply)
 	}
 	return nil

@@ -73,8 +73,8 @@ func (co *Courier) postSlip(ctx context.Context, lane mailbox.Lane, s *mailbox.S
 
 // cursorOf returns how far the open box with a secret has been read, or nil.
 func (co *Courier) cursorOf(secret demes.Hash) map[string]int64 {
-	for _, b := range co.boxes {
-		if slices.Contains(b.Secrets, secret) {
+	for _, b := range append(slices.Clip(co.boxes), co.invites) {
+		if b != nil && slices.Contains(b.Secrets, secret) {
 			return b.Cursor
 		}
 	}

@@ -32,6 +32,7 @@ const (
 	Enclosure Kind = "enclosure" // contents or a history; its Detail is the encoded EnclosureAsk
 	Dispatch  Kind = "dispatch"  // a frame; its Detail is the hash of the key that it was encrypted to
 	Pointer   Kind = "pointer"   // the newest box, or an expulsion, in a personal box
+	Welcome   Kind = "welcome"   // the final response to a stored join request; its Version is that request's number
 )
 
 // Key identifies an obligation.
@@ -96,8 +97,13 @@ func (t *Table) Put(o Obligation) *Obligation {
 }
 
 // Of returns the obligations of a kind, sorted by reader.
-func (t *Table) Of(kind Kind) []*Obligation {
-	return slices.DeleteFunc(slices.Clone(t.Rows), func(o *Obligation) bool { return o.Kind != kind })
+func (t *Table) Of(kind Kind) (all []*Obligation) {
+	for _, o := range t.Rows {
+		if o.Kind == kind {
+			all = append(all, o)
+		}
+	}
+	return all
 }
 
 // Due returns those of them that need a new copy.
@@ -115,9 +121,11 @@ func (t *Table) DeleteFunc(matches func(*Obligation) bool) (any bool) {
 	return len(t.Rows) < before
 }
 
-// MarkLost records that the relays hold no copy of any obligation.
+// MarkLost records that the chat's boxes hold no copy of any obligation. Welcomes are in other boxes.
 func (t *Table) MarkLost() {
 	for _, o := range t.Rows {
-		o.HeldUntil = 0
+		if o.Kind != Welcome {
+			o.HeldUntil = 0
+		}
 	}
 }

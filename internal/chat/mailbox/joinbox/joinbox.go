@@ -1,5 +1,11 @@
-// Package joinbox tracks the boxes in which a member finds join requests (spec/members.md#joining-by-mail). Each
-// invite has one for its guests. Further devices of members use the chat's return box.
+// Package joinbox has both sides of joining by mail (spec/members.md#joining-by-mail). Each invite has a box for its
+// guests. Further devices of members use the chat's return box.
+//
+//	joinbox.go   the boxes that a member reads, and which requests are valid
+//	inbox.go     the requests and responses that it has read there
+//	guests.go    when it submits a request; answer.go decides the response
+//	accepted.go  guests who have asked in time; requests.go has those who wait
+//	joiner.go    the side of the device that joins
 package joinbox
 
 import (
@@ -8,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
@@ -26,12 +33,16 @@ const (
 // Boxes is the list of boxes in which this device looks for join requests.
 type Boxes struct {
 	facts      *session.Facts
+	roster     *session.Roster
 	peers      *session.Peers
+	hosts      *session.Hosts
 	membership *membership.Membership
 	stored     *Stored
+	owed       *inventory.Table
 	owner      Owner
 
 	invitesAt invitesVersion // when the invites were last listed
+	guests    guests
 }
 
 // Stored is the part of Boxes that its owner persists, as JSON.
@@ -47,11 +58,22 @@ type Owner struct {
 	Replan     func()                    // Secrets has changed
 	Announce   func()                    // the other members need Accepted
 	HasArrived func(demes.DeviceID) bool // whether a member has been heard of since it was added
+	MayServe   func(demes.DeviceID) bool // whether answers may be repeated for a device
+
+	// HandleJoin returns the chat's reply to a request.
+	HandleJoin func(demes.DeviceID, *wire.JoinAsk) *wire.JoinAnswer
+	// Welcomed is told of each welcome: the ask in the request, the index of the base, and the welcome's size.
+	Welcomed func(guest demes.DeviceID, ask *wire.EnclosureAsk, index uint64, size int)
+	// Post queues a letter for a box. The result reports whether it is still queued.
+	Post func(box demes.Hash, raw []byte, onPosted func()) (isQueued func() bool)
 }
 
 // New returns the list of boxes that stored describes.
-func New(facts *session.Facts, peers *session.Peers, members *membership.Membership, stored *Stored, owner Owner) *Boxes {
-	return &Boxes{facts: facts, peers: peers, membership: members, stored: stored, owner: owner}
+func New(
+	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, members *membership.Membership,
+	stored *Stored, owed *inventory.Table, owner Owner,
+) *Boxes {
+	return &Boxes{facts: facts, roster: roster, peers: peers, hosts: hosts, membership: members, stored: stored, owed: owed, owner: owner}
 }
 
 // invite is an invite whose box this device reads. It is retained after it is used up: a guest may still be

@@ -24,8 +24,8 @@ type Request struct {
 	Index  uint64 // this device's head when it arrived
 }
 
-// Retain stores a valid request, in place of an older one of its device.
-func (b *Boxes) Retain(d demes.DeviceID, letter *wire.LetterBody, join MailedJoin) {
+// retain stores a valid request, in place of an older one of its device.
+func (b *Boxes) retain(d demes.DeviceID, letter *wire.LetterBody, join MailedJoin) {
 	since := int64(min(letter.GetNumber(), uint64(b.facts.Now().Wall)))
 	r := Request{Device: d, Letter: wire.Marshal(letter), Since: since, Index: b.facts.State().Head.Index}
 	if join.invite != nil {
@@ -59,9 +59,6 @@ func (b *Boxes) deleteRequests(matches func(Request) bool) {
 	}
 }
 
-// Requests returns the stored requests. The result is valid until the next change.
-func (b *Boxes) Requests() []Request { return b.stored.Requests }
-
 // RequestedAt returns the time of a device's stored request in Unix ms, or 0 if there is none.
 func (b *Boxes) RequestedAt(d demes.DeviceID) int64 {
 	for _, r := range b.stored.Requests {
@@ -72,8 +69,8 @@ func (b *Boxes) RequestedAt(d demes.DeviceID) int64 {
 	return 0
 }
 
-// SecretOf returns the secret of the box in which the device of a request looks for its answer now.
-func (b *Boxes) SecretOf(r Request) demes.Hash {
+// secretOf returns the secret of the box in which the device of a request looks for its answer now.
+func (b *Boxes) secretOf(r Request) demes.Hash {
 	if r.Invite == nil {
 		return b.returnSecrets()[0]
 	}

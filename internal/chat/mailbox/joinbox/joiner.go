@@ -1,0 +1,84 @@
+package joinbox
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/ed25519"
+	"crypto/hpke"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/timing"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Joiner is one attempt of a device to join by mail. The caller passes it the letters in its route's box, and posts
+// Request whenever that box is read and lacks it.
+type Joiner struct {
+	device  ed25519.PrivateKey
+	route   wire.MailRoute
+	request *wire.JoinAsk
+	key     hpke.PrivateKey
+
+	waiting *wire.JoinAnswer // the newest response that says to wait
+	hint    *wire.JoinAnswer // orphanedHint, once somebody has posted it
+	answer  *wire.JoinAnswer
+	from    demes.DeviceID
+}
+
+// NewJoiner returns the attempt of a device. seed determines the key that decrypts the response.
+func NewJoiner(device ed25519.PrivateKey, route wire.MailRoute, request *wire.JoinAsk, seed []byte) *Joiner {
+	return &Joiner{device: device, route: route, request: request, key: wire.EnvelopeKey(seed)}
+}
+
+// Request returns the signed letter with the request.
+func (j *Joiner) Request(now timing.Wall) []byte {
+	letter := &wire.LetterBody{Chat: j.route.Scope[:], Number: uint64(now), Join: j.request, Ask: &wire.EnclosureAsk{Key: j.key.PublicKey().Bytes(), Cursor: &wire.HistoryCursor{}}}
+	for _, d := range j.route.Believes {
+		letter.Believes = append(letter.Believes, d[:])
+	}
+	for _, account := range j.route.BelievesAccounts {
+		letter.BelievesAccounts = append(letter.BelievesAccounts, account[:])
+	}
+	return wire.SealLetter(j.device, letter)
+}
+
+// Step handles a letter. It reports whether that is the device's own request, with all its revocations.
+func (j *Joiner) Step(raw []byte) (isRequest bool) {
+	body, from, err := wire.OpenLetter(raw, j.route.Scope)
+	if err != nil {
+		return false
+	}
+	key := j.key.PublicKey().Bytes()
+	for _, one := range body.GetEnclosures() {
+		answer := &wire.JoinAnswer{}
+		decrypted := one.IsFor(key) && one.Open(j.key, answer) == nil
+		switch {
+		case !decrypted:
+		case !j.route.Accepts(from, answer.GetCert()):
+			// Any holder of the link can post this, so none of its fields is passed on.
+			byLink := j.request.GetRequest() != nil && !j.request.GetReturns()
+			if hint := orphanedHint(); byLink && answer.GetCode() == hint.GetCode() {
+				j.hint = hint
+			}
+		case answer.GetState() == wire.JoinAnswer_WAITING:
+			j.waiting = answer
+		case j.answer.GetState() != wire.JoinAnswer_WELCOME: // an acceptance is never overwritten by a later response
+			j.answer, j.from = answer, from
+		}
+	}
+	isCurrent := len(body.GetJoin().GetRevocations()) == len(j.request.GetRevocations())
+	isOwn := from == demes.DeviceID(j.device.Public().(ed25519.PublicKey))
+	return isOwn && isCurrent && bytes.Equal(body.GetAsk().GetKey(), key)
+}
+
+// Result returns the welcome or refusal and its sender, or nil. A refusal counts only when the box is read to its end,
+// because another member may have welcomed the device.
+func (j *Joiner) Result(isRead bool) (*wire.JoinAnswer, demes.DeviceID) {
+	if j.answer.GetState() != wire.JoinAnswer_WELCOME && !isRead {
+		return nil, demes.DeviceID{}
+	}
+	return j.answer, j.from
+}
+
+// Waiting returns the newest response that says to wait, or nil.
+func (j *Joiner) Waiting() *wire.JoinAnswer { return cmp.Or(j.hint, j.waiting) }
