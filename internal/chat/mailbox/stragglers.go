@@ -64,7 +64,9 @@ func (st *stragglers) markAll() {
 		due = slices.Concat(due[first:], due[:first])[:maxStragglers]
 	}
 	for _, d := range due {
-		if k.owed(inventory.Pointer, d) == nil {
+		// Without a pointer, an expected device cannot use the repetition. So that has to last as long.
+		o := k.owed(inventory.Pointer, d)
+		if o == nil || o.HeldUntil <= timing.Wall(st.wall()+newCopyLife) && st.readers.isExpected(d, all[d]) {
 			st.mark(d)
 		}
 	}
