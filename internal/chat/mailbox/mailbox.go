@@ -30,6 +30,7 @@
 //	sides.go       following members into another line
 //	rejoin.go      regaining lost keys
 //	waking/        which browsers to wake by Web Push
+//	parts/         files in letters; file_origins.go tells it of their messages
 //	joinbox/       joining by mail
 //
 // The caller reads the boxes of the Plan, and passes their letters to Step. When it has read them to the end, it
@@ -178,7 +179,7 @@ func (m *Mailbox) initParts() {
 	m.readers = &readers{localLog: m.localLog, roster: m.roster, peers: m.peers, hosts: m.hosts, reads: m.reads, out: m.out, stored: k}
 	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.Owed, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.readers.isCutOff})
 	m.joinBoxes = joinbox.New(m.facts, m.roster, m.peers, m.hosts, m.membership, &k.storedJoinBoxes, &k.Owed, joinbox.Owner{
-		Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce, MayServe: m.MayServe,
+		Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce, MayServe: m.mayServe,
 		HandleJoin: m.handleJoin, Welcomed: m.welcomed,
 		Post: func(box demes.Hash, raw []byte, onPosted func()) func() bool {
 			s := &Slip{Relays: m.Plan().Invites.Relays, Secret: box, Raw: raw, IsUrgent: true}

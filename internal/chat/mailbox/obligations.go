@@ -24,7 +24,7 @@ var isOver = map[inventory.Kind]func(m *Mailbox, o *inventory.Obligation) bool{
 
 func isUnserved(m *Mailbox, o *inventory.Obligation) bool {
 	r := m.stored.Recipients[o.Reader]
-	return r == nil || !r.Service.isActive(m.wall()) || !m.MayServe(o.Reader)
+	return r == nil || !r.Service.isActive(m.wall()) || !m.mayServe(o.Reader)
 }
 
 // reviewObligations deletes the obligations that are over, and schedules those whose copies are running out. It does so

@@ -86,8 +86,8 @@ func (m *Mailbox) queueGuestAsk(guest demes.DeviceID, ask *wire.EnclosureAsk, we
 	}
 }
 
-// MayServe reports whether answers may be repeated for a device: it is not out, and has not said farewell.
-func (m *Mailbox) MayServe(d demes.DeviceID) bool {
+// mayServe reports whether answers may be repeated for a device: it is not out, and has not said farewell.
+func (m *Mailbox) mayServe(d demes.DeviceID) bool {
 	r := m.stored.Recipients[d]
 	return !m.roster.IsOut(d) && (r == nil || r.OffAt == 0)
 }
@@ -100,7 +100,7 @@ func (m *Mailbox) endServices() {
 		if s.Spent >= serviceBudget {
 			m.joinBoxes.Forget(d)
 		}
-		if s.Since != 0 && (!s.isActive(m.wall()) || !m.MayServe(d)) {
+		if s.Since != 0 && (!s.isActive(m.wall()) || !m.mayServe(d)) {
 			*s, k.changed = service{}, true
 		}
 	}

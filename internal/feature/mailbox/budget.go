@@ -91,10 +91,16 @@ func (b *budget) spend(size int64, isRepetition bool) bool {
 	return true
 }
 
-// budgetLeft returns how many bytes of files the chat may still post today. Its own server has a quota instead.
-func (co *Courier) budgetLeft(isRepetition bool) int64 {
-	if co.snapshot().hasNoBudget {
+// chatBudget is the budget as it applies to one chat. Its own server has a quota instead.
+type chatBudget struct{ *Courier }
+
+func (b chatBudget) Left(isRepetition bool) int64 {
+	if b.snapshot().hasNoBudget {
 		return math.MaxInt64
 	}
-	return co.ms.budget.left(isRepetition)
+	return b.ms.budget.left(isRepetition)
+}
+
+func (b chatBudget) Spend(size int64, isRepetition bool) bool {
+	return b.snapshot().hasNoBudget || b.ms.budget.spend(size, isRepetition)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/mailbox"
+	"github.com/demes-chat/demes/internal/chat/mailbox/parts"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/platform/timing"
@@ -33,6 +34,7 @@ type Courier struct {
 	ms     *Mailboxes
 	id     demes.ChatID
 	call   Call
+	drive  *replicate.Drive // nil: the node stores no files
 	wake   chan struct{}
 	cancel context.CancelFunc // nil: the goroutine has not started
 	work   sync.WaitGroup
@@ -55,9 +57,9 @@ type Courier struct {
 	slipPosts [mailbox.Lanes]slipPost
 	busy      bool               // a background task waits for the rate limit, or posts
 	hurry     context.CancelFunc // ends the low priority of that task; may be nil
-	results   chan func()        // the continuation of that task, to run when it has ended
-	files     *fileMail          // nil: the node stores no files
-	poster    filePoster
+	results   chan func()        // the continuations of that task and of a file letter's post, to run when they have ended
+	files     *fileMail          // nil without a drive
+	timer     *time.Timer        // wakes the courier for files
 }
 
 // state is the courier's cached copy of its chat's mailbox state.
@@ -96,11 +98,7 @@ type openBox struct {
 // must call the worker's Prepare and Update methods before and after each event loop iteration, and Close on exit.
 // drive is nil if the node stores no files.
 func (ms *Mailboxes) Courier(id demes.ChatID, call Call, drive *replicate.Drive) *Courier {
-	co := &Courier{ms: ms, id: id, call: call, wake: make(chan struct{}, 1), results: make(chan func(), 1)}
-	if drive != nil {
-		co.files = &fileMail{chat: id, self: drive.Self, drive: drive, limits: ms.cfg.Files, store: ms.cfg.Store, log: ms.cfg.Log}
-	}
-	return co
+	return &Courier{ms: ms, id: id, call: call, drive: drive, wake: make(chan struct{}, 1), results: make(chan func(), 2)}
 }
 
 // Prepare notifies the chat of the known servers, and whether it may use its relays. The chat's goroutine calls
@@ -155,8 +153,8 @@ func (co *Courier) Update(c *chat.Chat) {
 	changed := planChanged || becameDue || gotNews
 	hasMailbox := s.hasMailbox()
 	co.mu.Unlock()
-	if planChanged && co.files != nil {
-		co.files.drive.SetMailbox(co.id, hasMailbox)
+	if planChanged && co.drive != nil {
+		co.drive.SetMailbox(co.id, hasMailbox)
 	}
 	if co.cancel == nil {
 		co.start()
@@ -237,11 +235,10 @@ func (co *Courier) doWithRetry(ctx context.Context, what func(c *chat.Chat)) boo
 
 func (co *Courier) run(ctx context.Context) {
 	defer co.applyPlan(ctx, mailbox.Plan{})
-	co.poster = filePoster{origins: map[demes.Hash]origin{}, timer: time.NewTimer(0), results: make(chan func(), 1)}
-	defer co.poster.timer.Stop()
-	if co.files != nil {
-		co.files.load()
-		co.work.Go(func() { co.watchDrive(ctx) })
+	co.timer = time.NewTimer(0)
+	defer co.timer.Stop()
+	if co.drive != nil {
+		co.startFiles(ctx)
 	}
 	for {
 		select {
@@ -249,11 +246,8 @@ func (co *Courier) run(ctx context.Context) {
 			return
 		case <-co.wake:
 		case then := <-co.results:
-			co.busy = false
 			then()
-		case <-co.poster.timer.C:
-		case then := <-co.poster.results:
-			then()
+		case <-co.timer.C:
 		}
 		plan := co.snapshot().plan
 		co.applyPlan(ctx, plan)
@@ -361,8 +355,8 @@ func (co *Courier) deliverLetters(ctx context.Context, version uint64) {
 		}
 	}
 	if now.read && co.files != nil {
-		co.files.checkForLoss()
-		co.files.save() // before the chat posts a letter, which would hide the loss
+		co.files.at().CheckForLoss()
+		co.saveFiles() // before the chat posts a letter, which would hide the loss
 	}
 	now.requests = co.deliverRequests(ctx)
 	if now != co.reported && co.snapshot().plan.Version == version && !co.awaitsRequests(now) {
@@ -444,15 +438,14 @@ func (co *Courier) applyBatch(ctx context.Context, b *openBox, batch []nostr.Let
 // applyLetters passes received letters to the chat, and then applies the file letters among them. It returns false
 // if ctx is canceled first.
 func (co *Courier) applyLetters(ctx context.Context, letters [][]byte) bool {
-	var files []wire.OpenedFileLetter
-	if co.files != nil {
-		letters, files = co.files.split(letters)
-	}
+	letters, files := parts.Split(co.id, letters)
 	if len(letters) > 0 && !co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Step(letters) }) {
 		return false
 	}
 	for _, l := range files {
-		co.files.apply(l)
+		if co.files != nil {
+			co.files.at().Step(l)
+		}
 	}
 	return true
 }

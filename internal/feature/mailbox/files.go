@@ -2,62 +2,25 @@ package mailbox
 
 import (
 	"bytes"
-	"encoding/json"
+	"context"
 	"errors"
-	"log/slog"
-	"slices"
+	"maps"
+	"math/rand/v2"
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/mailbox/parts"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
-	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/files/replicate"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/storekey"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
-// Small files travel in file letters, which the chat's core never sees (spec/members.md#files-in-letters). A file is
-// already encrypted with a key that only its message holds, and its id verifies it, so one letter serves all members.
-// A letter has one part of a file: a chunk, which is verified, stored, requested and repeated by itself.
+// driveInterval is the minimum time between two wake-ups of a courier by changes of the drive.
+const driveInterval = 500 * time.Millisecond
 
-// maxEarlyBytes bounds the parts of one chat that wait in memory for their messages. The oldest is evicted, and is
-// requested if its message arrives.
-const maxEarlyBytes = DailyFileBytes
-
-// fileMail tracks which files of one chat are in its mailbox, and applies received file letters. Only the courier's
-// goroutine uses it.
-type fileMail struct {
-	chat   demes.ChatID
-	self   demes.DeviceID
-	drive  *replicate.Drive
-	limits FileLimits
-	store  Store
-	log    *slog.Logger
-
-	stored storedFiles
-	saved  []byte      // stored, as it was last persisted
-	early  []earlyPart // oldest first
-
-	checked bool  // the relays were checked for losses since they were last unreachable
-	lastOwn int64 // the highest number of this device's letters that were read until then
-}
-
-// storedFiles is the part of fileMail that survives a restart, as JSON.
-type storedFiles struct {
-	Files map[string]*fileRecord `json:",omitempty"` // by id
-	Last  int64                  `json:",omitempty"` // the number of this device's last file letter that a relay took
-	Spent map[demes.DeviceID]int `json:",omitempty"` // bytes of the service budget, since each one's last request
-}
-
-// earlyPart is a received part that is not stored yet.
-type earlyPart struct {
-	chunks.Part
-	id     demes.Hash
-	posted int64
-	own    bool // this device posted it
-}
-
-// filesValue holds a chat's storedFiles.
+// filesValue holds what a chat's parts.Planner has stored.
 var filesValue = storekey.NewPerChat("mailed files:", storekey.InBackup)
 
 // Forget deletes the record of which files were posted to the mailbox of a deleted chat.
@@ -68,183 +31,114 @@ func (ms *Mailboxes) Forget(chat demes.ChatID) error {
 	return ms.cfg.Store.SetValue(filesValue.Of(chat), nil)
 }
 
-// load reads the persisted records. If they are unreadable, files are posted and requested once more.
-func (m *fileMail) load() {
-	m.saved, _ = m.store.Value(filesValue.Of(m.chat))
-	if json.Unmarshal(m.saved, &m.stored) != nil || m.stored.Files == nil {
-		m.stored.Files = map[string]*fileRecord{}
-	}
+// fileMail runs the parts.Planner of one chat. Only the courier's goroutine uses it.
+type fileMail struct {
+	planner *parts.Planner
+	began   time.Time
+	saved   []byte                            // what is persisted
+	peers   map[demes.DeviceID]replicate.Peer // as the planner last saw them
+	wasRead bool
+	posting *parts.Letter // nil: no post runs
+	cancel  context.CancelFunc
 }
 
-// save persists the records if they have changed, and logs a failure.
-func (m *fileMail) save() {
-	var raw []byte
-	if len(m.stored.Files) > 0 {
-		raw, _ = json.Marshal(m.stored) // never fails
-	}
-	if bytes.Equal(raw, m.saved) {
-		return
-	}
-	if err := m.store.SetValue(filesValue.Of(m.chat), raw); err != nil {
-		m.log.Warn("files may be posted again after a restart", "chat", m.chat.Short(), "err", err)
-		return
-	}
-	m.saved = raw
+func (f *fileMail) now() demes.Now {
+	return demes.Now{Wall: time.Now().UnixMilli(), Mono: time.Since(f.began).Milliseconds() + 1}
 }
 
-// get returns a copy of a file's record, which is zero if there is none.
-func (m *fileMail) get(id demes.Hash) fileRecord {
-	if r := m.stored.Files[id.String()]; r != nil {
-		return *r
-	}
-	return fileRecord{}
-}
+// at returns the planner, set to the current time.
+func (f *fileMail) at() *parts.Planner { return f.planner.At(f.now()) }
 
-// edit returns a file's record for modification, and creates it if needed.
-func (m *fileMail) edit(id demes.Hash) *fileRecord {
-	if m.stored.Files[id.String()] == nil {
-		m.stored.Files[id.String()] = &fileRecord{}
-	}
-	return m.stored.Files[id.String()]
-}
-
-// split separates the file letters of a batch from the letters for the chat's core. It also records the newest
-// letter of this device, of either kind.
-func (m *fileMail) split(letters [][]byte) (others [][]byte, files []wire.OpenedFileLetter) {
-	for _, raw := range letters {
-		l, err := wire.OpenFileLetter(raw, m.chat)
-		if err == nil {
-			files = append(files, l)
-		} else {
-			others = append(others, raw)
+// startFiles loads the chat's planner, and wakes the courier when files, their holders or connections change.
+func (co *Courier) startFiles(ctx context.Context) {
+	cfg := co.ms.cfg
+	lookUp := func(files []parts.File, askers []demes.DeviceID) *parts.Lookup {
+		var found *parts.Lookup
+		err := co.call(ctx, nil, func(c *chat.Chat) error {
+			found = c.Mailbox().LookUpFiles(files, askers)
+			return nil
+		})
+		if err != nil {
+			return nil
 		}
-		if !m.checked && m.stored.Last != 0 {
-			m.lastOwn = max(m.lastOwn, wire.NumberOfOwn(raw, m.chat, m.self))
+		return found
+	}
+	co.files = &fileMail{began: time.Now()}
+	co.files.saved, _ = cfg.Store.Value(filesValue.Of(co.id))
+	co.files.planner = parts.New(parts.Config{
+		Chat: co.id, Key: cfg.Key, Drive: co.drive.InChat(co.id), Budget: chatBudget{co}, LookUp: lookUp, Rand: rand.Uint64,
+		MaxFile: cfg.Files.maxFile(), DailyBytes: cfg.Files.daily(),
+	}, co.files.saved)
+	co.work.Go(func() {
+		for ctx.Err() == nil {
+			changes := co.drive.Changes()
+			co.signal()
+			timing.Sleep(ctx, driveInterval)
+			select {
+			case <-changes:
+			case <-ctx.Done():
+			}
 		}
-	}
-	return others, files
-}
-
-// apply processes a file letter. Its part verifies itself, and so counts whoever has signed the letter. Receipts
-// and requests count only from a member.
-func (m *fileMail) apply(l wire.OpenedFileLetter) {
-	number := int64(l.GetNumber())
-	if number <= 0 || number > time.Now().Add(day).UnixMilli() {
-		return
-	}
-	part := partIn(l.FileLetter)
-	if id, err := part.Verify(); err == nil && part.Size <= demes.MaxMailedInParts {
-		m.enqueue(earlyPart{Part: part, id: id, posted: number, own: l.From == m.self})
-	}
-	if _, isMember := m.drive.Network.Chat(m.chat).Peers[l.From]; !isMember {
-		return
-	}
-	var holds, lacks []demes.Hash
-	for _, id := range l.GetHolds() {
-		holds = append(holds, wire.HashOf(id))
-		m.get(wire.HashOf(id)).endService(l.From, number)
-	}
-	for _, raw := range l.GetUnconfirmed() {
-		if id := wire.HashOf(raw); m.drive.Blobs.Has(id) {
-			m.edit(id).Queried = max(m.get(id).Queried, number)
-			m.beginService(id, l.From, fileRequest{At: number, Receipt: true})
-		}
-	}
-	held := make([]uint32, len(l.GetWants())) // earlier releases list none
-	copy(held, l.GetHeldParts())
-	for i, raw := range l.GetWants() {
-		id := wire.HashOf(raw)
-		if !m.drive.Blobs.Has(id) {
-			continue
-		}
-		wanted := m.drive.HeldParts(id) &^ held[i]
-		m.beginService(id, l.From, fileRequest{At: number, Parts: wanted})
-		if m.edit(id).recordRequest(l.From, number, wanted) {
-			lacks = append(lacks, id)
-		}
-	}
-	m.drive.RecordReceipt(m.chat, l.From, holds, lacks)
-}
-
-// partIn returns the unverified part in a file letter. It is zero if there is none.
-func partIn(l *wire.FileLetter) chunks.Part {
-	if list, size, err := chunks.Single(l.GetSealed()); err == nil {
-		return chunks.Part{List: list, Size: size, Sealed: l.GetSealed()}
-	}
-	p := l.GetPart()
-	return chunks.Part{List: p.GetList(), Size: int64(p.GetSize()), Index: int(p.GetIndex()), Sealed: p.GetSealed()}
-}
-
-// letterWith returns the file letter for a part. A file's only part has the form that earlier releases read.
-func letterWith(p chunks.Part) *wire.FileLetter {
-	if p.List.Len() == 1 {
-		return &wire.FileLetter{Sealed: p.Sealed}
-	}
-	return &wire.FileLetter{Part: &wire.FilePart{List: p.List, Size: uint32(p.Size), Index: uint32(p.Index), Sealed: p.Sealed}}
-}
-
-// enqueue stores a received part, or else holds it in memory, within maxEarlyBytes.
-func (m *fileMail) enqueue(f earlyPart) {
-	if m.tryStore(f) {
-		return
-	}
-	m.early = append(slices.DeleteFunc(m.early, func(old earlyPart) bool { return old.id == f.id && old.Index == f.Index }), f)
-	size := 0
-	for i, one := range slices.Backward(m.early) {
-		size += max(len(one.Sealed), 4<<10) // tiny files are bounded too
-		if size > maxEarlyBytes {
-			m.early = slices.Delete(m.early, 0, i+1)
-			return
-		}
-	}
-}
-
-// tryStore passes a received part to the drive. It returns false if that has to be retried.
-func (m *fileMail) tryStore(f earlyPart) (done bool) {
-	err := m.drive.StorePart(m.chat, f.Part)
-	if errors.Is(err, replicate.ErrNotYet) {
-		return false
-	}
-	if err != nil {
-		m.log.Debug("a mailed file was not stored", "chat", m.chat.Short(), "err", err)
-		return true
-	}
-	r := m.edit(f.id)
-	p := r.editPart(f.Index)
-	if f.posted > p.Posted {
-		p.Posted, r.Asks = f.posted, 0
-		m.chargeServices(r, f.Index, len(f.Sealed))
-	}
-	if f.own {
-		r.Confirmed = max(r.Confirmed, f.posted)
-	}
-	return true
-}
-
-// storeEarly stores the waiting parts whose messages are among the chat's small files now.
-func (m *fileMail) storeEarly(known map[demes.Hash]replicate.SmallFile) {
-	m.early = slices.DeleteFunc(m.early, func(f earlyPart) bool {
-		_, isKnown := known[f.id]
-		return isKnown && m.tryStore(f)
 	})
 }
 
-// checkForLoss forgets what was posted and requested, if the relays no longer have this device's last file letter
-// or any later letter of it, before its time. Call it when they have been read to the end.
-func (m *fileMail) checkForLoss() {
-	if m.checked {
+// saveFiles persists the planner's records if they have changed, and reports whether they are stored.
+func (co *Courier) saveFiles() bool {
+	raw := co.files.planner.Stored()
+	if bytes.Equal(raw, co.files.saved) {
+		return true
+	}
+	if err := co.ms.cfg.Store.SetValue(filesValue.Of(co.id), raw); err != nil {
+		co.ms.cfg.Log.Warn("files may be posted again after a restart", "chat", co.id.Short(), "err", err)
+		return false
+	}
+	co.files.saved = raw
+	return true
+}
+
+// reviewFiles lets the planner review the chat's files, and starts or cancels a post at its word.
+func (co *Courier) reviewFiles(ctx context.Context) {
+	f := co.files
+	if f == nil || !co.snapshot().hasMailbox() {
 		return
 	}
-	m.checked = true
-	hasExpired := time.Since(time.UnixMilli(m.stored.Last)) > nostr.EventTTL-day
-	if m.lastOwn >= m.stored.Last || hasExpired {
-		return
+	if peers := co.drive.Network.Chat(co.id).Peers; !maps.Equal(peers, f.peers) || f.wasRead != co.reported.read {
+		f.peers, f.wasRead = peers, co.reported.read
+		f.planner.ForgetReaders()
 	}
-	m.stored.Last = 0
-	for _, r := range m.stored.Files {
-		r.forgetLetters()
+	textsFirst := co.busy || co.snapshot().due
+	if l := f.at().Review(co.reported.read && len(co.boxes) > 0 && !textsFirst); l != nil {
+		co.postFileLetter(ctx, l)
+	}
+	if f.posting != nil && f.posting.IsWithdrawn {
+		f.cancel()
+	}
+	co.saveFiles()
+	if at := f.planner.Deadline(); at != 0 {
+		co.timer.Reset(time.Duration(int64(at)-f.now().Mono) * time.Millisecond)
 	}
 }
 
-// recheck schedules another check for lost letters.
-func (m *fileMail) recheck() { m.checked, m.lastOwn = false, 0 }
+// postFileLetter posts to the chat's newest box in the background, beside any letter of the chat's core.
+func (co *Courier) postFileLetter(ctx context.Context, l *parts.Letter) {
+	f, box := co.files, co.boxes[len(co.boxes)-1]
+	secret := box.Secrets[max(0, len(box.Secrets)-2)] // the last one is next week's
+	f.posting = l
+	ctx, f.cancel = context.WithCancel(ctx)
+	post := box.mail.PostBulk
+	if l.IsRepetition {
+		post = box.mail.PostRepetition
+	}
+	co.work.Go(func() {
+		err := post(ctx, nostr.Secret(secret), l.Raw)
+		if err != nil && !errors.Is(err, context.Canceled) {
+			co.ms.cfg.Log.Debug("a file letter was not posted", "chat", co.id.Short(), "err", err)
+		}
+		co.results <- func() {
+			f.cancel()
+			f.posting = nil
+			f.at().Done(err == nil)
+			co.saveFiles()
+		}
+	})
+}

@@ -6,8 +6,7 @@
 //	server.go   a chat's own server, which needs none
 //	choose.go   the user's operations on the mailbox of a chat
 //	courier.go  one chat's goroutine, which reads letters; post.go posts them, recheck.go detects their loss
-//	files.go    files in letters; files_record.go and files_origin.go have the facts, files_due.go decides,
-//	            files_post.go posts
+//	files.go    runs the planner of file letters, and posts them
 //	slips.go    posts the letters that go beside those
 //	budget.go   the daily limit on posted files
 //	join.go     the side of the device that joins

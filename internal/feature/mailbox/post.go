@@ -17,7 +17,13 @@ const flushPollInterval = 20 * time.Millisecond
 // function returns a callback, which is then run in the Courier's main goroutine.
 func (co *Courier) inBackground(work func() (then func())) {
 	co.busy = true
-	co.work.Go(func() { co.results <- work() })
+	co.work.Go(func() {
+		then := work()
+		co.results <- func() {
+			co.busy = false
+			then()
+		}
+	})
 }
 
 // postNext starts posting the next outgoing message to the Nostr relays, unless a post is already in progress.

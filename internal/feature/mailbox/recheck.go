@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -34,6 +35,9 @@ func (l lastLetters) toWatch() (letters []nostr.Letter) {
 func (co *Courier) watchOwn(b *openBox, batch []nostr.Letter) {
 	for _, l := range slices.Backward(batch) {
 		number := wire.NumberOfOwn(l.Body, co.id, co.ms.self())
+		if co.files != nil {
+			co.files.planner.FoundOwn(timing.Wall(number))
+		}
 		if number <= b.last.core.number {
 			continue
 		}
@@ -61,7 +65,7 @@ func (b *openBox) inherit(was *openBox) {
 func (co *Courier) recheck(ctx context.Context, b *openBox) {
 	b.mail.Recheck()
 	if co.files != nil {
-		co.files.recheck()
+		co.files.planner.Recheck()
 	}
 	co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Recheck() })
 }

@@ -6,17 +6,46 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/parts"
 	"github.com/demes-chat/demes/internal/files/chunks"
 )
 
 // SmallFile is a file of a chat that fits into letters.
-type SmallFile struct {
-	ID      demes.Hash
-	Message demes.EventID // a message that references it; one of this device, if there is any
-	Here    bool          // this device stores all of it
-	NoRoom  bool          // it does not fit into this device's quotas
+type SmallFile = parts.File
 
-	MayBeOwn bool // the author of Message is no current device of another account
+// InChat returns the drive as the mailbox of a chat uses it.
+func (d *Drive) InChat(chat demes.ChatID) parts.Drive { return chatDrive{d, chat} }
+
+type chatDrive struct {
+	*Drive
+	id demes.ChatID
+}
+
+func (c chatDrive) Files() ([]SmallFile, bool)                 { return c.SmallFiles(c.id) }
+func (c chatDrive) Has(id demes.Hash) bool                     { return c.Blobs.Has(id) }
+func (c chatDrive) HasSource(id demes.Hash) bool               { return c.Drive.HasSource(c.id, id) }
+func (c chatDrive) SetStatus(status map[demes.Hash]PostStatus) { c.SetPostStatus(c.id, status) }
+
+func (c chatDrive) StorePart(part chunks.Part) (isStored, isEarly bool) {
+	err := c.Drive.StorePart(c.id, part)
+	return err == nil, errors.Is(err, ErrNotYet)
+}
+
+func (c chatDrive) IsPeer(device demes.DeviceID) bool {
+	_, isPeer := c.Network.Chat(c.id).Peers[device]
+	return isPeer
+}
+
+func (c chatDrive) OfflineWithout(ids ...demes.Hash) []demes.DeviceID {
+	return c.Drive.OfflineWithout(c.id, ids...)
+}
+
+func (c chatDrive) IsHeldByAny(id demes.Hash, devices []demes.DeviceID) bool {
+	return c.Drive.IsHeldByAny(c.id, id, devices)
+}
+
+func (c chatDrive) RecordReceipt(from demes.DeviceID, holds, lacks []demes.Hash) {
+	c.Drive.RecordReceipt(c.id, from, holds, lacks)
 }
 
 // SmallFiles returns the files of a chat that have at most demes.MaxMailedInParts bytes. ok is false until the drive

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/parts"
 )
 
 // SetMailbox records whether this device uses a mailbox for a chat.
@@ -22,10 +23,7 @@ func (d *Drive) SetMailbox(chat demes.ChatID, inUse bool) {
 }
 
 // PostStatus says how far a small file is on its way to a chat's mailbox.
-type PostStatus struct {
-	Waits   demes.FileWait
-	Percent int // of its bytes, which the mailbox has; 0 unless some wait to be posted
-}
+type PostStatus = parts.Status
 
 // SetPostStatus records what each small file that this device has sent to a chat waits for, before it is in the
 // chat's mailbox. A file that is not listed counts as waiting to be posted. A missing file is listed if it does not

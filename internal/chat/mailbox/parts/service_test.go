@@ -1,16 +1,16 @@
-package mailbox
+package parts
 
 import (
 	"testing"
-	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
 func TestAFileServiceEndsWithItsBudgetAndOnlyANewRequestRestartsIt(t *testing.T) {
-	m, id, asker := &fileMail{stored: storedFiles{Files: map[string]*fileRecord{}}}, demes.Hash{1}, demes.DeviceID{1}
-	request := func(at int64) func() {
+	m, id, asker := &Planner{stored: storedFiles{Files: map[string]*fileRecord{}}}, demes.Hash{1}, demes.DeviceID{1}
+	request := func(at timing.Wall) func() {
 		return func() { m.beginService(id, asker, fileRequest{At: at, Parts: 1}) }
 	}
 	postHalf := func() { m.chargeServices(m.edit(id), 0, session.ServiceBudget/2) }
@@ -36,15 +36,15 @@ func TestAFileServiceEndsWithItsBudgetAndOnlyANewRequestRestartsIt(t *testing.T)
 }
 
 func TestFilesThatWerePostedWithADateAheadArePostedAgain(t *testing.T) {
-	for ahead, isKept := range map[time.Duration]bool{time.Hour: true, 31 * day: false} {
-		m, id := &fileMail{stored: storedFiles{Files: map[string]*fileRecord{}}}, demes.Hash{1}
-		number := time.Now().Add(ahead).UnixMilli()
+	for ahead, isKept := range map[timing.Wall]bool{hour: true, 31 * day: false} {
+		m, id := &Planner{stored: storedFiles{Files: map[string]*fileRecord{}}}, demes.Hash{1}
+		number := m.wall + ahead
 		m.stored.Last, m.lastOwn = number, number
 		m.edit(id).editPart(0).Posted, m.edit(id).Confirmed = number, number
 		m.discardFuture()
-		for _, kept := range []int64{m.stored.Last, m.get(id).lastPrompt(), m.get(id).Confirmed} {
+		for _, kept := range []timing.Wall{m.stored.Last, m.get(id).lastPrompt(), m.get(id).Confirmed} {
 			if (kept == number) != isKept {
-				t.Errorf("%v ahead: a number is %d, and was %d", ahead, kept, number)
+				t.Errorf("%d ms ahead: a number is %d, and was %d", ahead, kept, number)
 			}
 		}
 	}

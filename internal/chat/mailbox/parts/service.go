@@ -1,30 +1,26 @@
-package mailbox
+package parts
 
 import (
-	"context"
 	"maps"
-	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
 // A device that has asked for a file or a receipt is served until it names that file in holds
 // (spec/members.md#answers).
 
-// staggerHours is the span over which the holders of a file renew a copy, so that one of those online goes first.
-const staggerHours = 12
-
 // fileRequest is the newest request of one device about one file.
 type fileRequest struct {
-	At      int64  // the number of its letter
-	Parts   uint32 `json:",omitempty"` // a bit mask of the parts that it still waits for
-	Receipt bool   `json:",omitempty"` // it still waits for a receipt
+	At      timing.Wall // the number of its letter
+	Parts   uint32      `json:",omitempty"` // a bit mask of the parts that it still waits for
+	Receipt bool        `json:",omitempty"` // it still waits for a receipt
 }
 
 // beginService records a request, and renews its device's budget. It ignores a letter that is read again.
-func (m *fileMail) beginService(id demes.Hash, from demes.DeviceID, request fileRequest) {
+func (m *Planner) beginService(id demes.Hash, from demes.DeviceID, request fileRequest) {
 	r := m.edit(id)
 	if request.At <= r.Requests[from].At {
 		return
@@ -36,15 +32,15 @@ func (m *fileMail) beginService(id demes.Hash, from demes.DeviceID, request file
 	delete(m.stored.Spent, from)
 }
 
-// endService closes a device's request from before a Unix time in ms. A tombstone remains, against replays.
-func (r fileRecord) endService(d demes.DeviceID, before int64) {
+// endService closes a device's request from before a time. A tombstone remains, against replays.
+func (r fileRecord) endService(d demes.DeviceID, before timing.Wall) {
 	if request, exists := r.Requests[d]; exists && request.At < before {
 		r.Requests[d] = fileRequest{At: request.At}
 	}
 }
 
 // chargeServices charges a new copy of a part, whoever has posted it, to the devices that wait for it.
-func (m *fileMail) chargeServices(r *fileRecord, index, size int) {
+func (m *Planner) chargeServices(r *fileRecord, index, size int) {
 	for d := range r.Requests {
 		if !m.awaitsPart(*r, d, index) {
 			continue
@@ -57,7 +53,7 @@ func (m *fileMail) chargeServices(r *fileRecord, index, size int) {
 }
 
 // awaitsPart reports whether a device has an open request for a part, and budget left.
-func (m *fileMail) awaitsPart(r fileRecord, d demes.DeviceID, index int) bool {
+func (m *Planner) awaitsPart(r fileRecord, d demes.DeviceID, index int) bool {
 	return r.Requests[d].Parts&(1<<index) != 0 && m.stored.Spent[d] < session.ServiceBudget
 }
 
@@ -70,15 +66,14 @@ func (r fileRecord) openRequests() (forParts, forReceipt bool) {
 	return forParts, forReceipt
 }
 
-// isRunningOut reports whether this device should replace an answer that was posted at a Unix time in ms.
-func (m *fileMail) isRunningOut(posted int64) bool {
-	stagger := time.Duration(m.self[0]%staggerHours) * time.Hour
-	return time.Since(time.UnixMilli(posted)) >= repostInterval-stagger
+// isRunningOut reports whether this device should replace a letter that was posted at some time.
+func (m *Planner) isRunningOut(posted timing.Wall) bool {
+	return posted+session.LetterTTL <= inventory.Horizon(m.self, m.wall)
 }
 
 // expireServices deletes the requests that have timed out, and the budgets of devices without any.
-func (m *fileMail) expireServices() {
-	oldest, askers := time.Now().UnixMilli()-session.ServiceTimeout, map[demes.DeviceID]bool{}
+func (m *Planner) expireServices() {
+	oldest, askers := m.wall-session.ServiceTimeout, map[demes.DeviceID]bool{}
 	for _, r := range m.stored.Files {
 		maps.DeleteFunc(r.Requests, func(_ demes.DeviceID, request fileRequest) bool { return request.At <= oldest })
 		for d := range r.Requests {
@@ -90,30 +85,27 @@ func (m *fileMail) expireServices() {
 
 // verifyAskers closes the requests about some files whose devices are out, or have said farewell. It returns false if
 // that has outdated the agenda, or the chat did not respond.
-func (co *Courier) verifyAskers(ctx context.Context, ids ...demes.Hash) (isUnchanged bool) {
-	isServed := map[demes.DeviceID]bool{}
+func (m *Planner) verifyAskers(ids ...demes.Hash) (isUnchanged bool) {
+	askers := map[demes.DeviceID]bool{}
 	for _, id := range ids {
-		for d, request := range co.files.get(id).Requests {
+		for d, request := range m.get(id).Requests {
 			if request.Parts != 0 || request.Receipt {
-				isServed[d] = false
+				askers[d] = true
 			}
 		}
 	}
-	lookUp := func(c *chat.Chat) error {
-		for d := range isServed {
-			isServed[d] = c.Mailbox().MayServe(d)
-		}
-		return nil
+	if len(askers) == 0 {
+		return true
 	}
-	if len(isServed) > 0 && co.call(ctx, nil, lookUp) != nil {
+	found := m.LookUp(nil, demes.SortedDevices(askers))
+	if found == nil {
 		return false
 	}
-	maps.DeleteFunc(isServed, func(_ demes.DeviceID, is bool) bool { return is })
-	for d := range isServed {
-		for _, r := range co.files.stored.Files {
+	for _, d := range found.Unserved {
+		for _, r := range m.stored.Files {
 			r.endService(d, r.Requests[d].At+1)
 		}
-		co.signal()
+		m.reviewAt = m.mono + 1
 	}
-	return len(isServed) == 0
+	return len(found.Unserved) == 0
 }

@@ -1,0 +1,114 @@
+package mailbox
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/parts"
+	"github.com/demes-chat/demes/internal/chat/receipts"
+	"github.com/demes-chat/demes/internal/platform/timing"
+)
+
+// LookUpFiles answers the parts.Planner, which runs beside the chat: what the messages say about some files, and which
+// of some devices are not served.
+func (m *Mailbox) LookUpFiles(files []parts.File, askers []demes.DeviceID) *parts.Lookup {
+	people := func() receipts.Audience { return m.receipts.Audience(m.facts.Self()) }
+	finder := originFinder{m, sync.OnceValues(m.contents.Prologue().Audience), sync.OnceValue(people)}
+	found := &parts.Lookup{Origins: map[demes.Hash]parts.Origin{}, Unserved: slices.DeleteFunc(askers, m.mayServe)}
+	for _, f := range files {
+		found.Origins[f.ID] = finder.find(f)
+	}
+	return found
+}
+
+// originFinder looks up the messages of files, during one call.
+type originFinder struct {
+	mailbox  *Mailbox
+	prologue func() ([]demes.DeviceID, []demes.EventID) // memoized, because it reads the log
+	people   func() receipts.Audience                   // of this account's messages; memoized
+}
+
+func (of originFinder) find(f parts.File) parts.Origin {
+	facts := of.mailbox.facts
+	v, found := of.mailbox.contents.Views().Find(f.Message)
+	entry, stored, _ := facts.Store().Event(facts.ChatID(), f.Message) // an error ends the chat
+	if !found && (!stored || entry.Event == nil) {
+		return parts.Origin{}
+	}
+	if !found {
+		v = of.mailbox.contents.Views().Message(entry)
+	}
+	o := originIn(v, f.ID)
+	if author := facts.State().Members[f.Message.Device]; author != nil && author.IsBrowser() {
+		o.HasReduced = false // no connection would ever bring the original
+	}
+	self := facts.State().Members[facts.Self()]
+	o.IsHistory = self == nil || o.SentAt < timing.Wall(self.SinceMs)
+	o.IsOut = f.Message.Device != facts.Self() || facts.Mail().Has(f.Message.Seq) || v.HeldBy > 1
+	if v.Mine {
+		o.Audience = of.readersOf(f.Message, cmp.Or(entry.Index, facts.State().Head.Index))
+		of.markAddressees(o.Audience, v.Position)
+	}
+	if f.Message.Device == facts.Self() {
+		o.Readers = o.Audience
+	}
+	for _, reader := range o.Readers {
+		o.IsOut = o.IsOut || reader.Joined != 0
+	}
+	return o
+}
+
+// originIn returns what a message says about the file with the given id.
+func originIn(v demes.MessageView, id demes.Hash) parts.Origin {
+	o := parts.Origin{SentAt: timing.Wall(v.SentAt.UnixMilli())}
+	for _, file := range v.Files {
+		original, _ := demes.ParseHash(file.ID) // this node wrote it
+		if original == id {
+			o.IsListed, o.Size, o.Original = true, file.Size, original
+			o.HasReduced, o.IsImport = file.Reduced != nil, file.Type == demes.ImportType
+		} else if file.Reduced != nil && file.Reduced.ID == id.String() {
+			o.IsListed, o.Size, o.Original = true, file.Reduced.Size, original
+		}
+	}
+	o.IsListed = o.IsListed && !v.Deleted && v.State != demes.StateFailed
+	return o
+}
+
+// readersOf returns the members who may read the message at a log index, also in the history or the prologue.
+func (of originFinder) readersOf(message demes.EventID, index uint64) map[demes.DeviceID]parts.Reader {
+	state, readers := of.mailbox.facts.State(), map[demes.DeviceID]parts.Reader{}
+	for d, member := range state.Members {
+		reader := parts.Reader{Limit: of.mailbox.FileLimit(d), ReadsMail: of.mailbox.IsReadBy(d)}
+		switch {
+		case member.Leaving:
+		case member.SinceIndex <= index:
+			readers[d] = reader
+		case state.MayReadFrom(d) <= index || of.isInPrologueOf(d, message):
+			reader.Joined = timing.Wall(member.SinceMs)
+			readers[d] = reader
+		}
+	}
+	return readers
+}
+
+// markAddressees marks the readers who count for the ticks of the message at a position, which is nil if it is pending.
+func (of originFinder) markAddressees(readers map[demes.DeviceID]parts.Reader, position *uint64) {
+	if position == nil {
+		return
+	}
+	for _, person := range of.people() {
+		for _, d := range person.Devices {
+			if reader, isReader := readers[d]; isReader && person.StateAt(*position) != demes.ReceiptJoinedLater {
+				reader.Person = person.Devices
+				readers[d] = reader
+			}
+		}
+	}
+}
+
+func (of originFinder) isInPrologueOf(d demes.DeviceID, message demes.EventID) bool {
+	guests, messages := of.prologue()
+	return slices.Contains(guests, d) && slices.Contains(messages, message)
+}
