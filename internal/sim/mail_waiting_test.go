@@ -40,15 +40,17 @@ func (p *parted) wake(host *Node) {
 			letters = append(letters, l.raw)
 		}
 	}
+	positions := map[uint64]mailbox.Position{}
 	for id := range rd.cursors {
 		rd.cursors[id] = map[string]int64{"relay": int64(len(p.relay.letters))}
+		positions[id] = mailbox.Position{Cursor: rd.cursors[id]}
 	}
 	host.Resume()
-	host.input(func() { m.Step(letters); m.Flush() })
+	host.input(func() { m.Step(letters); m.SetPositions(m.Version(), positions); m.Flush() })
 	var l *mailbox.Letter
 	for l == nil && host.chat.IsHost() {
 		p.Run(1)
-		host.input(func() { l = m.Compose(rd.cursors) })
+		host.input(func() { l = m.Compose() })
 	}
 	if l == nil {
 		p.t.Fatal("the scene needs a device that posts while it takes itself for the host")

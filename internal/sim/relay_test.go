@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
 
@@ -98,7 +97,7 @@ func (r *relay) serve(n *Node) {
 	case m.IsDue() && !rd.busy && !r.down:
 		rd.busy = true
 		r.later(n, rd, func(m *mailbox.Mailbox) {
-			rd.letter = m.Compose(maps.Clone(rd.cursors))
+			rd.letter = m.Compose()
 			rd.busy = rd.letter != nil
 		})
 	}
@@ -144,9 +143,15 @@ func (r *relay) fetch(n *Node, rd *reader) {
 			if r.down {
 				break
 			}
-			for _, l := range r.letters[rd.cursors[b.ID]["relay"]:] {
+			for i, l := range r.letters {
 				isOwnLie := l.from == n && slices.Contains(r.lies, l.body)
 				isKept := l.raw != nil && !isOwnLie && n.clock().Wall-l.at < 14*day
+				if int64(i) < rd.cursors[b.ID]["relay"] {
+					if isKept && l.from == n && slices.Contains(b.Secrets, l.secret) {
+						m.FoundOwn(l.body.GetNumber())
+					}
+					continue
+				}
 				if isKept && slices.Contains(b.Personal, l.secret) {
 					personal = append(personal, l.raw)
 				}
@@ -167,6 +172,11 @@ func (r *relay) fetch(n *Node, rd *reader) {
 			m.Step(found)
 		}
 		m.StepPersonal(personal)
+		positions := map[uint64]mailbox.Position{}
+		for id, cursor := range rd.cursors {
+			positions[id] = mailbox.Position{Cursor: cursor}
+		}
+		m.SetPositions(rd.plan.Version, positions)
 		if version := rd.plan.Version; rd.read == r.down {
 			rd.read = !r.down
 			r.later(n, rd, func(m *mailbox.Mailbox) {

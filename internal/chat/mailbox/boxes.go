@@ -38,8 +38,8 @@ type box struct {
 
 	Unsettled bool `json:",omitempty"` // a rollback has taken its amend back
 
-	Proof  signedHead       // the first signed head that reaches Index: the previous box needs no later entry
-	Cursor map[string]int64 // the caller's read positions; opaque here
+	Proof signedHead // the first signed head that reaches Index: the previous box needs no later entry
+	Position
 }
 
 // secretIn derives the secret of this store-and-forward queue for the given week; secrets rotate weekly. If that
@@ -68,8 +68,8 @@ type Box struct {
 	Relays   []string
 	Spares   []string // read too, and posted to only if no other relay takes a letter
 	Secrets  []demes.Hash
-	Personal []demes.Hash     // further secrets to read there; their letters go to StepPersonal
-	Cursor   map[string]int64 // as it was passed to Compose
+	Personal []demes.Hash // further secrets to read there; their letters go to StepPersonal
+	Position              // as it was passed to SetPositions
 }
 
 // Plan returns the store-and-forward queues that the caller has to read from the relays, with their secrets. It
@@ -82,7 +82,7 @@ func (m *Mailbox) Plan() Plan {
 	week := weekOf(m.wall())
 	add := func(b *box) {
 		first := max(b.Week+wire.SecretWeeks, week+1) - wire.SecretWeeks
-		one := Box{ID: b.ID, Relays: b.Relays, Spares: m.sparesFor(b), Secrets: []demes.Hash{b.secretIn(first)}, Cursor: b.Cursor}
+		one := Box{ID: b.ID, Relays: b.Relays, Spares: m.sparesFor(b), Secrets: []demes.Hash{b.secretIn(first)}, Position: b.Position}
 		for w := first; w <= week; w++ { // another clock may be a week ahead
 			one.Secrets = append(one.Secrets, wire.NextSecret(one.Secrets[len(one.Secrets)-1]))
 		}
@@ -103,6 +103,7 @@ func (m *Mailbox) Plan() Plan {
 	p.Boxes[len(p.Boxes)-1].Personal = m.personalSecrets(m.facts.Self())
 	if m.phase().reads() == readsAll {
 		p.Invites.Relays, p.Invites.Secrets = union(p.Invites.Relays, m.choice.relays), m.joinBoxes.Secrets()
+		p.Invites.Position = m.stored.InvitesRead.For(p.Invites.Secrets)
 	}
 	return p
 }

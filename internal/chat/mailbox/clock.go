@@ -82,7 +82,7 @@ func (m *Mailbox) discardFuture(now int64) {
 	k := &m.stored
 	times := []*int64{&k.ReadAt, &k.StaleBefore, &k.AskedAt, &k.PartAt, &k.WantedSince, &k.LineAt, &k.ContestedAt, &k.LinkAt}
 	for _, b := range k.allBoxes() {
-		b.Cursor = nil
+		b.Position = Position{}
 		times = append(times, &b.Since)
 	}
 	for _, r := range k.everybody() {
@@ -92,7 +92,7 @@ func (m *Mailbox) discardFuture(now int64) {
 		*at = min(*at, now)
 	}
 	k.ListensUntil = min(k.ListensUntil, now+letterTTL)
-	k.Reposted, k.ResendAt, k.Asked = 0, 0, nil
+	k.Reposted, k.ResendAt, k.Asked, k.InvitesRead = 0, 0, nil, invitesPosition{}
 	k.OwesLetter, k.changed = true, true
 	m.inbox.mayHaveMissed = true // the time of the last real read is lost
 }

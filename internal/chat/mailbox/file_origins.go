@@ -3,7 +3,6 @@ package mailbox
 import (
 	"cmp"
 	"slices"
-	"sync"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/parts"
@@ -14,8 +13,7 @@ import (
 // LookUpFiles answers the parts.Planner, which runs beside the chat: what the messages say about some files, and which
 // of some devices are not served.
 func (m *Mailbox) LookUpFiles(files []parts.File, askers []demes.DeviceID) *parts.Lookup {
-	people := func() receipts.Audience { return m.receipts.Audience(m.facts.Self()) }
-	finder := originFinder{m, sync.OnceValues(m.contents.Prologue().Audience), sync.OnceValue(people)}
+	finder := &originFinder{mailbox: m}
 	found := &parts.Lookup{Origins: map[demes.Hash]parts.Origin{}, Unserved: slices.DeleteFunc(askers, m.mayServe)}
 	for _, f := range files {
 		found.Origins[f.ID] = finder.find(f)
@@ -25,12 +23,16 @@ func (m *Mailbox) LookUpFiles(files []parts.File, askers []demes.DeviceID) *part
 
 // originFinder looks up the messages of files, during one call.
 type originFinder struct {
-	mailbox  *Mailbox
-	prologue func() ([]demes.DeviceID, []demes.EventID) // memoized, because it reads the log
-	people   func() receipts.Audience                   // of this account's messages; memoized
+	mailbox *Mailbox
+
+	// These are read when they are first needed.
+	people      receipts.Audience // of this account's messages
+	hasPrologue bool
+	guests      []demes.DeviceID
+	prologue    []demes.EventID
 }
 
-func (of originFinder) find(f parts.File) parts.Origin {
+func (of *originFinder) find(f parts.File) parts.Origin {
 	facts := of.mailbox.facts
 	v, found := of.mailbox.contents.Views().Find(f.Message)
 	entry, stored, _ := facts.Store().Event(facts.ChatID(), f.Message) // an error ends the chat
@@ -77,7 +79,7 @@ func originIn(v demes.MessageView, id demes.Hash) parts.Origin {
 }
 
 // readersOf returns the members who may read the message at a log index, also in the history or the prologue.
-func (of originFinder) readersOf(message demes.EventID, index uint64) map[demes.DeviceID]parts.Reader {
+func (of *originFinder) readersOf(message demes.EventID, index uint64) map[demes.DeviceID]parts.Reader {
 	state, readers := of.mailbox.facts.State(), map[demes.DeviceID]parts.Reader{}
 	for d, member := range state.Members {
 		reader := parts.Reader{Limit: of.mailbox.FileLimit(d), ReadsMail: of.mailbox.IsReadBy(d)}
@@ -94,11 +96,14 @@ func (of originFinder) readersOf(message demes.EventID, index uint64) map[demes.
 }
 
 // markAddressees marks the readers who count for the ticks of the message at a position, which is nil if it is pending.
-func (of originFinder) markAddressees(readers map[demes.DeviceID]parts.Reader, position *uint64) {
+func (of *originFinder) markAddressees(readers map[demes.DeviceID]parts.Reader, position *uint64) {
 	if position == nil {
 		return
 	}
-	for _, person := range of.people() {
+	if of.people == nil {
+		of.people = of.mailbox.receipts.Audience(of.mailbox.facts.Self())
+	}
+	for _, person := range of.people {
 		for _, d := range person.Devices {
 			if reader, isReader := readers[d]; isReader && person.StateAt(*position) != demes.ReceiptJoinedLater {
 				reader.Person = person.Devices
@@ -108,7 +113,10 @@ func (of originFinder) markAddressees(readers map[demes.DeviceID]parts.Reader, p
 	}
 }
 
-func (of originFinder) isInPrologueOf(d demes.DeviceID, message demes.EventID) bool {
-	guests, messages := of.prologue()
-	return slices.Contains(guests, d) && slices.Contains(messages, message)
+func (of *originFinder) isInPrologueOf(d demes.DeviceID, message demes.EventID) bool {
+	if !of.hasPrologue {
+		of.guests, of.prologue = of.mailbox.contents.Prologue().Audience()
+		of.hasPrologue = true
+	}
+	return slices.Contains(of.guests, d) && slices.Contains(of.prologue, message)
 }

@@ -11,10 +11,12 @@
 //	spares.go      spare relays, and who reads the relays in use
 //	server.go      a mailbox at the chat's own server
 //	read.go        applying received letters; waiting.go has those that cannot be applied yet
+//	positions.go   how far the next run need not read
 //	write.go       composing the next letter; parcel.go selects its part of the log, due.go schedules it
 //	recipients.go  the progress of the other devices; readers.go tracks it
 //	inventory/     what the relays hold, and until when; posted.go fills it
-//	repeat.go      posting again what is not confirmed; service.go says for how long
+//	repeat.go      posting the backlog again; service.go says for how long
+//	obligations.go what is owed to single readers; legacy.go converts the records of earlier releases
 //	slips.go       letters outside the numbering; farewell.go has a device's last one
 //	stragglers.go  telling a device of the newest box, or of its removal; leads.go has its side
 //	detours.go     changing a mailbox that is off, or whose relays are dead
@@ -34,7 +36,7 @@
 //	joinbox/       joining by mail
 //
 // The caller reads the boxes of the Plan, and passes their letters to Step. When it has read them to the end, it
-// calls SetRead. While IsDue, it posts what Compose returns, and calls Posted or Failed. Beside that it posts the
+// calls SetRead and SetPositions. While IsDue, it posts what Compose returns, and calls Posted or Failed. Beside that it posts the
 // Slips.
 package mailbox
 
@@ -280,6 +282,7 @@ func (m *Mailbox) planChanged() {
 	if len(m.stored.Boxes) > 0 || m.version > 0 {
 		m.version++
 	}
+	m.inbox.positions = nil
 }
 
 // SetRead records whether the caller has read all of the chat's queues at the store-and-forward relays to the end,
@@ -404,6 +407,7 @@ func (m *Mailbox) Save() {
 	}
 	if m.read && m.phase().posts() != postsNothing {
 		m.scheduleLetter()
+		m.storePositions()
 	}
 	m.notifyExchange()
 	if !m.stored.changed {

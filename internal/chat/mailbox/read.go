@@ -15,7 +15,8 @@ const firstReadTimeout = 30_000
 
 // inbox is the state of the letters received since this process started.
 type inbox struct {
-	waiting waitlist
+	waiting   waitlist
+	positions map[uint64]Position // that are not stored yet, by the IDs of their boxes
 
 	hasNewSides bool  // a member's report has changed since publishSides
 	sidesDay    int64 // the day for which the reports were published; 0: none are

@@ -21,10 +21,11 @@ type storedState struct {
 
 	ChecksServers bool // false: an earlier version has stored this; see LegacyServers
 
-	Boxes       []*box       // oldest first
-	Deferred    *deferredBox `json:",omitempty"`
-	Interim     *box         `json:",omitempty"` // only while the newest box has no relays
-	ConfirmedAt int64        `json:",omitempty"` // the confirmed time in Unix ms; see clock.go
+	Boxes       []*box          // oldest first
+	Deferred    *deferredBox    `json:",omitempty"`
+	Interim     *box            `json:",omitempty"` // only while the newest box has no relays
+	ConfirmedAt int64           `json:",omitempty"` // the confirmed time in Unix ms; see clock.go
+	InvitesRead invitesPosition `json:",omitzero"`
 	storedJoinBoxes
 	storedWaking
 

@@ -104,16 +104,6 @@ func (m *Mailbox) joinParts() {
 	}
 }
 
-// pinsCursors reports whether the next run has to read the waiting letters again. Their orders wait only because a
-// host is known, and a restart forgets the host.
-func (m *Mailbox) pinsCursors() bool {
-	_, hosted := m.hosts.CurrentHost()
-	hasOrder := func(l *letter) bool {
-		return l.recorded && l.Order != nil && l.GetHave().GetHead().GetLine() == m.facts.State().Head.Line
-	}
-	return hosted && slices.ContainsFunc(m.inbox.waiting.letters, hasOrder)
-}
-
 // awaitsKeys reports whether a letter has encrypted parts that a commit which this device lacks may let it open.
 func (m *Mailbox) awaitsKeys(l *letter) bool {
 	head, own := l.GetHave().GetHead(), m.facts.State().Head

@@ -43,10 +43,9 @@ type Letter struct {
 	Secret demes.Hash
 	Raw    []byte
 
-	body    *wire.LetterBody
-	parcel  parcel
-	cursors map[uint64]map[string]int64
-	asked   []byte // hash of its enclosure request
+	body   *wire.LetterBody
+	parcel parcel
+	asked  []byte // hash of its enclosure request
 
 	staleBefore int64 // as stored when it was composed
 	dispatched  []inventory.Obligation
@@ -58,9 +57,8 @@ type Letter struct {
 var resendBackoff = timing.Backoff[int64]{Min: minResendDelay, Max: day}
 
 // Compose builds and signs the next letter (store-and-forward message), or returns nil if none is due. The caller
-// must persist the chat's pending writes before posting the letter. cursors holds the caller's read position in
-// each relay queue; all letters before these positions must have been passed to Step.
-func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
+// must persist the chat's pending writes before posting the letter.
+func (m *Mailbox) Compose() *Letter {
 	facts, k, s := m.facts, &m.stored, &m.schedule
 	if !m.IsDue() || !facts.IsDurable() || facts.Gone() {
 		return nil
@@ -110,10 +108,7 @@ func (m *Mailbox) Compose(cursors map[uint64]map[string]int64) *Letter {
 			body.Resent = append(body.Resent, o.Version)
 		}
 	}
-	if m.pinsCursors() {
-		cursors = nil
-	}
-	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(m.wall())), body: body, parcel: p, cursors: cursors, staleBefore: k.StaleBefore}
+	l := &Letter{Box: p.box.ID, Secret: p.box.secretIn(weekOf(m.wall())), body: body, parcel: p, staleBefore: k.StaleBefore}
 	offersKeys := m.HasRival() || k.anyRecipient(func(r *recipient) bool { return r.Service.AwaitsKeys })
 	body.Side, body.Keys, l.side = m.recovery.SideForLetter(len(body.Resent) > 0), m.rejoins.keyFrameToPost(offersKeys), m.currentSideNews()
 	if !p.isOld && !p.isAhead {
@@ -147,11 +142,6 @@ func (m *Mailbox) Posted(l *Letter) {
 	m.updateOwesLetter(l)
 	if !l.parcel.more && l.staleBefore == k.StaleBefore {
 		m.endRefill()
-	}
-	for _, b := range k.Boxes {
-		if cursor, read := l.cursors[b.ID]; read {
-			b.Cursor = cursor // from before this letter, so that the next run finds it
-		}
 	}
 	if l.asked != nil {
 		m.requester.recordPosted(l.asked)

@@ -88,6 +88,19 @@ func (r *Raft) checkOwnState(posted *wire.VoterState) {
 	}
 }
 
+// HasUnappended reports whether a leader's letter has entries that this voter may still append. Only memory holds them.
+func (r *Raft) HasUnappended() bool {
+	if r.mail() == nil || !r.facts.State().Votes(r.facts.Self()) {
+		return false
+	}
+	own := r.mail().State()
+	return slices.ContainsFunc(r.inbox.letters, func(l leaderLetter) bool {
+		s := l.GetState()
+		isAhead := s.GetTerm() != own.GetLastTerm() || s.GetLastIndex() > own.GetLastIndex()
+		return len(l.GetAppend()) > 0 && s.GetTerm() >= own.GetTerm() && s.GetLine() == r.facts.State().Head.Line && isAhead
+	})
+}
+
 // follow applies the next usable part of the leader's letters, and reports whether there was one.
 func (r *Raft) follow(leader demes.DeviceID, term uint64) bool {
 	mail, state := r.mail(), r.facts.State()

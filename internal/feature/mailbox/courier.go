@@ -53,6 +53,7 @@ type Courier struct {
 	invites   *openBox
 	awaitedAt time.Time // since when the chat waits for the join requests; zero: it does not
 	reported  readStatus
+	hasMoved  bool // the positions have changed since the chat was told
 	isCutOff  bool // as last reported: no relay of the newest box answers
 	slipPosts [mailbox.Lanes]slipPost
 	busy      bool               // a background task waits for the rate limit, or posts
@@ -91,7 +92,7 @@ type openBox struct {
 	mail     *nostr.Box
 	caughtUp bool
 	stop     context.CancelFunc
-	last     lastLetters
+	own      ownMarks
 }
 
 // Courier returns a new worker that exchanges a chat's messages with the chat's Nostr relays. The chat's goroutine
@@ -254,6 +255,7 @@ func (co *Courier) run(ctx context.Context) {
 		co.reportCutOff(ctx)
 		co.deliverLetters(ctx, plan.Version)
 		co.reviewFiles(ctx)
+		co.reportPositions(ctx)
 		co.postSlips(ctx)
 		co.postNext(ctx)
 	}
@@ -308,9 +310,7 @@ func (co *Courier) replace(ctx context.Context, was *openBox, want mailbox.Box) 
 		secrets = append(secrets, nostr.Secret(s))
 	}
 	b := &openBox{Box: want, mail: co.ms.open(want.Relays, secrets, want.Cursor, want.Spares...)}
-	if was != nil {
-		b.inherit(was)
-	}
+	b.resume(was)
 	ctx, b.stop = context.WithCancel(ctx)
 	co.work.Go(func() {
 		for {
@@ -341,8 +341,8 @@ func (co *Courier) deliverLetters(ctx context.Context, version uint64) {
 	now := readStatus{version: version, read: len(co.boxes) > 0}
 	for i, b := range co.boxes {
 		batch := b.mail.Drain()
-		co.watchOwn(b, batch.Letters)
-		if !co.applyBatch(ctx, b, batch.Letters) {
+		co.hasMoved = co.hasMoved || len(batch.Letters) > 0
+		if !co.recordOwn(ctx, b, batch) || !co.applyBatch(ctx, b, batch.Letters) {
 			return
 		}
 		if b.caughtUp && !batch.CaughtUp && i == len(co.boxes)-1 {
@@ -381,7 +381,7 @@ func (co *Courier) deliverRequests(ctx context.Context) (caughtUp bool) {
 			c.Mailbox().JoinBoxes().Step(l.Body, demes.Hash(l.Secret), timing.Wall(l.WrittenAt().UnixMilli()))
 		}
 	}
-	co.invites.Cursor = batch.Cursor
+	co.invites.Cursor, co.hasMoved = batch.Cursor, co.hasMoved || len(batch.Letters) > 0
 	co.reported.requests = co.reported.requests && (batch.CaughtUp || len(batch.Letters) == 0)
 	return (len(batch.Letters) == 0 || co.doWithRetry(ctx, step)) && batch.CaughtUp
 }
@@ -411,7 +411,7 @@ func (co *Courier) reportRead(ctx context.Context, status readStatus) {
 		c.Mailbox().JoinBoxes().SetRead(status.requests)
 	}
 	if co.doWithRetry(ctx, report) {
-		co.reported = status
+		co.reported, co.hasMoved = status, true
 	}
 }
 

@@ -5,7 +5,7 @@
 //	mailbox.go  the user's consent; no public relay is contacted without it
 //	server.go   a chat's own server, which needs none
 //	choose.go   the user's operations on the mailbox of a chat
-//	courier.go  one chat's goroutine, which reads letters; post.go posts them, recheck.go detects their loss
+//	courier.go  one chat's goroutine, which reads letters; post.go posts them, positions.go says how far it has read
 //	files.go    runs the planner of file letters, and posts them
 //	slips.go    posts the letters that go beside those
 //	budget.go   the daily limit on posted files

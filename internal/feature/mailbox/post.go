@@ -63,12 +63,8 @@ func (co *Courier) untilHurried(ctx context.Context) context.Context {
 // composeAndPost gets the chat's next outgoing letter (mailbox message) and posts it to the Nostr relays in the
 // background. It then reports the outcome to the chat.
 func (co *Courier) composeAndPost(ctx context.Context) {
-	cursors := map[uint64]map[string]int64{}
-	for _, b := range co.boxes {
-		cursors[b.ID] = b.Cursor
-	}
 	composed := new(*mailbox.Letter)
-	if !co.doWithRetry(ctx, func(c *chat.Chat) { *composed = c.Mailbox().Compose(cursors) }) || *composed == nil {
+	if !co.doWithRetry(ctx, func(c *chat.Chat) { *composed = c.Mailbox().Compose() }) || *composed == nil {
 		return
 	}
 	co.applyPlan(ctx, co.snapshot().plan)

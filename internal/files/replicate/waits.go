@@ -23,7 +23,7 @@ func (d *Drive) SetMailbox(chat demes.ChatID, inUse bool) {
 }
 
 // PostStatus says how far a small file is on its way to a chat's mailbox.
-type PostStatus = parts.Status
+type PostStatus = parts.Progress
 
 // SetPostStatus records what each small file that this device has sent to a chat waits for, before it is in the
 // chat's mailbox. A file that is not listed counts as waiting to be posted. A missing file is listed if it does not

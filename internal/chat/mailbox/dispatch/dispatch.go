@@ -130,6 +130,9 @@ func (q *Queue) IsPosted(to demes.DeviceID, topic string) bool {
 	return o != nil && q.now() < o.Ends && !q.needsPosting(key) && !q.owner.IsCutOff(to)
 }
 
+// HasReceived reports whether DrainReceived would return a frame.
+func (q *Queue) HasReceived() bool { return len(q.received) > 0 }
+
 // DrainReceived returns the frames that were mailed to this device since the last call.
 func (q *Queue) DrainReceived() []Received {
 	received := q.received

@@ -198,19 +198,19 @@ func (m *Planner) needsRequest(f dueFile, r fileRecord) bool {
 
 // postStatus returns what each of this device's small files waits for. It
 // also lists the missing files that do not come by mail. Nobody waits for a repetition.
-func (m *Planner) postStatus(files []File, a agenda) map[demes.Hash]Status {
-	status := map[demes.Hash]Status{}
+func (m *Planner) postStatus(files []File, a agenda) map[demes.Hash]Progress {
+	status := map[demes.Hash]Progress{}
 	for _, f := range files {
 		if m.needsConnection(f, m.origins[f.ID]) {
-			status[f.ID] = Status{Waits: demes.WaitsForConnection}
+			status[f.ID] = Progress{Waits: demes.WaitsForConnection}
 		} else if f.Message.Device == m.self {
-			status[f.ID] = Status{}
+			status[f.ID] = Progress{}
 		}
 	}
 	days := forecast{today: m.Budget.Left(false), tomorrow: m.DailyBytes}
 	for _, f := range a.posts {
 		if !f.repeated {
-			status[f.ID] = Status{Waits: days.book(f), Percent: f.postedPercent()}
+			status[f.ID] = Progress{Waits: days.book(f), Percent: f.postedPercent()}
 		}
 	}
 	return status

@@ -38,8 +38,8 @@ type File struct {
 	MayBeOwn bool // the author of Message is no current device of another account
 }
 
-// Status says how far a file is on its way to the mailbox.
-type Status struct {
+// Progress says how far a file is on its way to the mailbox.
+type Progress struct {
 	Waits   demes.FileWait
 	Percent int // of its bytes, which the mailbox has; 0 unless some wait to be posted
 }
@@ -59,7 +59,7 @@ type Drive interface {
 	HasSource(id demes.Hash) bool // a holder can be reached
 	IsHeldByAny(id demes.Hash, devices []demes.DeviceID) bool
 	RecordReceipt(from demes.DeviceID, holds, lacks []demes.Hash)
-	SetStatus(map[demes.Hash]Status)
+	SetStatus(map[demes.Hash]Progress)
 }
 
 // Budget limits the bytes of files that a device posts in a day.

@@ -123,6 +123,7 @@ type Filter struct {
 	Since   int64    `json:"since,omitempty"`
 	Until   int64    `json:"until,omitempty"`
 	Limit   int      `json:"limit"`
+	Known   []string `json:"known,omitempty"` // the start of each id to leave out; see Limits.Known
 }
 
 // Matches reports whether e has one of the filter's authors and kinds, and is within its time range.
@@ -183,6 +184,7 @@ type Limits struct {
 	Subscriptions    int   `json:"max_subscriptions,omitempty"`
 	Page             int   `json:"max_limit,omitempty"`
 	Oldest           int64 `json:"created_at_lower_limit,omitempty"` // in seconds before now
+	Known            int   `json:"max_known,omitempty"`              // how many ids a filter's Known may have; an extension of DeMes's server
 	ProofOfWork      int   `json:"min_pow_difficulty,omitempty"`
 	AuthRequired     bool  `json:"auth_required,omitempty"`
 	PaymentRequired  bool  `json:"payment_required,omitempty"`

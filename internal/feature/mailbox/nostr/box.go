@@ -57,6 +57,8 @@ type Batch struct {
 	// Cursor is the read position at each relay, and may be persisted once the letters are. It is valid only for the
 	// secrets of this box and for secrets that are not yet in use.
 	Cursor map[string]int64
+	// Found has the numbers of the marks that a relay has returned; see Box.Recheck.
+	Found []int64
 }
 
 // Open returns a Box, a handle for receiving and posting encrypted messages at the given relays. The Box receives
@@ -83,7 +85,7 @@ func (c *Client) Open(relays []string, secrets []Secret, since map[string]int64,
 		if err != nil {
 			b.unusable = append(b.unusable, badAddress(url, err))
 		} else if !slices.ContainsFunc(b.readers, func(rd *reader) bool { return rd.relay == r }) {
-			rd := &reader{box: b, relay: r, isSpare: i >= len(relays), through: max(0, since[r.url]), work: newSignal()}
+			rd := &reader{box: b, relay: r, isSpare: i >= len(relays), through: max(0, since[r.url]), work: newSignal(), known: knownIn(since)}
 			b.readers, r.readers[rd] = append(b.readers, rd), true
 			c.start(rd.run)
 		}
@@ -102,11 +104,15 @@ func (b *Box) Updates() <-chan struct{} { return b.updates }
 func (b *Box) Drain() Batch {
 	b.client.mu.Lock()
 	defer b.client.mu.Unlock()
-	batch := Batch{Letters: b.inbox.drain(), CaughtUp: b.caughtUp, Cursor: map[string]int64{}}
+	batch := Batch{Letters: b.inbox.drain(), CaughtUp: b.caughtUp, Cursor: map[string]int64{}, Found: b.watch.found}
+	b.watch.found = nil
 	b.watch.prune(&b.inbox, batch.Letters)
 	for _, rd := range b.readers {
 		if cursor := rd.cursor(); cursor > 0 {
 			batch.Cursor[rd.relay.url] = cursor
+			for _, id := range rd.delivered(cursor) {
+				batch.Cursor[knownPrefix+id] = rd.known[id].created
+			}
 		}
 		rd.resume()
 	}

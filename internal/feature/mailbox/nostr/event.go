@@ -93,6 +93,7 @@ type relayEvent struct {
 	keys    *keys
 	created int64    // by the relay's clock, in seconds
 	id      [12]byte // unique id: the nonce
+	ref     string   // the start of its Nostr id
 	data    []byte
 	foreign bool // it is signed with the secret's key, but contains no fragment of a letter
 }
@@ -121,7 +122,7 @@ func (k *keys) seal(l label, offset int, piece []byte, created int64, keep time.
 // open authenticates and decrypts a Nostr event. It returns nil if the event is forged, and an empty placeholder
 // if the event is validly signed but cannot be decrypted.
 func (k *keys) open(e *nip01.Event) *relayEvent {
-	n := &relayEvent{keys: k, created: e.CreatedAt}
+	n := &relayEvent{keys: k, created: e.CreatedAt, ref: e.ID[:min(len(e.ID), knownDigits)]}
 	// Successful AEAD decryption authenticates the event, so the slower signature check runs only if decryption fails.
 	if n.unseal(e.Content) {
 		return n

@@ -31,6 +31,7 @@ type limits struct {
 	authors       int
 	queries       int
 	listeners     int   // long-lived subscriptions
+	known         int   // notes that a query may name to leave them out
 	backdate      int64 // seconds; see stamper
 }
 
@@ -53,6 +54,7 @@ func newLimits(advertised nip01.Limits) limits {
 		crowded:   within(crowdedPage, advertised.Page),
 		authors:   min(maxAuthors, (message-filterEnvelope)/authorLength),
 		queries:   min(maxQueries, max(1, subscriptions/4)),
+		known:     max(0, advertised.Known),
 		backdate:  seconds(maxBackdate),
 	}
 	l.listeners = subscriptions - l.queries

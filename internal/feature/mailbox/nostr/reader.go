@@ -31,6 +31,7 @@ type reader struct {
 	live       []*relayEvent
 	liveCost   int
 	partial    reassembler
+	known      knownNotes
 }
 
 // setActive turns reading from the relay on or off for rd, and reports whether that was a change.
@@ -150,6 +151,8 @@ func (rd *reader) catchUp(c *conn) {
 			rd.through = 0 // the relay's clock was wrong, or is
 		}
 		s.from = max(rd.through, began-seconds(EventTTL))
+		known := rd.delivered(rd.partial.safeCursor(rd.through))
+		s.known = known[:min(len(known), c.limits.known)]
 	})
 	for done := c.checkClock() != nil; !done && rd.awaitRoom(c); {
 		var notes []*relayEvent

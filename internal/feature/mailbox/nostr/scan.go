@@ -28,6 +28,7 @@ type scan struct {
 	conn    *conn
 	keys    keyring
 	authors []string
+	known   []string // notes that the relay may leave out
 	onEvent func(*relayEvent) (needed bool)
 	wanted  func() bool
 
@@ -112,7 +113,7 @@ func (s *scan) page(authors []string, since, until int64, limit int) (count int,
 	if !s.wanted() {
 		return 0, 0, errUnwanted
 	}
-	f := nip01.Filter{Authors: authors, Since: since, Limit: limit}
+	f := nip01.Filter{Authors: authors, Since: since, Limit: limit, Known: s.known}
 	if until != endOfTime {
 		f.Until = until
 	}

@@ -15,23 +15,37 @@ type stamps map[string]int64
 // maps are keyed by fingerprint.
 type watchlist struct {
 	stamps  map[[16]byte]stamps // of watched letters, and of those that may still be watched
-	watched []Letter
-	missing map[[16]byte]Letter // watched letters that no relay has returned since Recheck
+	watched []Mark
+	missing map[[16]byte]Mark // watched letters that no relay has returned since Recheck
+	found   []int64           // the numbers of those that one has, since the last Drain
 }
 
-// Watch sets the letters that Recheck looks for. Each must be from b's last batch, or be watched already, possibly by
-// another box of the client.
-func (b *Box) Watch(letters ...Letter) {
+// A Mark locates a received letter. It can be stored as JSON, inside WithMarks.
+type Mark struct {
+	Number      int64 // the caller's
+	Author      string
+	Fingerprint [16]byte
+	Stamps      stamps
+}
+
+// Mark returns the mark of a letter of the last batch.
+func (l Letter) Mark(number int64) Mark { return Mark{number, l.author, l.fingerprint, l.stamps} }
+
+// WithMarks calls read while no mark changes.
+func (b *Box) WithMarks(read func()) { b.client.locked(read) }
+
+// Watch sets the letters that Recheck looks for.
+func (b *Box) Watch(marks ...Mark) {
 	b.client.mu.Lock()
 	defer b.client.mu.Unlock()
-	b.watch.watched = letters
-	for _, l := range letters {
-		maps.Copy(l.stamps, b.watch.stamps[l.fingerprint])
-		b.watch.stamps[l.fingerprint] = l.stamps
+	b.watch.watched = slices.DeleteFunc(marks, func(m Mark) bool { return m.Stamps == nil })
+	for _, m := range b.watch.watched {
+		maps.Copy(m.Stamps, b.watch.stamps[m.Fingerprint])
+		b.watch.stamps[m.Fingerprint] = m.Stamps
 	}
 }
 
-// Recheck makes Drain return each watched letter again if a relay still has its last event. The box is not caught
+// Recheck makes Drain report each watched letter as found if a relay still has its last event. The box is not caught
 // up until the relays have been queried.
 func (b *Box) Recheck() {
 	b.client.mu.Lock()
@@ -39,9 +53,9 @@ func (b *Box) Recheck() {
 	if len(b.watch.watched) == 0 {
 		return
 	}
-	b.watch.missing = map[[16]byte]Letter{}
+	b.watch.missing = map[[16]byte]Mark{}
 	for _, l := range b.watch.watched {
-		b.watch.missing[l.fingerprint] = l
+		b.watch.missing[l.Fingerprint] = l
 	}
 	for _, rd := range b.readers {
 		rd.rechecks++
@@ -62,13 +76,17 @@ func (w *watchlist) stampsOf(fingerprint [16]byte) stamps {
 // prune drops the stamps of complete letters that are not watched. The letters of a batch carry their own.
 func (w *watchlist) prune(in *inbox, batch []Letter) {
 	maps.DeleteFunc(w.stamps, func(fingerprint [16]byte, _ stamps) bool { return in.has(fingerprint) })
-	for _, l := range slices.Concat(batch, w.watched) {
+	for _, l := range batch {
 		w.stamps[l.fingerprint] = l.stamps
+	}
+	for _, m := range w.watched {
+		w.stamps[m.Fingerprint] = m.Stamps
 	}
 }
 
-// recordStored records that the relay has an event. If that ends a missing letter, the letter is queued again.
+// recordStored records that the relay has an event. If that ends a missing letter, the letter is found.
 func (rd *reader) recordStored(n *relayEvent) {
+	rd.recordKnown(n)
 	if n.foreign || n.Offset+n.Length < n.Label.Size {
 		return
 	}
@@ -76,7 +94,8 @@ func (rd *reader) recordStored(n *relayEvent) {
 	b.watch.stampsOf(fingerprint)[rd.relay.url] = n.created
 	if l, isMissing := b.watch.missing[fingerprint]; isMissing {
 		delete(b.watch.missing, fingerprint)
-		rd.complete(n, l.Body)
+		b.watch.found = append(b.watch.found, l.Number)
+		b.updates.raise()
 	}
 }
 
@@ -87,9 +106,9 @@ func (rd *reader) queryMissing(c *conn) error {
 	var filters []nip01.Filter
 	b.client.locked(func() {
 		for _, l := range b.watch.missing {
-			created := l.stamps[rd.relay.url]
-			if created != 0 && b.keys[l.author] != nil {
-				filters = append(filters, nip01.Filter{Authors: []string{l.author}, Since: created, Until: created, Limit: c.limits.crowded})
+			created := l.Stamps[rd.relay.url]
+			if created != 0 && b.keys[l.Author] != nil {
+				filters = append(filters, nip01.Filter{Authors: []string{l.Author}, Since: created, Until: created, Limit: c.limits.crowded})
 			}
 		}
 	})

@@ -68,7 +68,7 @@ func readAll(t testing.TB, b *Box) (all Batch) {
 			t.Fatalf("the box was not read after a minute and %d letters; the relays: %v", len(all.Letters), b.States())
 		}
 		batch := b.Drain()
-		all = Batch{append(all.Letters, batch.Letters...), batch.CaughtUp, batch.Cursor}
+		all = Batch{append(all.Letters, batch.Letters...), batch.CaughtUp, batch.Cursor, append(all.Found, batch.Found...)}
 	}
 	return all
 }

@@ -19,6 +19,8 @@ const (
 	maxPage = 500
 	// maxFilters and maxKeys bound one subscription. A device names up to 251 authors.
 	maxFilters, maxKeys = 4, 256
+	// maxKnown is how many notes a filter can leave out, each by the first knownDigits of its id.
+	maxKnown, knownDigits = 512, 16
 	// maxID is the length of a subscription's id that NIP-01 allows.
 	maxID = 64
 	// maxAge is how long a note is stored that asks for no earlier expiry.
@@ -81,6 +83,7 @@ type filter struct {
 	kinds        []int
 	since, until int64
 	limit        int
+	known        []string // sorted
 }
 
 func parseFilters(raw []json.RawMessage) (filters []filter, err error) {
@@ -104,14 +107,14 @@ func parseFilters(raw []json.RawMessage) (filters []filter, err error) {
 
 func parseFilter(raw json.RawMessage) (filter, error) {
 	f := filter{until: math.MaxInt64, limit: maxPage}
-	targets := map[string]any{"ids": &f.ids, "authors": &f.authors, "kinds": &f.kinds, "since": &f.since, "until": &f.until, "limit": &f.limit}
+	targets := map[string]any{"ids": &f.ids, "authors": &f.authors, "kinds": &f.kinds, "since": &f.since, "until": &f.until, "limit": &f.limit, "known": &f.known}
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(raw, &fields) != nil {
 		return f, refusal("invalid: a filter is a JSON object")
 	}
 	for name, value := range fields {
 		if targets[name] == nil {
-			return f, refusal("unsupported: a filter can have ids, authors, kinds, since, until and limit")
+			return f, refusal("unsupported: a filter can have ids, authors, kinds, since, until, limit and known")
 		}
 		if json.Unmarshal(value, targets[name]) != nil {
 			return f, refusal("invalid: the filter has a malformed value for " + name)
@@ -121,13 +124,18 @@ func parseFilter(raw json.RawMessage) (filter, error) {
 	if f.ids == nil && f.authors == nil {
 		return f, refusal("blocked: a filter must name authors or ids")
 	}
+	if len(f.known) > maxKnown {
+		return f, refusal(fmt.Sprintf("invalid: a filter leaves out at most %d notes", maxKnown))
+	}
+	slices.Sort(f.known)
 	f.limit = min(max(f.limit, 0), maxPage)
 	return f, nil
 }
 
 func (f *filter) matches(h header) bool {
 	isInTime := f.since <= h.created && h.created <= f.until
-	return isInTime && allows(f.kinds, nip01.KindNote) && allows(f.ids, h.id) && allows(f.authors, h.author)
+	_, isKnown := slices.BinarySearch(f.known, hex.EncodeToString(h.id[:knownDigits/2]))
+	return isInTime && !isKnown && allows(f.kinds, nip01.KindNote) && allows(f.ids, h.id) && allows(f.authors, h.author)
 }
 
 func allows[T comparable](list []T, value T) bool { return list == nil || slices.Contains(list, value) }

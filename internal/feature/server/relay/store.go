@@ -236,7 +236,7 @@ func (s *store) lookUp(chat, column string, k key, f *filter, now int64) (found 
 		if f.matches(h) {
 			found = append(found, h)
 		}
-	}, chat, k[:], f.since, f.until, now, int64(f.limit))
+	}, chat, k[:], f.since, f.until, now, int64(f.limit+len(f.known)))
 	return found, err
 }
 
