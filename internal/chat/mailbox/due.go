@@ -44,6 +44,7 @@ type schedule struct {
 	proven uint64 // the index up to which the log was proven at the last review
 	own    uint64 // this device's last sequence number then
 
+	yield      yielding
 	reviewedAt timing.Wall // of the last reviewObligations
 	backlog    backlog     // by the last survey
 	surveyAt   int64       // Unix ms of the next one; 0: at once
@@ -109,7 +110,7 @@ func (m *Mailbox) IsDue() bool { return m.read && m.schedule.due && m.phase().po
 func (m *Mailbox) Flush() {
 	s := &m.schedule
 	s.scanAt, s.upTo, s.gapCheckAt, s.receiptedAt = m.now(), allEvents, m.now(), 0
-	s.receiptAt = 0
+	s.receiptAt, s.yield.until = 0, 0
 	if !m.read {
 		return
 	}
@@ -194,6 +195,8 @@ func (m *Mailbox) scan() {
 	hasOverdueEvent := p.oldest != 0 && p.oldest <= s.upTo
 	switch {
 	case p.box == nil:
+	case p.isAhead && p.oldest == 0: // it yields
+		s.scheduleScan(m.now(), int64(s.yield.until)-m.now(), allEvents)
 	case hasOverdueEvent || m.stored.hasOpenRequests() || len(m.copyCheck.proofs) > 0:
 		s.due, s.urgent = true, true
 	case m.stored.OwesLetter && len(m.stored.Recipients) > 0:

@@ -16,6 +16,7 @@
 //	recipients.go  the progress of the other devices; readers.go tracks it
 //	inventory/     what the relays hold, and until when; posted.go fills it
 //	repeat.go      posting the backlog again; service.go says for how long
+//	yield.go       leaving a repetition to another member
 //	obligations.go what is owed to single readers; legacy.go converts the records of earlier releases
 //	slips.go       letters outside the numbering; farewell.go has a device's last one
 //	stragglers.go  telling a device of the newest box, or of its removal; leads.go has its side

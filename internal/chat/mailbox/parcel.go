@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -98,8 +99,9 @@ func (m *Mailbox) gather() parcel {
 	p := m.fill(m.nextRange(k.cursor))
 	isLongRepetition := p.repeats && (p.more || p.size > smallBacklog)
 	hasAsk := len(k.Owed.Due(inventory.Enclosure)) > 0
-	if isLongRepetition || hasAsk && m.HasUnpostedNews() {
-		if news := m.gatherNews(); news.oldest != 0 && !news.isOld {
+	yields := p.repeats && timing.Mono(m.now()) < m.schedule.yield.until
+	if yields || isLongRepetition || hasAsk && m.HasUnpostedNews() {
+		if news := m.gatherNews(); (yields || news.oldest != 0) && !news.isOld {
 			return news
 		}
 	}

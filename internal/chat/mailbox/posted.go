@@ -41,6 +41,9 @@ func (m *Mailbox) recordPosted(l *letter) {
 	}
 	repeated := m.recordEventsPosted(l)
 	m.recordOrderPosted(l)
+	if repeated > 0 && l.GetMore() && l.expiry > m.wall()+letterTTL-yieldDelay {
+		m.schedule.yield.recordRepeater(m.localLog, l.from)
+	}
 	for _, r := range m.stored.Recipients {
 		r.Service.charge(repeated)
 	}

@@ -65,6 +65,10 @@ func (m *Mailbox) checkLastLetter() {
 	}
 	m.inbox.wasRead = true
 	m.checkAbsence()
+	if m.inbox.mayHaveMissed {
+		m.readers.presumeReceipts()
+	}
+	m.schedule.yield.awaitTurn(m.localLog)
 	hasExpired := m.wall()-int64(m.stored.Last) > newCopyLife
 	if m.inbox.lastOwn < m.stored.Last && !hasExpired {
 		m.inbox.mayHaveMissed = m.inbox.mayHaveMissed || m.awaitsResend()

@@ -6,7 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -15,7 +15,7 @@ import (
 
 const (
 	// minLifeLeft is the time before its expiry at which a copy is replaced, in ms.
-	minLifeLeft = wire.WeekMs
+	minLifeLeft = inventory.MinLifeLeft
 	// newCopyLife is the time to live above which a copy is too new to be replaced, in ms.
 	newCopyLife = letterTTL - day
 	// smallBacklog is the size up to which the backlog goes along with each day's first event, in bytes.
@@ -28,11 +28,11 @@ type backlog struct {
 	until        int64  // Unix ms when the first of its copies expires; 0: one is gone
 	newest       int64  // and the last
 	firstOld     uint64 // the index of the first entry without a new copy
-	firstExpires uint64 // the same for a copy with less than minLifeLeft
+	firstExpires uint64 // the same for a copy that is running out
 }
 
-// surveyBacklog looks the backlog up in the inventory.
-func (m *Mailbox) surveyBacklog() backlog {
+// surveyBacklog looks the backlog up in the inventory. The copies that expire up to horizon are running out.
+func (m *Mailbox) surveyBacklog(horizon int64) backlog {
 	k, now := &m.stored, m.wall()
 	b := backlog{until: now + letterTTL, firstOld: math.MaxUint64, firstExpires: math.MaxUint64}
 	add := func(until int64, index uint64, size int) {
@@ -41,7 +41,7 @@ func (m *Mailbox) surveyBacklog() backlog {
 		if until <= now+newCopyLife {
 			b.firstOld = min(b.firstOld, index)
 		}
-		if until <= now+minLifeLeft {
+		if until <= horizon {
 			b.firstExpires = min(b.firstExpires, index)
 		}
 	}
@@ -76,18 +76,18 @@ func (m *Mailbox) repeatIfDue() {
 	}
 	m.readers.updateRecipients()
 	k.Inventory.Retain(now, now+letterTTL+day) // later times are from a wrong clock
-	b := m.surveyBacklog()
+	horizon := int64(inventory.Horizon(m.facts.Self(), timing.Wall(now)))
+	b := m.surveyBacklog(horizon)
 	m.readers.recordOwedSince(b.newest - letterTTL)
 	switch {
 	case goesAlong(b):
 		m.renewFrom(b.firstOld, &b)
-	case b.until <= now+minLifeLeft:
+	case b.until <= horizon:
 		m.renewFrom(b.firstExpires, &b)
 	case now-k.Reposted >= letterTTL-minLifeLeft || now < k.Reposted-day:
 		m.repeatOwn()
 	}
-	stagger := int64(journal.ReadNumber(m.facts.RawSelf()) % hour) // of the members who are online, one goes first
-	s.backlog, s.surveyAt = b, min(now+day, b.until-minLifeLeft+stagger, k.Reposted+letterTTL-minLifeLeft)
+	s.backlog, s.surveyAt = b, min(now+day, now+b.until-horizon, k.Reposted+letterTTL-minLifeLeft)
 }
 
 // renewFrom schedules new copies of the backlog from a log index on. It takes along all but the newest, so that the
