@@ -67,34 +67,36 @@ const (
 
 // The bugs that only whole nodes show. Package modeltest tries them.
 const (
-	Backdated = SameCallKey + 1 + iota // T1: a guest gives receipts for messages from before the join
-	Sweeping                           // T1: one person's early receipt counts for everybody
-	Presuming                          // T1: an early receipt says read for all that has arrived
-	Stateless                          // T3: a prologue has its messages without their amends
-	Untold                             // M1: nobody tells a straggler of the newest box, or of its removal
-	Premature                          // M2: a device deletes the keys of ended epochs before it has read its letters
-	Discreet                           // M3: letters carry no revocations
-	Curt                               // M4: a request is served for a month only
-	Echoing                            // M5: the inventory ignores what other members have posted
+	Backdated  = SameCallKey + 1 + iota // T1: a guest gives receipts for messages from before the join
+	Sweeping                            // T1: one person's early receipt counts for everybody
+	Presuming                           // T1: an early receipt says read for all that has arrived
+	Stateless                           // T3: a prologue has its messages without their amends
+	Untold                              // M1: nobody tells a straggler of the newest box, or of its removal
+	Premature                           // M2: a device deletes the keys of ended epochs before it has read its letters
+	Discreet                            // M3: letters carry no revocations
+	Curt                                // M4: a request is served for a month only
+	Echoing                             // M5: the inventory ignores what other members have posted
+	Disjointed                          // M1: a reader joins only those parts of an order that one member has posted
+	Drowsy                              // M2: a host that wakes discards the orders of those who have replaced it
 )
 
 // The bugs of the council by mail. The search in package council tries them.
 const (
-	Doubting   = Echoing + 1 + iota // L8: a voter follows only a leader for which it has voted
-	Choosy                          // L8: a voter hears only those whom it knows as voters
-	Modest                          // L8: a voter whose log is ahead of the candidate's does not campaign
-	Stubborn                        // L8: a candidate does not campaign again after a split vote
-	Uninformed                      // L8: a voter ignores the terms and steps that only others have read
-	Aloof                           // L8: a voter ignores its nomination by an earlier release
-	Clinging                        // L8: a leader keeps a term in which a liar has settled entries
-	Torn                            // L8: a voter does not campaign when two claim to lead its term
-	Unbending                       // L8: a voter keeps a commit of a liar that its leader's log contradicts
-	Gullible                        // B7: an entry settles on its sender's word
-	Unsigned                        // B1: a leader settles what a voter has acknowledged and not signed
-	Meek                            // B7: a voter signs a takeover
-	Proud                           // B1: a device keeps its order although another outranks it
-	Hospitable                      // L8: visitors and browsers get votes like anybody else
-	Swayed                          // B8: a device follows a continuation by mail while most voters come
-	Nostalgic                       // B8: a council that has been replaced outranks its successors
-	Docile                          // S13: a keeper follows one person, whatever that undoes
+	Doubting   = Drowsy + 1 + iota // L8: a voter follows only a leader for which it has voted
+	Choosy                         // L8: a voter hears only those whom it knows as voters
+	Modest                         // L8: a voter whose log is ahead of the candidate's does not campaign
+	Stubborn                       // L8: a candidate does not campaign again after a split vote
+	Uninformed                     // L8: a voter ignores the terms and steps that only others have read
+	Aloof                          // L8: a voter ignores its nomination by an earlier release
+	Clinging                       // L8: a leader keeps a term in which a liar has settled entries
+	Torn                           // L8: a voter does not campaign when two claim to lead its term
+	Unbending                      // L8: a voter keeps a commit of a liar that its leader's log contradicts
+	Gullible                       // B7: an entry settles on its sender's word
+	Unsigned                       // B1: a leader settles what a voter has acknowledged and not signed
+	Meek                           // B7: a voter signs a takeover
+	Proud                          // B1: a device keeps its order although another outranks it
+	Hospitable                     // L8: visitors and browsers get votes like anybody else
+	Swayed                         // B8: a device follows a continuation by mail while most voters come
+	Nostalgic                      // B8: a council that has been replaced outranks its successors
+	Docile                         // S13: a keeper follows one person, whatever that undoes
 )

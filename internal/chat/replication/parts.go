@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -19,7 +20,7 @@ type Part struct {
 // whether all of them are true. So if the log does not grow, it tries again without each sender that has contributed.
 func (u *catchUp) JoinParts(parts []Part) {
 	_, isHosted := u.hosts.CurrentHost()
-	if isHosted || u.facts.Gone() {
+	if isHosted || u.facts.Gone() || u.facts.Config().Planted.Has(planted.Disjointed) {
 		return
 	}
 	start, retained := u.facts.State().Head, u.chain

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -59,6 +60,9 @@ func (u *catchUp) stepOrder(from demes.DeviceID, m *wire.Settled, signed signedH
 	case isHere() && (isHosted || u.proofs.HasSettled(signed.head)):
 		return proof.Fits
 	case isHosted && host == u.facts.Self(): // it may have been replaced while it was suspended
+		if u.facts.Config().Planted.Has(planted.Drowsy) {
+			return proof.Refused
+		}
 		return proof.Doubted
 	case isHosted:
 		return proof.Deferred

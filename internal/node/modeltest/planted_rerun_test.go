@@ -9,3 +9,5 @@ import (
 )
 
 func TestPlantedBugsOfNodesAreCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
+
+func TestPlantedBugsOfDenseWorldsAreCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }

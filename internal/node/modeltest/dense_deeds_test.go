@@ -1,0 +1,233 @@
+package modeltest
+
+import (
+	"bytes"
+	"encoding/base64"
+	"slices"
+	"time"
+
+	"github.com/demes-chat/demes"
+)
+
+const (
+	maxDenseDevices = 6 // each costs a visit in every last round
+	denseTimer      = week
+)
+
+// A deed is something that a member does on a running device. It does nothing if it does not apply there.
+type deed func(w *denseWorld, v *visitor)
+
+// drawnDeeds has each deed with its weight. The outcome of a risky one would be unknown after a kill in its call.
+var drawnDeeds = []struct {
+	weight  int
+	do      deed
+	isRisky bool
+}{
+	{10, (*denseWorld).sendText, false},
+	{2, (*denseWorld).sendBacklog, false},
+	{3, (*denseWorld).sendFile, false},
+	{3, (*denseWorld).editText, true},
+	{4, (*denseWorld).markRead, false},
+	{2, (*denseWorld).sendPrivately, false},
+	{2, (*denseWorld).inviteGuest, false},
+	{1, (*denseWorld).inviteOwnDevice, false},
+	{1, (*denseWorld).removeSomebody, true},
+	{1, (*denseWorld).leaveGroup, true},
+	{1, (*denseWorld).startTimer, true},
+}
+
+// doAnything has a member do up to two drawn deeds.
+func (w *denseWorld) doAnything(v *visitor) {
+	var urn []int
+	for i, d := range drawnDeeds {
+		urn = append(urn, slices.Repeat([]int{i}, d.weight)...)
+	}
+	for range 1 + w.IntN(2) {
+		d := drawnDeeds[pick(w.world, urn)]
+		if d.isRisky {
+			v.disk.planKill(anywhere, 0)
+		}
+		if v.isRunning() && v.isMember() && !w.isOut(v.owner) {
+			d.do(w, v)
+		}
+	}
+}
+
+// addItem records what a device has accepted from its user.
+func (w *denseWorld) addItem(v *visitor, it item) *item {
+	chat, _ := v.Chat(ctx, it.chat) // the zero value if it was killed since
+	it.author, it.writtenAt = v, time.Now()
+	for _, reader := range w.visitors {
+		if reader.isListedIn(chat) {
+			it.known = append(it.known, reader)
+		}
+		isMember := reader.isListedIn(chat) || reader.hasJoined(it.chat)
+		if isMember && !slices.Contains(it.audience, reader.owner) {
+			it.audience = append(it.audience, reader.owner)
+		}
+	}
+	w.items = append(w.items, &it)
+	v.gotAt[&it] = time.Now()
+	return &it
+}
+
+// write sends a text of a size. It returns nil if the device has not accepted it.
+func (w *denseWorld) write(v *visitor, chat demes.ChatID, size int) *item {
+	word := w.newWord()
+	w.readMarks = append(w.readMarks, readMark{by: v.owner, chat: chat, at: time.Now()})
+	m, err := v.SendMessage(ctx, chat, word+" "+base64.RawStdEncoding.EncodeToString(noise(size*3/4)), nil, "")
+	if !w.did(v, "writes "+word, err) {
+		return nil
+	}
+	return w.addItem(v, item{kind: kindText, chat: chat, id: m.ID, word: word})
+}
+
+func (w *denseWorld) sendText(v *visitor) { w.write(v, w.chat, pick(w.world, []int{20, 200, 2000})) }
+
+// sendBacklog writes enough for several letters.
+func (w *denseWorld) sendBacklog(v *visitor) {
+	for range 4 + w.IntN(8) {
+		w.write(v, w.chat, 3000)
+	}
+}
+
+func (w *denseWorld) sendFile(v *visitor) {
+	word, content := w.newWord(), noise(1+w.IntN(60<<10))
+	w.readMarks = append(w.readMarks, readMark{by: v.owner, chat: w.chat, at: time.Now()})
+	file := demes.NewFile{Name: "notes.bin", Type: "application/octet-stream", Caption: word}
+	m, err := v.SendFile(ctx, w.chat, file, int64(len(content)), bytes.NewReader(content), "")
+	if w.did(v, "sends the file "+word, err) {
+		w.addItem(v, item{kind: kindFile, chat: w.chat, id: m.ID, word: word, content: content})
+		w.addItem(v, item{kind: kindText, chat: w.chat, id: m.ID, word: word})
+	}
+}
+
+// editText changes the last message that this device has written.
+func (w *denseWorld) editText(v *visitor) {
+	for _, old := range slices.Backward(w.items) {
+		if old.author != v || old.chat != w.chat {
+			continue
+		}
+		word := w.newWord()
+		if !w.did(v, "edits "+old.word+" to "+word, v.EditMessage(ctx, w.chat, w.eventID(demes.MessageView{ID: old.id}), word)) {
+			return
+		}
+		edit := w.addItem(v, item{kind: kindEdit, chat: w.chat, id: old.id, word: word})
+		edit.audience, edit.known = old.audience, old.known
+		for _, it := range w.items {
+			if it.word == old.word {
+				it.replaced = edit
+			}
+		}
+		return
+	}
+}
+
+// markRead reads the group up to its last message.
+func (w *denseWorld) markRead(v *visitor) {
+	last, _, _ := v.Messages(ctx, w.chat, 0, 0, 1) // none if it was killed
+	if len(last) == 0 {
+		return
+	}
+	m := last[len(last)-1]
+	mark := readMark{by: v.owner, chat: w.chat, at: time.Now()}
+	isSettled := hasWhole(m) && m.Position != nil // otherwise an unread message may yet be ordered before it
+	at := slices.IndexFunc(w.items, func(it *item) bool { return it.id == m.ID })
+	if w.did(v, "reads", v.MarkReadThrough(ctx, w.chat, 0, new(w.eventID(m)))) && at >= 0 && isSettled {
+		mark.through = w.items[at]
+	}
+	w.readMarks = append(w.readMarks, mark)
+}
+
+// sendPrivately writes to Ben, and Ben to Ana. So few chats begin, and some are used again.
+func (w *denseWorld) sendPrivately(v *visitor) {
+	partner := w.ben
+	if v.owner == w.ben {
+		partner = w.visitors[1].owner
+	}
+	chat, err := v.Message(ctx, "", []demes.AccountID{partner.account})
+	if !w.did(v, "opens the private chat with "+partner.name, err) {
+		return
+	}
+	if it := w.write(v, w.chatID(chat, nil), 20); it != nil {
+		it.audience = []*person{v.owner, partner}
+	}
+}
+
+func (w *denseWorld) inviteGuest(v *visitor) { w.giveLink(v, w.newPerson) }
+
+// inviteOwnDevice has a person set up a second device with the 24 words and a link.
+func (w *denseWorld) inviteOwnDevice(v *visitor) {
+	if len(v.owner.devices) == 1 {
+		w.giveLink(v, func() *person { return v.owner })
+	}
+}
+
+// giveLink makes a link for a new device. The agenda says when that opens it.
+func (w *denseWorld) giveLink(v *visitor, owner func() *person) {
+	if len(w.visitors) == maxDenseDevices {
+		return
+	}
+	link, _, err := v.Invite(ctx, w.chat, 1, 0, false)
+	if !w.did(v, "makes a link", err) {
+		return
+	}
+	guest := w.addVisitor(owner())
+	guest.link, guest.invitedAt = link, time.Now()
+	guest.stop()
+	w.tracef("    for %s", guest.name)
+}
+
+// replaceFailedLinks has Ben give one new link to whoever is told to ask for it, once no removal would cancel that.
+func (w *denseWorld) replaceFailedLinks(v *visitor) {
+	isGoing := func(other *visitor) bool { return w.isOut(other.owner) && other.isListedIn(v.view()) }
+	if v != w.visitors[0] || slices.ContainsFunc(w.visitors, isGoing) {
+		return
+	}
+	for _, guest := range w.visitors {
+		isAdmitted := guest.isListedIn(v.view()) // then it is owed its welcome
+		if !guest.isRejected || isAdmitted || w.isOut(guest.owner) {
+			continue
+		}
+		link, _, err := v.Invite(ctx, w.chat, 1, 0, false)
+		if w.did(v, "makes a new link for "+guest.name, err) {
+			guest.link, guest.isRejected, guest.hasNewLink = link, false, true
+		}
+	}
+}
+
+func (w *denseWorld) isAdmin(p *person) bool { return p == w.ben || p == w.visitors[1].owner }
+
+// mayGo reports whether a person may leave or be removed. The admins stay, and at most two others go.
+func (w *denseWorld) mayGo(p *person) bool { return !w.isAdmin(p) && !w.isOut(p) && len(w.exits) < 2 }
+
+func (w *denseWorld) removeSomebody(v *visitor) {
+	target := pick(w.world, w.visitors)
+	if w.isAdmin(v.owner) && w.mayGo(target.owner) && target.isListedIn(v.view()) {
+		w.remove(v, target)
+	}
+}
+
+func (w *denseWorld) remove(v, target *visitor) {
+	if w.did(v, "removes "+target.owner.name, v.RemoveMember(ctx, w.chat, target.id)) {
+		w.exits[target.owner] = exit{time.Now(), true}
+	}
+}
+
+func (w *denseWorld) leaveGroup(v *visitor) {
+	if w.mayGo(v.owner) && w.oneIn(2) {
+		w.observe(v)
+		if w.did(v, "leaves", v.LeaveChat(ctx, w.chat)) {
+			w.exits[v.owner] = exit{time.Now(), false}
+		}
+	}
+}
+
+func (w *denseWorld) startTimer(v *visitor) {
+	if !w.usesTimer || !w.isAdmin(v.owner) || !w.timerSetAt.IsZero() {
+		return
+	}
+	if w.did(v, "sets a timer", v.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(denseTimer.Seconds()))})) {
+		w.timerSetAt = time.Now()
+	}
+}

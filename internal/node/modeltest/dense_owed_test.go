@@ -1,0 +1,232 @@
+package modeltest
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/demes-chat/demes"
+)
+
+// notOwed is everything that a device need not get. It must get all else.
+var notOwed = []struct {
+	reason  string
+	applies func(w *denseWorld, v *visitor, it *item) bool
+}{
+	{"it is from before the person joined, and the link shares no history", func(_ *denseWorld, v *visitor, it *item) bool {
+		return !slices.Contains(it.audience, v.owner)
+	}},
+	{"the person has left or is removed", func(w *denseWorld, v *visitor, it *item) bool {
+		return w.isOut(v.owner) && (it.chat == w.chat || !v.hasJoined(it.chat))
+	}},
+	{"a removal voids what its target wrote, unless that has settled", func(w *denseWorld, _ *visitor, it *item) bool {
+		isKept := !it.settledAt.IsZero() && it.kind == kindText
+		return w.exits[it.author.owner].isRemoval && it.chat == w.chat && !isKept
+	}},
+	{"its author has left, and nobody got it in the relay's time", func(w *denseWorld, _ *visitor, it *item) bool {
+		hasCopy := slices.ContainsFunc(w.visitors, func(v *visitor) bool { return v.has(it) && !w.isOut(v.owner) })
+		isAtRelay := time.Since(it.promisedAt) <= noteLife && w.relayLost.Before(it.writtenAt)
+		return w.isOut(it.author.owner) && it.chat == w.chat && !hasCopy && !isAtRelay
+	}},
+	{"its timer may have run out", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayHaveExpired(it) }},
+	{"by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
+		return it.kind == kindFile && !slices.Contains(it.known, v) && time.Since(it.writtenAt) > maxFileAge
+	}},
+}
+
+func (w *denseWorld) isOwed(v *visitor, it *item) bool {
+	for _, line := range notOwed {
+		if line.applies(w, v, it) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayHaveExpired reports whether an item's message had not settled when the timer was set, and is older than that allows.
+func (w *denseWorld) mayHaveExpired(it *item) bool {
+	first := w.items[slices.IndexFunc(w.items, func(other *item) bool { return other.id == it.id })]
+	isSpared := w.timerSetAt.IsZero() || !first.settledAt.IsZero() && first.settledAt.Before(w.timerSetAt)
+	return it.chat == w.chat && !isSpared && time.Since(first.writtenAt) > denseTimer-time.Hour
+}
+
+// lacking returns what a device is owed, and has not shown.
+func (w *denseWorld) lacking(v *visitor) []*item {
+	return slices.DeleteFunc(slices.Clone(w.items), func(it *item) bool { return v.has(it) || !w.isOwed(v, it) })
+}
+
+func (it *item) isPublished() bool { return !it.publishedAt.IsZero() }
+
+func (w *denseWorld) describeItem(it *item) string {
+	place := "the group"
+	if it.chat != w.chat {
+		place = "a private chat"
+	}
+	return fmt.Sprintf("the %s %s of %s in %s, of day %.1f", it.kind, it.word, it.author.name, place, inDays(it.writtenAt.Sub(w.began)))
+}
+
+// flag records a broken rule. The world goes on, so that one fault hides no other.
+func (w *denseWorld) flag(broken rule, v *visitor, format string, args ...any) {
+	finding := fmt.Sprintf("%s: day %.1f: %s %s", broken, w.today(), v.name, fmt.Sprintf(format, args...))
+	w.findings = append(w.findings, finding)
+	w.tracef("    BROKEN %s", finding)
+}
+
+// recordStay records the end of a stay, by which its device may have published what it wrote.
+func (w *denseWorld) recordStay(v *visitor) {
+	now := stay{time.Now(), map[demes.ChatID]bool{}}
+	for id, chat := range v.chats() {
+		now.isCurrent[id] = chat.Phase == demes.PhaseLive && chat.Behind != demes.BehindKnown && !chat.AwaitsMember
+	}
+	for _, it := range w.lacking(v) {
+		if it.isPublished() && it.kind != kindFile {
+			now.isCurrent[it.chat] = false
+		}
+	}
+	v.stays = append(v.stays, now)
+	for _, it := range w.items {
+		if it.author == v && now.isCurrent[it.chat] && !it.isPublished() {
+			it.publishedAt = now.at
+		}
+	}
+}
+
+// judgeDelay checks during a stay that a device shows all that is due.
+func (w *denseWorld) judgeDelay(v *visitor) {
+	var late []*item
+	isPunctual := w.await(2*postTime, func() bool {
+		w.observe(v)
+		late = slices.DeleteFunc(w.lacking(v), func(it *item) bool { return w.dueBy(v, it) == "" })
+		return len(late) == 0
+	})
+	if !isPunctual {
+		first, state := late[0], "missing"
+		if m, _ := v.FindMessage(ctx, first.chat, w.eventID(demes.MessageView{ID: first.id})); m.Problem != nil {
+			state = m.Problem.Title
+		}
+		w.flag(w.dueBy(v, first), v, "lacks %d items, such as %s: %s", len(late), w.describeItem(first), state)
+	}
+}
+
+// dueBy returns the rule by which a device must have an item at this stay, or "" if that may take until the last rounds.
+// The rules are those of the habit worlds.
+func (w *denseWorld) dueBy(v *visitor, it *item) rule {
+	current := v.lastCurrent(it.chat)
+	mayNeedLostNote := !w.relayLost.IsZero() && it.writtenAt.Before(w.relayLost.Add(noteLife))
+	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote {
+		return ""
+	}
+	away := time.Since(current)
+	switch {
+	case away <= noteLife && it.isPublished() && it.publishedAt.After(current):
+		return ruleFresh
+	case away <= noteLife && !it.promisedAt.IsZero() && it.writtenAt.After(current):
+		return ruleClose
+	case !it.isPublished() || it.kind == kindFile:
+		return ""
+	}
+	last := v.stays[len(v.stays)-1].at
+	for _, holder := range w.visitors {
+		hasReadersLog := holder != v && !holder.joinedAt[it.chat].After(v.joinedAt[it.chat].Add(time.Minute))
+		if !hasReadersLog || w.isOut(holder.owner) || !holder.stayedWith(it, time.Now().Add(-week), week) {
+			continue
+		}
+		if v.wasHeardBy(holder, it.chat) {
+			return ruleMonth
+		}
+		hasAsked := it.publishedAt.Before(last) && time.Since(last) <= halfYear
+		if hasAsked && holder.stayedWith(it, last, noteLife) {
+			return ruleAnswer
+		}
+	}
+	return ""
+}
+
+// lastCurrent returns the end of the last stay at which a device was current in a chat, or the zero time.
+func (v *visitor) lastCurrent(chat demes.ChatID) time.Time {
+	for _, s := range slices.Backward(v.stays) {
+		if s.isCurrent[chat] {
+			return s.at
+		}
+	}
+	return time.Time{}
+}
+
+// wasHeardBy reports whether a device was current within a month, and another one came before its word of that expired.
+func (v *visitor) wasHeardBy(other *visitor, chat demes.ChatID) bool {
+	return slices.ContainsFunc(v.stays, func(said stay) bool {
+		hears := func(s stay) bool { return !s.at.Before(said.at) && s.at.Sub(said.at) <= noteLife }
+		return said.isCurrent[chat] && time.Since(said.at) <= month && slices.ContainsFunc(other.stays, hears)
+	})
+}
+
+// stayedWith reports whether a device was current and had an item at some stay within a span of time.
+func (v *visitor) stayedWith(it *item, from time.Time, span time.Duration) bool {
+	return v.has(it) && slices.ContainsFunc(v.stays, func(s stay) bool {
+		isWithin := s.at.After(from.Add(time.Minute)) && s.at.Sub(from) <= span // a minute apart: not the same meeting
+		return isWithin && s.isCurrent[it.chat] && !s.at.Before(v.gotAt[it])
+	})
+}
+
+// debtOf returns something that a running device has yet to show, or "".
+func (w *denseWorld) debtOf(v *visitor, shown map[string]demes.MessageView) string {
+	switch {
+	case w.isOut(v.owner) && v.isMember():
+		return "does not know that it is out"
+	case !w.isOut(v.owner) && !v.isMember():
+		return "is not in the group"
+	}
+	for _, it := range w.items {
+		m, isShown := it.in(shown)
+		if w.isOwed(v, it) && (!isShown || !v.has(it)) {
+			return "lacks " + w.describeItem(it)
+		}
+		if w.isOwed(v, it) && m.Position == nil {
+			return "shows no position for " + w.describeItem(it)
+		}
+	}
+	if !v.isMember() {
+		return ""
+	}
+	group := v.view()
+	for _, other := range w.visitors {
+		if isIn := !w.isOut(other.owner); other.isListedIn(group) != isIn {
+			return fmt.Sprintf("lists %s: %v, want %v", other.name, !isIn, isIn)
+		}
+	}
+	return w.staleSignOf(v, shown)
+}
+
+// settleDebts has everybody visit daily until nobody is owed anything. It reports whether maxRounds were enough.
+func (w *denseWorld) settleDebts() bool {
+	for round := 1; round <= maxRounds; round++ {
+		w.tracef("last round %d", round)
+		w.follow(w.everybody(day), w.replaceFailedLinks)
+		if !slices.ContainsFunc(w.visitors, func(v *visitor) bool { return v.debt != "" }) {
+			return true
+		}
+	}
+	for _, v := range w.visitors {
+		if v.debt != "" {
+			w.flag(ruleEnd, v, "%s", v.debt)
+		}
+	}
+	return false
+}
+
+// judgeQuiet checks that every repetition has ended. A copy is repeated once it is a week old. A visit may then
+// post its weekly commit in each chat, and about two more for queries, receipts and votes.
+func (w *denseWorld) judgeQuiet() {
+	w.tracef("the quiet weeks")
+	w.follow(w.everybody(day), nil) // for the last receipts
+	for o := range w.everybody(week + day) {
+		v := o.present[0]
+		before := v.traffic.up.Load()
+		w.goOut(o, nil)
+		posted, limit := v.traffic.up.Load()-before, int64(renewalBytes*(2+len(v.joinedAt)))
+		w.tracef("    it has posted %d KB in %d chats", posted>>10, len(v.joinedAt))
+		if posted > limit {
+			w.flag(ruleQuiet, v, "posts %d KB although everybody has everything, want at most %d", posted>>10, limit>>10)
+		}
+	}
+}

@@ -1,0 +1,47 @@
+//go:build planted
+
+package modeltest
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/demes-chat/demes/internal/planted"
+)
+
+// denseBugs has for each bug seeds whose episode provokes it. DEMES_SEEDS looks for others.
+var denseBugs = []struct {
+	name  string
+	bug   planted.Bug
+	seeds []uint64
+}{
+	{"Disjointed", planted.Disjointed, []uint64{0, 1, 16}},
+	{"Drowsy", planted.Drowsy, []uint64{10, 26, 34}},
+}
+
+func TestPlantedBugsOfDenseWorldsAreCaught(t *testing.T) {
+	for _, c := range denseBugs {
+		t.Run(c.name, func(t *testing.T) {
+			skipIfKnown(t)
+			seeds := c.seeds
+			if os.Getenv("DEMES_SEEDS") != "" {
+				seeds = chosenSeeds(t)
+			}
+			for _, seed := range seeds {
+				findings := playDenseSeed(t, seed, planted.Only(c.bug))
+				if len(findings) == 0 {
+					continue
+				}
+				t.Logf("seed %d: %s", seed, findings[0])
+				ruleAndDay := strings.Join(strings.SplitAfter(findings[0], ":")[:2], "")
+				isSame := func(other string) bool { return strings.HasPrefix(other, ruleAndDay) }
+				if !slices.ContainsFunc(playDenseSeed(t, seed, planted.Bugs{}), isSame) {
+					return
+				}
+			}
+			t.Errorf("none of the seeds %v has a finding that only the bug causes", seeds)
+		})
+	}
+}

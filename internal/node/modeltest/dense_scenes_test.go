@@ -1,0 +1,60 @@
+package modeltest
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/planted"
+)
+
+// denseScene has four people make chosen visits, which are judged and ended like drawn ones.
+func denseScene(t *testing.T, setup mailSetup, story func(w *denseWorld, ben, ana, cy, di *visitor)) {
+	skipIfKnown(t)
+	if os.Getenv("DEMES_KNOWN") == "" {
+		longtest.Only(t)
+	}
+	reportDense(t, playDense(t, 0, func(t *testing.T) *denseWorld {
+		w := newDenseWorld(t, 0, setup, planted.Bugs{})
+		story(w, w.visitors[0], w.visitors[1], w.visitors[2], w.visitors[3])
+		return w
+	}))
+}
+
+// Cy writes under keys that Ben has deleted, and her letter expires. She repeats it when she has caught up.
+func TestDenseTextFromAnEndedEpochIsReadable(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, _, cy, _ *visitor) {
+		w.goOut(after(day, ben), w.inviteGuest)
+		w.goOut(after(time.Hour, w.visitors[4]), nil)
+		w.goOut(after(time.Hour, ben), nil)
+		w.goOut(after(time.Hour, w.visitors[4]), nil)
+		w.goOut(after(15*day, cy), w.sendText)
+		w.goOut(after(14*day+time.Hour, ben), w.sendText)
+		for _, v := range []*visitor{cy, ben} {
+			w.goOut(after(time.Hour, v), nil)
+		}
+	})
+}
+
+// Ana makes a link in her browser just before a removal changes the server's pass.
+func TestDenseGuestOfAServerIsAnsweredDuringARemoval(t *testing.T) {
+	denseScene(t, mailSetup{meets: true, hasServer: true, linksBrowsers: true, browser: "Ana1 Ed1"}, func(w *denseWorld, ben, ana, _, di *visitor) {
+		w.goOut(after(day, ben), func(*visitor) { w.remove(ben, di) })
+		w.goOut(after(time.Minute, ana), w.inviteGuest)
+		w.goOut(after(time.Minute, w.visitors[4]), nil)
+	})
+}
+
+// Cy's texts are still on their way when Ana removes her.
+func TestDenseRemovedAuthorSeesNoFalseTick(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, _, ana, cy, _ *visitor) {
+		w.goOut(after(day, cy, ana), func(v *visitor) {
+			if v == cy {
+				w.sendBacklog(cy)
+			} else {
+				w.remove(ana, cy)
+			}
+		})
+	})
+}

@@ -1,0 +1,92 @@
+package modeltest
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"testing/cryptotest"
+	"testing/synctest"
+
+	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/planted"
+)
+
+// A world has about denseVisits before its last rounds. In half of the worlds, some of them are an episode.
+const denseVisits, episodeVisits = 30, 9
+
+// drawDenseWorld returns the world of a seed. In each, the admin Ana or a guest has a browser.
+func drawDenseWorld(t *testing.T, seed uint64, bugs planted.Bugs) *denseWorld {
+	setup := mailSetup{meets: seed%3 != 0, hasServer: seed%5 == 2}
+	setup.browser = []string{"Ana1 Ed1 Ben2", "Di1 Ana2 Flo1"}[seed%2]
+	setup.linksBrowsers = setup.hasServer
+	w := newDenseWorld(t, seed, setup, bugs)
+	w.usesTimer = w.oneIn(3)
+	return w
+}
+
+// playDense plays a story with the keys of a seed, and returns the broken rules. t must not be parallel.
+func playDense(t *testing.T, seed uint64, story func(*testing.T) *denseWorld) (findings []string) {
+	cryptotest.SetGlobalRandom(t, seed)
+	synctest.Test(t, func(t *testing.T) {
+		w := story(t)
+		if w.settleDebts() {
+			w.judgeQuiet()
+		}
+		findings = w.findings
+		if os.Getenv("DEMES_TRACE") != "" {
+			t.Log("\n" + w.trace.String())
+		}
+	})
+	return findings
+}
+
+// playDenseSeed draws and plays the world of a seed.
+func playDenseSeed(t *testing.T, seed uint64, bugs planted.Bugs) (findings []string) {
+	return playDense(t, seed, func(t *testing.T) *denseWorld {
+		w := drawDenseWorld(t, seed, bugs)
+		visits := denseVisits
+		if episode := []func() agenda{w.holiday, w.nap, nil, nil}[seed/2%4]; episode != nil {
+			before := w.IntN(8)
+			w.follow(w.byChance(before), w.doAnything)
+			w.follow(episode(), w.doAnything)
+			visits -= before + episodeVisits
+		}
+		w.follow(w.byChance(visits), w.doAnything)
+		return w
+	})
+}
+
+func reportDense(t *testing.T, findings []string) {
+	t.Helper()
+	if len(findings) > 0 {
+		t.Errorf("%d findings:\n%s", len(findings), strings.Join(findings[:min(len(findings), 6)], "\n"))
+	}
+}
+
+// chosenSeeds returns those of DEMES_SEED or DEMES_SEEDS.
+func chosenSeeds(t *testing.T) (seeds []uint64) {
+	first, last := seedRange(t, 0)
+	for seed := first; seed <= last; seed++ {
+		seeds = append(seeds, seed)
+	}
+	return seeds
+}
+
+// denseSeeds are played unless others are chosen.
+var denseSeeds = []uint64{1, 12, 16}
+
+func TestDenseWorldsOweEverything(t *testing.T) {
+	seeds := denseSeeds
+	if os.Getenv("DEMES_SEED")+os.Getenv("DEMES_SEEDS") == "" {
+		longtest.Only(t)
+	} else {
+		seeds = chosenSeeds(t)
+	}
+	for _, seed := range seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			skipIfKnown(t)
+			reportDense(t, playDenseSeed(t, seed, planted.Bugs{}))
+		})
+	}
+}
