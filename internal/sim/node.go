@@ -144,6 +144,13 @@ func (n *Node) begin(c *chat.Chat) {
 	}
 }
 
+// beginAsJoiner begins a chat that this node has just been welcomed to.
+func (n *Node) beginAsJoiner(c *chat.Chat) {
+	n.enteredBefore = append(n.enteredBefore, n.entered.Index)
+	n.entered = c.Facts().State().Head
+	n.begin(c)
+}
+
 // input queues do in the node's inbox, and runs it as soon as the node is ready. A node that is down drops it.
 func (n *Node) input(do func()) {
 	if !n.up {

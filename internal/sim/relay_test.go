@@ -27,12 +27,14 @@ type relay struct {
 
 	lies       []*wire.LetterBody // that the devices of their authors do not get
 	unreadable *Node              // whose letters it takes, and loses
+
+	readsInvites bool // from the first link for a guest by mail on; see relay_guests_test.go
 }
 
 type stored struct {
 	secret demes.Hash
 	raw    []byte           // nil: it is forgotten
-	body   *wire.LetterBody // nil for a slip
+	body   *wire.LetterBody // nil for a slip, a join request or a file letter
 	from   *Node
 	at     int64 // by its author's clock
 }
@@ -46,7 +48,11 @@ type reader struct {
 	letter  *mailbox.Letter // composed, and not posted yet
 	busy    bool
 	posting [mailbox.Lanes]bool // a slip is under way
+	invites []demes.Hash        // the secrets to which the cursor of the invites' boxes refers
 }
+
+// isKeptFor reports whether the relay still has a letter when a device looks.
+func (l stored) isKeptFor(n *Node) bool { return l.raw != nil && n.clock().Wall-l.at < 14*day }
 
 // addRelay gives a world a relay, and has the founder turn the mailbox on.
 func (w *World) addRelay(faults float64) *relay {
@@ -110,15 +116,21 @@ func (r *relay) postSlip(n *Node, rd *reader, lane mailbox.Lane) {
 		return
 	}
 	rd.posting[lane] = true
-	isTaken := !r.happens()
-	if isTaken && n != r.unreadable && !r.happens() {
-		r.store(stored{secret: s.Secret, raw: s.Raw, from: n, at: n.clock().Wall})
-	}
-	r.trace(n, "posts", "a slip")
+	isTaken := r.offer(n, s.Secret, s.Raw, "a slip")
 	r.later(n, rd, func(m *mailbox.Mailbox) {
 		rd.posting[lane] = false
 		m.Slips(lane).Done(n.clock(), s, isTaken)
 	})
+}
+
+// offer takes, loses or refuses a letter that is not judged. It returns false if it refuses.
+func (r *relay) offer(n *Node, secret demes.Hash, raw []byte, what string) (isTaken bool) {
+	isTaken = !r.down && !r.happens()
+	if isTaken && n != r.unreadable && !r.happens() {
+		r.store(stored{secret: secret, raw: raw, from: n, at: n.clock().Wall})
+	}
+	r.trace(n, "posts", what)
+	return isTaken
 }
 
 func (r *relay) learn(n *Node, rd *reader) {
@@ -145,7 +157,7 @@ func (r *relay) fetch(n *Node, rd *reader) {
 			}
 			for i, l := range r.letters {
 				isOwnLie := l.from == n && slices.Contains(r.lies, l.body)
-				isKept := l.raw != nil && !isOwnLie && n.clock().Wall-l.at < 14*day
+				isKept := l.isKeptFor(n) && !isOwnLie
 				if int64(i) < rd.cursors[b.ID]["relay"] {
 					if isKept && l.from == n && slices.Contains(b.Secrets, l.secret) {
 						m.FoundOwn(l.body.GetNumber())
@@ -172,6 +184,7 @@ func (r *relay) fetch(n *Node, rd *reader) {
 			m.Step(found)
 		}
 		m.StepPersonal(personal)
+		r.fetchRequests(n, rd, m)
 		positions := map[uint64]mailbox.Position{}
 		for id, cursor := range rd.cursors {
 			positions[id] = mailbox.Position{Cursor: cursor}

@@ -320,10 +320,8 @@ func (w *World) requestJoin(n *Node, contact int, request *wire.JoinAsk) {
 				n.renew(d)
 				return
 			}
-			n.enteredBefore = append(n.enteredBefore, n.entered.Index)
-			n.entered = c.Facts().State().Head
 			w.welcome, w.entering = len(raw), time.Since(begun)
-			n.begin(c)
+			n.beginAsJoiner(c)
 			w.rejoinUnlessStored(n, contact, request)
 			return
 		}
