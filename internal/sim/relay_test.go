@@ -28,7 +28,8 @@ type relay struct {
 	lies       []*wire.LetterBody // that the devices of their authors do not get
 	unreadable *Node              // whose letters it takes, and loses
 
-	readsInvites bool // from the first link for a guest by mail on; see relay_guests_test.go
+	readsInvites bool             // from the first link for a guest by mail on; see relay_guests_test.go
+	drives       map[*Node]*drive // nil until the first file; see relay_files_test.go
 }
 
 type stored struct {
@@ -49,6 +50,7 @@ type reader struct {
 	busy    bool
 	posting [mailbox.Lanes]bool // a slip is under way
 	invites []demes.Hash        // the secrets to which the cursor of the invites' boxes refers
+	files   *fileMail           // nil until it is needed
 }
 
 // isKeptFor reports whether the relay still has a letter when a device looks.
@@ -107,6 +109,7 @@ func (r *relay) serve(n *Node) {
 			rd.busy = rd.letter != nil
 		})
 	}
+	r.reviewFiles(n, rd)
 }
 
 // postSlip takes, loses or refuses the next slip of a lane.
@@ -161,6 +164,7 @@ func (r *relay) fetch(n *Node, rd *reader) {
 				if int64(i) < rd.cursors[b.ID]["relay"] {
 					if isKept && l.from == n && slices.Contains(b.Secrets, l.secret) {
 						m.FoundOwn(l.body.GetNumber())
+						r.foundOwn(n, rd, l.raw)
 					}
 					continue
 				}
@@ -181,7 +185,7 @@ func (r *relay) fetch(n *Node, rd *reader) {
 		}
 		if len(found) > 0 {
 			r.trace(n, "reads", fmt.Sprint(len(found), " letters"))
-			m.Step(found)
+			r.step(n, rd, m, found)
 		}
 		m.StepPersonal(personal)
 		r.fetchRequests(n, rd, m)
@@ -189,7 +193,9 @@ func (r *relay) fetch(n *Node, rd *reader) {
 		for id, cursor := range rd.cursors {
 			positions[id] = mailbox.Position{Cursor: cursor}
 		}
-		m.SetPositions(rd.plan.Version, positions)
+		if rd.files == nil || !rd.files.At(n.clock()).AwaitsMessages() {
+			m.SetPositions(rd.plan.Version, positions)
+		}
 		if version := rd.plan.Version; rd.read == r.down {
 			rd.read = !r.down
 			r.later(n, rd, func(m *mailbox.Mailbox) {
