@@ -46,7 +46,7 @@ type Progress struct {
 
 // Drive stores the files of one chat, and knows who holds them.
 type Drive interface {
-	Files() (files []File, isReady bool)
+	Files() (files []File, isReady bool) // in any order
 	Has(id demes.Hash) bool
 	HeldParts(id demes.Hash) (mask uint32)
 	ReadPart(id demes.Hash, index int) (chunks.Part, error)

@@ -45,6 +45,7 @@ func (m *Planner) Review(mayPost bool) *Letter {
 	if !isReady || !m.loadOrigins(files...) {
 		return nil
 	}
+	slices.SortFunc(files, func(a, b File) int { return slices.Compare(a.ID[:], b.ID[:]) }) // the same input makes the same letter
 	m.discardFuture()
 	m.expireServices()
 	a := m.plan(files)
