@@ -25,6 +25,7 @@ var sometimes = []string{
 	"a timer on a device that is out", "expired before it settled", "a host fell asleep", "a sleeper hosts",
 	"sparse: written with a host", "sparse: written to members without a host", "sparse: written to a keeper", "sparse: written to nobody",
 	"sparse: a role changed", "sparse: a member removed", "sparse: a guest waits", "sparse: settled by mail", "sparse: settled in turns",
+	"sparse: a guest joined by mail",
 }
 
 // rare is what a seed's world does beside the common faults, and how often.

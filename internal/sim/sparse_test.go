@@ -105,7 +105,10 @@ func playSparse(seed uint64, bugs Net, trace *strings.Builder, seen map[string]i
 	}
 	s.Until(30_000, func() bool { return differentBoard(s.members()) == "" }) // contents may follow their entries
 	s.check.checkSameBoards(s.members())
-	return s.fallSilent()
+	if err := s.fallSilent(); err != nil || !withMail {
+		return err
+	}
+	return s.joinByMail()
 }
 
 // turnOnMail gives the chat a mailbox. In some worlds one person does not use it, and in some messages disappear.
