@@ -195,15 +195,18 @@ func (fr *Fetcher) eraseIfDue(entry *journal.Entry) bool {
 	return mark != nil
 }
 
-// ForNobody returns the plaintexts of those among the given events that are encrypted for nobody
-// (spec/members.md#removals), and have settled or are this device's. oldest is the lowest log index among them,
-// or the maximum uint64 if all are pending.
-func (fr *Fetcher) ForNobody(events []*wire.Event) (out []*wire.Content, oldest uint64) {
+// Undecryptable returns the plaintexts of those among the given events for which the members may have no keys:
+//   - events that are encrypted for nobody (spec/members.md#removals), and have settled or are this device's;
+//   - this device's pending events from an ended epoch.
+//
+// oldest is the lowest log index among them, or the maximum uint64 if all are pending.
+func (fr *Fetcher) Undecryptable(events []*wire.Event) (out []*wire.Content, oldest uint64) {
 	oldest = math.MaxUint64
 	for _, raw := range events {
 		id := wire.GuessID(raw.GetBody())
 		header, err := mls.Inspect(raw.GetPayload())
-		if err != nil || header.Epoch != 0 {
+		isOutdated := id.Device == fr.facts.Self() && header.Epoch < fr.facts.State().Epoch && fr.facts.Pending().Get(id) != nil
+		if err != nil || header.Epoch != 0 && !isOutdated {
 			continue
 		}
 		entry := fr.contents.findEvent(id)

@@ -357,6 +357,10 @@ func (m *Mailbox) Review() {
 	m.expireWeekly()
 	m.rotateSecret()
 	m.checkAnnounced()
+	if first := m.remaining.firstOutdated(); first != 0 { // the copies at the relays have no enclosure
+		m.stored.Inventory.ForgetEvents(m.facts.Self(), first)
+		m.postAfter(m.stored.Settled)
+	}
 	defer m.publishSides() // also once the user has withdrawn the consent
 	if !m.enabled {
 		return

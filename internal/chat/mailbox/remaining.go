@@ -12,8 +12,9 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// While a removal waits, contents are encrypted for nobody. Requesting one by mail would take three visits, so it
-// is enclosed unasked, for the devices that remain (spec/members.md#enclosures).
+// While a removal waits, contents are encrypted for nobody. A device that is behind encrypts them with keys that the
+// others may have deleted. Requesting one by mail would take three visits, so it is enclosed unasked, for the devices
+// that remain (spec/members.md#enclosures).
 
 // remaining writes and reads such enclosures.
 type remaining struct {
@@ -23,6 +24,7 @@ type remaining struct {
 	contents *contents.Contents
 
 	unasked []response // contents that are not stored yet
+	epoch   uint64     // at the last firstOutdated; 0 before the first
 }
 
 // seedContext returns the encryption context for the seed of such an enclosure's key. It names the sender, so that
@@ -31,11 +33,11 @@ func seedContext(chat demes.ChatID, from demes.DeviceID) []byte {
 	return slices.Concat([]byte("DeMes 1 enclosure seed\x00"), chat[:], from[:])
 }
 
-// encloseForRemaining adds to a letter the plaintext of its events that are encrypted for nobody.
+// encloseForRemaining adds to a letter the plaintext of its events that the members may be unable to decrypt.
 // Only devices to which all of them may be revealed can decrypt that.
 func (rm *remaining) encloseForRemaining(body *wire.LetterBody) {
 	state := rm.facts.State()
-	contents, oldest := rm.contents.Fetcher().ForNobody(body.GetEvents())
+	contents, oldest := rm.contents.Fetcher().Undecryptable(body.GetEvents())
 	if len(contents) == 0 {
 		return
 	}
@@ -55,13 +57,30 @@ func (rm *remaining) encloseForRemaining(body *wire.LetterBody) {
 	}
 }
 
-// needsAuthor reports whether another member's copy of an event of this device may lack its content. Only the author may
+// firstOutdated returns the sequence number of this device's first pending content whose epoch has ended since the last
+// call, or 0.
+func (rm *remaining) firstOutdated() uint64 {
+	since, now := rm.epoch, rm.facts.State().Epoch
+	rm.epoch = now
+	if since == 0 || since >= now {
+		return 0
+	}
+	for _, e := range rm.facts.Pending().Logs[rm.facts.Self()] {
+		header, err := mls.Inspect(e.Payload)
+		if err == nil && e.Kind.HasContent() && since <= header.Epoch && header.Epoch < now {
+			return e.ID.Seq
+		}
+	}
+	return 0
+}
+
+// needsAuthor reports whether a copy of an event of this device that was read may lack its content. Only the author may
 // enclose that of a pending event, and the others may not have that of a new one.
 func (rm *remaining) needsAuthor(raw *wire.Event, isNew bool) bool {
 	if !isNew && rm.facts.Pending().Get(wire.GuessID(raw.GetBody())) == nil {
 		return false
 	}
-	contents, _ := rm.contents.Fetcher().ForNobody([]*wire.Event{raw})
+	contents, _ := rm.contents.Fetcher().Undecryptable([]*wire.Event{raw})
 	return len(contents) > 0
 }
 
