@@ -75,8 +75,9 @@ func (r *Reporter) isActive() bool {
 	return !r.facts.IsKeeper() && !r.roster.IsSilent()
 }
 
+// reportsTo reports whether a device gets receipts. The pending messages of one that is out may never be shown.
 func (r *Reporter) reportsTo(d demes.DeviceID) bool {
-	return !r.roster.IsMine(d) && !r.roster.Blocks(d)
+	return !r.roster.IsMine(d) && !r.roster.Blocks(d) && !r.roster.IsOut(d)
 }
 
 // Early returns this device's receipts for the pending messages of other people.
@@ -131,7 +132,7 @@ func (r *Reporter) Send() {
 	for _, d := range r.peers.ConnectedMembers() {
 		next := report{settled, early[r.roster.PersonOf(d)]}
 		isSent := next.settled == r.sent[d].settled && slices.Equal(next.early, r.sent[d].early)
-		if isSent || !r.reportsTo(d) || r.roster.IsOut(d) {
+		if isSent || !r.reportsTo(d) {
 			continue
 		}
 		r.sent[d] = next
