@@ -108,11 +108,20 @@ func New(
 	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, out *session.Turn,
 	stateAt func(uint64) (*ledger.State, error), hasMailbox func() bool,
 ) *Proofs {
-	return &Proofs{
+	p := &Proofs{
 		facts: facts, roster: roster, peers: peers, hosts: hosts, out: out,
 		stateAt: stateAt, hasMailbox: hasMailbox,
 		links: links{sent: session.NewPerPeer[sent](peers)},
 	}
+	hosts.SetFormerCouncil(p.formerCouncil)
+	return p
+}
+
+func (p *Proofs) formerCouncil() []demes.DeviceID {
+	if !p.IsNeeded() {
+		return nil
+	}
+	return p.stored.previous()
 }
 
 // Restore loads the persisted state after a restart.
@@ -212,7 +221,6 @@ func (p *Proofs) Review() {
 		return
 	}
 	p.refresh()
-	p.hosts.SetFormerCouncil(p.stored.previous())
 	p.reviewLinks()
 	p.reviewReleases()
 	if p.changed {

@@ -22,7 +22,7 @@ type Hosts struct {
 	asleepByHost map[demes.DeviceID]bool // devices asleep according to the host's last status
 	dutyAt       int64                   // Mono ms of the host's next council review; 0 if none is scheduled
 
-	formerCouncil []demes.DeviceID // see SetFormerCouncil
+	formerCouncil func() []demes.DeviceID // see SetFormerCouncil
 }
 
 // Raft returns this device's local Raft state for the chat.

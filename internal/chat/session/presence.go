@@ -101,7 +101,7 @@ func (a Absent) FillAnswer(answer *wire.JoinAnswer) {
 func (hs *Hosts) WaitsFor() (absent Absent) {
 	quorums := hs.Quorums()
 	if !hs.facts.state.Votes(hs.facts.self) { // it cannot tell whether the last change of the council has ended
-		quorums = append(quorums, hs.formerCouncil)
+		quorums = append(quorums, hs.formerCouncil())
 	}
 	for _, voters := range quorums {
 		if absent.Needed == 0 {

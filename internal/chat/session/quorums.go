@@ -18,9 +18,10 @@ func (hs *Hosts) Quorums() [][]demes.DeviceID {
 		return named
 	}
 	if !g.HasConfiguration() {
-		isNewVoter := len(hs.formerCouncil) > 0 && !slices.Contains(hs.formerCouncil, hs.facts.self)
+		former := hs.formerCouncil()
+		isNewVoter := len(former) > 0 && !slices.Contains(former, hs.facts.self)
 		if isNewVoter {
-			return append(named, hs.formerCouncil)
+			return append(named, former)
 		}
 		return named
 	}
@@ -36,6 +37,6 @@ func (hs *Hosts) Quorums() [][]demes.DeviceID {
 // Deciders returns the voters that users see as the council: by mail the former ones, until a change has ended.
 func (hs *Hosts) Deciders() []demes.DeviceID { return hs.Quorums()[0] }
 
-// SetFormerCouncil records the council before the last change, or nil if that is unknown. A new voter has no other way
-// to tell whose votes the change still needs.
-func (hs *Hosts) SetFormerCouncil(voters []demes.DeviceID) { hs.formerCouncil = voters }
+// SetFormerCouncil sets the function that returns the council before the last change, or nil if that is unknown. A new
+// voter has no other way to tell whose votes the change still needs.
+func (hs *Hosts) SetFormerCouncil(voters func() []demes.DeviceID) { hs.formerCouncil = voters }

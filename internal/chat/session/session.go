@@ -42,7 +42,8 @@ func New(cfg Config, now demes.Now, state *ledger.State) (*Session, Owner) {
 		all: map[demes.DeviceID]*Peer{}, power: power{own: &wire.Power{}}, attendance: Attendance{facts: facts, out: out},
 	}
 	hosts := &Hosts{
-		facts: facts, out: out, roster: roster, peers: peers,
+		formerCouncil: func() []demes.DeviceID { return nil },
+		facts:         facts, out: out, roster: roster, peers: peers,
 		onlineByHost: map[demes.DeviceID]bool{}, asleepByHost: map[demes.DeviceID]bool{},
 	}
 	s := &Session{facts, out, &Verifier{facts: facts}, roster, &Status{facts: facts, out: out, roster: roster}, reads, peers, hosts}
