@@ -20,6 +20,7 @@ type guests struct {
 	Inbox
 	isRead      bool              // the boxes were read to their end
 	isCurrent   bool              // the stored requests were compared with their welcomes since either changed
+	epoch       uint64            // of that comparison; a later one may have added their devices
 	submittedAt membershipVersion // when the requests were last submitted
 }
 
@@ -61,8 +62,8 @@ func (b *Boxes) Answer() {
 	if !g.isRead || !b.facts.IsDurable() {
 		return
 	}
-	if !g.isCurrent {
-		g.isCurrent = true
+	if epoch := b.facts.State().Epoch; !g.isCurrent || epoch != g.epoch {
+		g.isCurrent, g.epoch = true, epoch
 		b.reopenRequests()
 	}
 	hasChanged := version != g.submittedAt

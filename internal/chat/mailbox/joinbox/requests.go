@@ -87,7 +87,8 @@ func (b *Boxes) isOver(r Request) bool {
 		return true
 	case member == nil:
 		used := b.findInvite(r.Invite)
-		return r.Invite != nil && (used == nil || b.isTooOld(*used))
+		// Until the log has passed the invite's expiry, entries that have not arrived may add the device.
+		return r.Invite != nil && (used == nil || b.isTooOld(*used) && used.NotAfter < state.LogMs)
 	}
 	hasWritten := goneAt == 0 && member.LastSeq > 0
 	return hasWritten || b.isLinkedHere(r.Device) || b.owner.HasArrived(r.Device)
