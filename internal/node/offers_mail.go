@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
+	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -61,21 +62,23 @@ func (a *announcer) acceptMailedOffers(ctx context.Context) {
 }
 
 // Mail leaves an invite link for an account's devices on store-and-forward relay servers, so that the devices need
-// not be online. It reports whether a relay already holds the link.
-func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) bool {
-	id := demes.ChatID(wire.HashOf(link.GetChat()))
+// not be online.
+func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) invites.Mailing {
+	id, carriers := demes.ChatID(wire.HashOf(link.GetChat())), o.carriersTo(to)
+	if len(carriers) == 0 {
+		return invites.Unmailable
+	}
 	relays := o.mail.Relays(id)
 	// The invitees join through the new chat's mailbox, so nothing is sent unless that chat has one.
 	if len(relays) == 0 {
-		if len(o.carriersTo(to)) > 0 { // there may have been none to inherit when the person was invited
-			_ = o.ensureMailboxFor(ctx, id, to) // the next call retries
-		}
-		return false
+		// There may have been none to inherit when the person was invited. The next call retries.
+		_ = o.ensureMailboxFor(ctx, id, to)
+		return invites.Unposted
 	}
 	link.Contacts[0].Relays = relays
 	var posted atomic.Bool // the chats' goroutines write it
 	// The link itself travels through the mailboxes of chats that the user already shares with the account.
-	for device, carrier := range o.carriersTo(to) {
+	for device, carrier := range carriers {
 		d := dispatch.Dispatch{
 			To: device, Topic: offerTopic(id), Version: demes.Sum(wire.Marshal(link)),
 			Frame: &wire.Frame{Kind: &wire.Frame_Offer{Offer: link}}, TTL: offerTTL.Milliseconds(),
@@ -87,7 +90,10 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) 
 			}
 		})
 	}
-	return posted.Load()
+	if posted.Load() {
+		return invites.Posted
+	}
+	return invites.Unposted
 }
 
 // Withdraw stops sending a chat invitation to the given account through store-and-forward relay servers.

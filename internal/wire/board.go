@@ -52,6 +52,13 @@ func IsTimerRequest(a *Amend) bool {
 // ChangesChat reports whether an amend can change the title, the board or the pins. It may be nil.
 func ChangesChat(a *Amend) bool { return a.GetBoard() != nil || IsPermanent(a) }
 
+// IsUsersAmend reports whether a stored content is an edit, a deletion, a reaction or another amend of a message that
+// a user expects to arrive. The steps of a call are of no use later.
+func IsUsersAmend(plain []byte) bool {
+	a := AmendIn(plain)
+	return a != nil && a.GetBoard() == nil && a.GetAction().GetCallStep() == nil
+}
+
 // IsFallback reports whether a stored content only tells an older release of a change of the board.
 func IsFallback(plain []byte) bool { return readStored(plain).GetFallback() }
 

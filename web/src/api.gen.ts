@@ -2654,7 +2654,7 @@ export interface components {
             /** Format: int64 */
             term: number;
             title: string;
-            /** @description An offline member lacks a message or a removal by this device, and so does the mailbox. Others may have it. Ask the user to stay online. */
+            /** @description An offline member lacks a message, an edit or a removal by this device, and so does the mailbox. Others may have it. Ask the user to stay online. */
             unposted?: boolean;
             untitled?: boolean;
             /**

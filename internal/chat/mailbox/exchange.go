@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // maxUnpostedScan limits how many of this device's newest events HasUnposted reads in search of a message.
@@ -19,7 +20,7 @@ type exchange struct {
 	state            demes.MailState
 	behind           demes.Behind
 	isRefilling      bool
-	own              uint64
+	own              span // from its last signed event to its last queued one
 	posted           span
 	removalFrom      uint64
 	isChangingVoters bool
@@ -73,8 +74,8 @@ func (m *Mailbox) lacksNamedEvents() bool {
 	return slices.ContainsFunc(m.inbox.waiting.letters, func(l *letter) bool { return l.recorded && !l.isRequested && len(l.Events) > 0 })
 }
 
-// HasUnposted reports whether an offline member who reads the mailbox lacks a message or a removal by this device, and
-// cannot get it at a relay yet, with all that it depends on.
+// HasUnposted reports whether an offline member who reads the mailbox lacks a message, an amend or a removal by this
+// device, and cannot get it at a relay yet, with all that it depends on.
 func (m *Mailbox) HasUnposted() bool {
 	return m.hasUnposted(func(id demes.EventID, index uint64) bool {
 		return m.stored.Refilling || m.stored.Inventory.Event(id).Until == 0 && m.readers.isNeeded(id, index)
@@ -105,7 +106,7 @@ func (m *Mailbox) hasUnposted(waits func(id demes.EventID, index uint64) bool) b
 		if entry.Event == nil || !waits(id, entry.Index) {
 			return false
 		}
-		if entry.Event.Kind == demes.KindMessage {
+		if entry.Event.Kind == demes.KindMessage || wire.IsUsersAmend(entry.Event.Plain) {
 			return m.isAwaitedByMail(entry)
 		}
 		id.Seq--
@@ -133,7 +134,7 @@ func (m *Mailbox) isAwaitedByMail(message journal.Entry) bool {
 func (m *Mailbox) notifyExchange() {
 	self, now := m.facts.Self(), exchange{unreachable: m.exchange.unreachable}
 	if m.IsOn() {
-		now.state, now.own, now.posted = m.State(), m.lastSeqOf(self), m.mailedSpan()
+		now.state, now.own, now.posted = m.State(), span{m.lastSeqOf(self), m.outbox.LastOwn()}, m.mailedSpan()
 		now.behind, now.isRefilling = m.Behind(), m.stored.Refilling
 		now.removalFrom = m.stored.RemovalFrom
 		now.isChangingVoters = !slices.Equal(m.hosts.Deciders(), m.facts.State().Council)

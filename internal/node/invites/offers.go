@@ -56,6 +56,16 @@ const (
 	Entered           // it has also given a sign of life
 )
 
+// Mailing says how far an invite link has got by mail.
+type Mailing int
+
+// The degrees of Mailing, in ascending order.
+const (
+	Unmailable Mailing = iota - 1 // no shared chat has a mailbox that the person reads
+	Unposted
+	Posted
+)
+
 // Chats gives access to the chats that this device is in.
 type Chats interface {
 	// State returns the current state of a chat.
@@ -72,8 +82,7 @@ type Chats interface {
 	// devices are offline or busy.
 	Offer(ctx context.Context, to demes.AccountID, question []byte) *wire.JoinAnswer
 	// Mail sends an invite link to such a person through a mailbox, if there is one. Repeating it posts nothing new.
-	// It reports whether a relay has the link.
-	Mail(ctx context.Context, to demes.AccountID, link *wire.Link) bool
+	Mail(ctx context.Context, to demes.AccountID, link *wire.Link) Mailing
 	// Withdraw stops mailing a person the invite link to a chat.
 	Withdraw(ctx context.Context, id demes.ChatID, to demes.AccountID)
 	// Show refreshes a chat in the UI after one of its offers was closed.
@@ -108,15 +117,15 @@ type Offers struct {
 	sent   timing.Repeats // when each invite link was last delivered; only Send uses it
 	mailed timing.Repeats // when each was last confirmed to be at a relay; only Send uses it
 
-	mu      sync.Mutex
-	open    []offer
-	atRelay map[string]bool // the invite links that a relay has
+	mu       sync.Mutex
+	open     []offer
+	mailings map[string]Mailing // by invite link
 }
 
 // OpenOffers loads the persisted queue of chat invitations that are to be delivered when their invitees come
 // online.
 func OpenOffers(cfg Config) (*Offers, error) {
-	o := &Offers{cfg: cfg, atRelay: map[string]bool{}}
+	o := &Offers{cfg: cfg, mailings: map[string]Mailing{}}
 	raw, err := cfg.Values.Value(valueOffers)
 	if err == nil && len(raw) > 0 {
 		err = json.Unmarshal(raw, &o.open)
@@ -224,7 +233,7 @@ func (o *Offers) update(change func([]offer) []offer) error {
 		return fmt.Errorf("store offers: %w", err)
 	}
 	o.open = next
-	maps.DeleteFunc(o.atRelay, func(link string, _ bool) bool {
+	maps.DeleteFunc(o.mailings, func(link string, _ Mailing) bool {
 		return !slices.ContainsFunc(next, func(one offer) bool { return one.Link == link })
 	})
 	return nil
@@ -363,13 +372,13 @@ func (o *Offers) mail(ctx context.Context, to demes.AccountID, one offer, link *
 	if !o.mailed.IsDue(one.Link, now, offerRetryInterval, o.cfg.Sleeps(to)) {
 		return
 	}
-	posted := o.cfg.Chats.Mail(ctx, to, link)
-	if posted {
+	mailing := o.cfg.Chats.Mail(ctx, to, link)
+	if mailing == Posted {
 		o.mailed.Sent(one.Link, now)
 	}
 	o.mu.Lock()
-	changed := o.atRelay[one.Link] != posted
-	o.atRelay[one.Link] = posted
+	changed := o.mailings[one.Link] != mailing
+	o.mailings[one.Link] = mailing
 	o.mu.Unlock()
 	if changed {
 		// A relay has just accepted or lost the invitation, so refresh the chat in the UI.
@@ -377,9 +386,15 @@ func (o *Offers) mail(ctx context.Context, to demes.AccountID, one offer, link *
 	}
 }
 
-// AreMailed reports whether all of a chat's queued invitations are stored on a relay server for offline delivery.
-func (o *Offers) AreMailed(chat demes.ChatID) bool {
+// MailingOf returns the lowest Mailing of a chat's queued invitations.
+func (o *Offers) MailingOf(chat demes.ChatID) Mailing {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return !slices.ContainsFunc(o.open, func(one offer) bool { return one.Chat == chat.String() && !o.atRelay[one.Link] })
+	lowest := Posted
+	for _, one := range o.open {
+		if one.Chat == chat.String() {
+			lowest = min(lowest, o.mailings[one.Link])
+		}
+	}
+	return lowest
 }

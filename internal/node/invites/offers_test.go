@@ -81,7 +81,9 @@ func (i *inviter) State(context.Context, demes.ChatID) (invites.Chat, error) {
 	return i.chat, nil
 }
 
-func (i *inviter) Mail(context.Context, demes.AccountID, *wire.Link) bool  { return false }
+func (i *inviter) Mail(context.Context, demes.AccountID, *wire.Link) invites.Mailing {
+	return invites.Unposted
+}
 func (i *inviter) Withdraw(context.Context, demes.ChatID, demes.AccountID) {}
 func (i *inviter) CancelUnused(context.Context, demes.ChatID, string)      {}
 func (i *inviter) Show(context.Context, demes.ChatID)                      {}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/node/invites"
 )
 
 // maxLacking is how many people a status names. In a large group, somebody is always away.
@@ -17,6 +18,7 @@ type situation struct {
 	backlog
 	settings         demes.NetworkSettings
 	hasPendingInvite bool
+	isUnmailable     bool // the user is the only member, and no mailbox can carry an invitation
 }
 
 // statusRule is a row of the table of statuses.
@@ -42,6 +44,7 @@ func (s situation) rules() []statusRule {
 		{s.isHostStalled(), demes.StatusStalled, goOn, true},
 		{s.Keys.State == demes.KeysLost && len(s.CanContinue) > 0, demes.StatusNoKeys, goOn, true},
 		{s.isUnsent && s.InvitedByMail && len(s.Members) == 1, demes.StatusInvited, none, false},
+		{s.isUnsent && s.isUnmailable, demes.StatusUnsent, delivery, false},
 		{usesMail && s.isUnsent && s.AwaitsMember, demes.StatusAwaitsMember, none, false},
 		{usesMail && (isStranded || s.files[demes.WaitsForPosting]), demes.StatusPosting, none, false},
 		{usesMail && (s.isUnsent || s.Unposted), demes.StatusPartlyPosted, none, false},
@@ -93,6 +96,7 @@ func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
 	v.Status = situation{
 		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
 		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], isInvite),
+		isUnmailable:     len(v.Members) == 1 && f.cfg.Mailing(f.id) == invites.Unmailable,
 	}.status()
 	if !reflect.DeepEqual(v.Status, f.Last().Status) {
 		f.pending.members = true

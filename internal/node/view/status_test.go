@@ -67,6 +67,9 @@ func TestAChatHasOneStatus(t *testing.T) {
 		"a knock":                  {"knocks", []fact{func(s *situation) { s.Knocks = make([]demes.KnockView, 1) }}},
 		"apart":                    {"", []fact{apart, unsent}},
 		"apart, with an invite":    {"invite", []fact{apart, invite}},
+		"no way to the invited": {"unsent delivery", []fact{mail, unsent, func(s *situation) {
+			s.Members, s.Invited, s.isUnmailable = s.Members[:1], make([]demes.PersonView, 1), true
+		}}},
 		"nobody has joined": {"invited", []fact{mail, unsent, func(s *situation) {
 			s.Members, s.Invited, s.InvitedByMail = s.Members[:1], make([]demes.PersonView, 1), true
 		}}},

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
 )
@@ -43,8 +44,8 @@ type Config struct {
 	Invited func(demes.ChatID) []demes.PersonView
 	// ServerRequest returns the server that is being added to a chat, or nil.
 	ServerRequest func(demes.ChatID) *demes.ServerRequestView
-	// InvitedByMail reports whether a relay has the invitation of each of those people.
-	InvitedByMail func(demes.ChatID) bool
+	// Mailing returns how far the invitations to a chat have got by mail.
+	Mailing func(demes.ChatID) invites.Mailing
 	// MailSettings returns the network settings about mailboxes.
 	MailSettings func() demes.NetworkSettings
 	// IsKnown reports whether the user shares an accepted chat with an account.
