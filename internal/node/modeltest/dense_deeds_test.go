@@ -192,6 +192,7 @@ func (w *denseWorld) replaceFailedLinks(v *visitor) {
 		link, _, err := v.Invite(ctx, w.chat, 1, 0, false)
 		if w.did(v, "makes a new link for "+guest.name, err) {
 			guest.link, guest.isRejected, guest.hasNewLink = link, false, true
+			w.newLinks++
 		}
 	}
 }

@@ -28,6 +28,9 @@ var notOwed = []struct {
 		isAtRelay := time.Since(it.promisedAt) <= noteLife && w.relayLost.Before(it.writtenAt)
 		return w.isOut(it.author.owner) && it.chat == w.chat && !hasCopy && !isAtRelay
 	}},
+	{"an invitation to a private chat travels in a shared chat, and its author has left the only one", func(w *denseWorld, v *visitor, it *item) bool {
+		return it.chat != w.chat && w.isOut(it.author.owner) && !v.hasJoined(it.chat)
+	}},
 	{"its timer may have run out", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayHaveExpired(it) }},
 	{"by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
 		return it.kind == kindFile && !slices.Contains(it.known, v) && time.Since(it.writtenAt) > maxFileAge
@@ -198,10 +201,15 @@ func (w *denseWorld) debtOf(v *visitor, shown map[string]demes.MessageView) stri
 }
 
 // settleDebts has everybody visit daily until nobody is owed anything. It reports whether maxRounds were enough.
+// They count anew when somebody gets a new link, which happens once to each device.
 func (w *denseWorld) settleDebts() bool {
 	for round := 1; round <= maxRounds; round++ {
 		w.tracef("last round %d", round)
+		before := w.newLinks
 		w.follow(w.everybody(day), w.replaceFailedLinks)
+		if w.newLinks > before {
+			round = 0
+		}
 		if !slices.ContainsFunc(w.visitors, func(v *visitor) bool { return v.debt != "" }) {
 			return true
 		}

@@ -58,3 +58,59 @@ func TestDenseRemovedAuthorSeesNoFalseTick(t *testing.T) {
 		})
 	})
 }
+
+// Ben lets Ed in on Cy's word, and never sees the request. Cy has it, and learns of that when the link is long expired.
+func TestDenseGuestIsWelcomedByAMemberWhoReturnsLate(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, _, cy, _ *visitor) {
+		w.goOut(after(day, cy), w.inviteGuest)
+		w.goOut(after(time.Minute, w.visitors[4]), nil)
+		w.goOut(after(time.Minute, cy), nil)
+		w.goOut(after(17*day, cy), nil)
+		w.goOut(after(time.Minute, ben), nil)
+		w.goOut(after(15*day, cy), nil)
+	})
+}
+
+// Ana's browser passes the only vote of a private chat to Ben, who has been without a host for half a minute.
+func TestDenseReceiverOfTheOnlyVoteDoesNotContinue(t *testing.T) {
+	denseScene(t, mailSetup{browser: "Ana1"}, func(w *denseWorld, ben, ana, _, _ *visitor) {
+		w.goOut(after(day, ana), w.sendPrivately)
+		for range 4 {
+			w.goOut(after(day, ben), nil)
+			w.goOut(after(time.Hour, ana), nil)
+		}
+		w.goOut(after(time.Hour, ben, ana), func(v *visitor) {
+			if v == ana {
+				w.sendPrivately(ana)
+			}
+		})
+		w.goOut(after(day, ben), func(*visitor) {
+			for _, chat := range ben.chats() {
+				if chat.Generation != 0 {
+					w.flag(ruleEnd, ben, "has continued %s", chat.Title)
+				}
+			}
+			w.sendPrivately(ben)
+		})
+	})
+}
+
+// Ben's text is mailed. He edits it, and goes as soon as he is told that he can.
+func TestDenseEditIsPostedBeforeTheUserMayClose(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, _, _ *visitor) {
+		w.goOut(after(day, ben), w.sendText)
+		w.goOut(outing{pause: time.Hour, present: []*visitor{ben}, ending: obeys}, w.editText)
+		w.goOut(after(time.Hour, ana), nil)
+	})
+}
+
+// Cy writes to Ben for the first time, and leaves the group before the invitation is posted.
+func TestDenseInvitationWithoutASharedChatKeepsNobodyWaiting(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, _, _, cy, _ *visitor) {
+		w.goOut(outing{pause: day, present: []*visitor{cy}, ending: quits, trouble: "is down"}, func(*visitor) {
+			w.sendPrivately(cy)
+			w.must(cy.LeaveChat(ctx, w.chat))
+			w.exits[cy.owner] = exit{time.Now(), false}
+		})
+	})
+}

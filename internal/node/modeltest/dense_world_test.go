@@ -28,6 +28,7 @@ type denseWorld struct {
 	timerSetAt time.Time // zero: none is set
 	relayFails bool      // now, so that a visit may achieve nothing
 	relayLost  time.Time // when the relay last lost its notes
+	newLinks   int       // that replace failed ones
 	findings   []string
 }
 

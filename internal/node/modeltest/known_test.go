@@ -8,8 +8,6 @@ import (
 // knownFailures names the fault of each test that fails today. The fix of a fault deletes its line.
 var knownFailures = map[string]string{
 	"TestPlantedBugsOfDenseWorldsAreCaught/Disjointed": "no drawn world has yet split the parts of an order between two senders",
-	"TestDenseRemovedAuthorSeesNoFalseTick":            "a text that arrives after its author's removal is not shown, and is confirmed as delivered",
-	"TestDenseTextFromAnEndedEpochIsReadable":          "a returner repeats a text under keys that the readers have deleted, and is told \"You can close DeMes\"",
 	"TestHabitWorldsKeepThePromises/9404":              "day 121: after a removal, a text cannot be opened at the reader's first visit",
 	"TestHabitWorldsKeepThePromises/9410":              "day 4: a removal settles with the vote of the removed device; by mail, a reader stays before it, and reads the next text late",
 	"TestHabitWorldsKeepThePromises/9412":              "from day 210: a chat with a server posts more than the rule bytes allows",
