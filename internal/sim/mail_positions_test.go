@@ -38,7 +38,8 @@ func TestAVisitThatPostsNothingStoresItsPosition(t *testing.T) {
 	p.rounds(1, bo, ann, bo)
 	unread := func() int { return p.beyond(p.storedMailOf(ann).Boxes[0], isAnyNote) }
 	before, letters := unread(), len(p.relay.letters)
-	if p.visit(ann); before == 0 || len(p.relay.letters) > letters {
+	p.visit(ann)
+	if before == 0 || len(p.relay.letters) > letters {
 		t.Fatalf("the scene needs letters that get no answer: %d get %d", before, len(p.relay.letters)-letters)
 	}
 	if left := unread(); left > 0 {
@@ -87,11 +88,13 @@ func TestThePositionOfInvitesPassesARequestOnceItIsClosed(t *testing.T) {
 	i := p.invitedBy(p.founder, wire.WeekMs)
 	isRequest := func(l stored) bool { return l.from == i.guest.Node && l.body == nil }
 	unread := func() int { return p.beyond(p.storedMailOf(p.founder).InvitesRead, isRequest) }
-	if p.rounds(1, i.guest.Node, p.founder); unread() != 1 {
+	p.rounds(1, i.guest.Node, p.founder)
+	if unread() != 1 {
 		t.Error("the position has passed an open request")
 	}
 	i.admit()
-	if p.rounds(2, p.Nodes...); unread() != 0 {
+	p.rounds(2, p.Nodes...)
+	if unread() != 0 {
 		t.Error("each run reads the request of a guest who is in")
 	}
 }

@@ -52,7 +52,8 @@ func TestOfTwoDevicesOneReplacesACopyFirst(t *testing.T) {
 
 func TestAnOlderCopyDoesNotShortenTheHold(t *testing.T) {
 	o := Obligation{HeldUntil: 14 * day}
-	if o.Hold(day); o.HeldUntil != 14*day {
+	o.Hold(day)
+	if o.HeldUntil != 14*day {
 		t.Errorf("it is held until %d", o.HeldUntil)
 	}
 }
@@ -88,7 +89,8 @@ func TestATableHasOneRowForEachKeyAlsoAfterARestart(t *testing.T) {
 		if o := loaded.Find(key); o == nil || o.Version != uint64(len(keys)+i) {
 			t.Errorf("%v finds %+v, want its last version", key, o)
 		}
-		if loaded.Delete(key); loaded.Find(key) != nil || len(loaded.Rows) != len(keys)-i-1 {
+		loaded.Delete(key)
+		if loaded.Find(key) != nil || len(loaded.Rows) != len(keys)-i-1 {
 			t.Errorf("without %v, the table has %d rows", key, len(loaded.Rows))
 		}
 	}

@@ -77,7 +77,8 @@ func TestAClientGetsOnlyWhatIsNewInItsOverlap(t *testing.T) {
 	for i, news := range [][]string{{"a", "b"}, {"c"}, nil} {
 		visit(t, url, nil, news...)
 		var got []string
-		if got, cursor = visit(t, url, cursor); !slices.Equal(got, news) {
+		got, cursor = visit(t, url, cursor)
+		if !slices.Equal(got, news) {
 			t.Errorf("visit %d brings %q, want %q", i, got, news)
 		}
 	}
