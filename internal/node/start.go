@@ -202,7 +202,7 @@ func (n *Node) openComponents() (err error) {
 	n.drive = openDrive(n.chats, n.Exports, n.cfg.Files, n.cfg.MaxFiles, n.cfg.Browser)
 	n.feeds, err = view.Open(view.Config{
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
-		Invited: n.offers.Of, Mailing: n.offers.MailingOf, ServerRequest: n.serverRequests.View,
+		Invited: n.offers.Of, InvitedByMail: n.offers.AreMailed, IsUnmailable: n.offers.HasUnmailable, ServerRequest: n.serverRequests.View,
 		IsKnown: n.sharesAcceptedChat, IsUp: n.links.IsUp, Path: n.relayOf, IsUnreachable: n.isUnreachable,
 		MailSettings: func() demes.NetworkSettings { return n.mail.FillSettings(demes.NetworkSettings{}) },
 		StayAwake:    n.cfg.StayAwake, Now: n.now, Log: n.log,

@@ -386,8 +386,13 @@ func (o *Offers) mail(ctx context.Context, to demes.AccountID, one offer, link *
 	}
 }
 
-// MailingOf returns the lowest Mailing of a chat's queued invitations.
-func (o *Offers) MailingOf(chat demes.ChatID) Mailing {
+// AreMailed reports whether all of a chat's queued invitations are stored on a relay server for offline delivery.
+func (o *Offers) AreMailed(chat demes.ChatID) bool { return o.lowestMailing(chat) == Posted }
+
+// HasUnmailable reports whether no mailbox can carry one of a chat's queued invitations.
+func (o *Offers) HasUnmailable(chat demes.ChatID) bool { return o.lowestMailing(chat) == Unmailable }
+
+func (o *Offers) lowestMailing(chat demes.ChatID) Mailing {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	lowest := Posted

@@ -9,7 +9,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/identity"
-	"github.com/demes-chat/demes/internal/node/invites"
 )
 
 // Build computes, caches and returns the chat's state as the UI shows it. It adds data from outside the chat, such
@@ -29,7 +28,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	if v.ServerRequest != nil && v.ServerRequest.Problem == nil { // the user has answered already
 		v.ServerOffer = nil
 	}
-	v.InvitedByMail = len(v.Invited) > 0 && f.cfg.Mailing(f.id) == invites.Posted
+	v.InvitedByMail = len(v.Invited) > 0 && f.cfg.InvitedByMail(f.id)
 	if v.Title == "" { // the chat has no other members
 		v.Title = cmp.Or(demes.NamesTitle(v.Invited), c.FormerTitle(), demes.EmptyTitle)
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/node/invites"
 )
 
 // maxLacking is how many people a status names. In a large group, somebody is always away.
@@ -96,7 +95,7 @@ func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
 	v.Status = situation{
 		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
 		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], isInvite),
-		isUnmailable:     len(v.Members) == 1 && f.cfg.Mailing(f.id) == invites.Unmailable,
+		isUnmailable:     len(v.Members) == 1 && f.cfg.IsUnmailable(f.id),
 	}.status()
 	if !reflect.DeepEqual(v.Status, f.Last().Status) {
 		f.pending.members = true

@@ -17,7 +17,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
 )
@@ -44,8 +43,9 @@ type Config struct {
 	Invited func(demes.ChatID) []demes.PersonView
 	// ServerRequest returns the server that is being added to a chat, or nil.
 	ServerRequest func(demes.ChatID) *demes.ServerRequestView
-	// Mailing returns how far the invitations to a chat have got by mail.
-	Mailing func(demes.ChatID) invites.Mailing
+	// InvitedByMail reports whether a relay has the invitation of each person in Invited, and IsUnmailable whether no
+	// mailbox can carry one of them.
+	InvitedByMail, IsUnmailable func(demes.ChatID) bool
 	// MailSettings returns the network settings about mailboxes.
 	MailSettings func() demes.NetworkSettings
 	// IsKnown reports whether the user shares an accepted chat with an account.
