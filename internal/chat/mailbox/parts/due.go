@@ -165,16 +165,17 @@ func (m *Planner) needsQuery(f dueFile, r fileRecord) bool {
 	})
 }
 
-// unconfirmedReaders returns the readers who may have a file without this device knowing: from the mailbox, or from a
-// backup.
+// unconfirmedReaders returns the readers who may have a file without this device knowing: from the mailbox, from
+// another holder, or from a backup.
 func (m *Planner) unconfirmedReaders(f dueFile, r fileRecord) (readers []Reader) {
 	for _, d := range m.Drive.OfflineWithout(f.ID, f.Original) {
 		reader := f.Audience[d]
 		wantsIt := f.IsImport || reader.Joined < f.SentAt+maxFileAge
-		wasMailed := r.Confirmed != 0 && wantsIt
+		wentByLink := !m.isRecent(f.Origin) && m.wall-f.SentAt < session.ServiceTimeout // it is too old to be posted
+		mayHaveIt := (r.Confirmed != 0 || wentByLink) && wantsIt
 		mayBeRestored := reader.Joined != 0 && reader.Person != nil && !m.isHeldBy(reader.Person, f)
 		responds := reader.ReadsMail && reader.Limit > demes.MaxMailedFile // earlier releases do not
-		if responds && (wasMailed || mayBeRestored) {
+		if responds && (mayHaveIt || mayBeRestored) {
 			readers = append(readers, reader)
 		}
 	}
