@@ -180,7 +180,9 @@ func (w *denseWorld) giveLink(v *visitor, owner func() *person) {
 
 // replaceFailedLinks has Ben give one new link to whoever is told to ask for it, once no removal would cancel that.
 func (w *denseWorld) replaceFailedLinks(v *visitor) {
-	isGoing := func(other *visitor) bool { return w.isOut(other.owner) && other.isListedIn(v.view()) }
+	isGoing := func(other *visitor) bool {
+		return w.isOut(other.owner) && other.isListedIn(v.view()) && !other.isLeavingIn(v.view())
+	}
 	if v != w.visitors[0] || slices.ContainsFunc(w.visitors, isGoing) {
 		return
 	}
@@ -194,6 +196,24 @@ func (w *denseWorld) replaceFailedLinks(v *visitor) {
 			guest.link, guest.isRejected, guest.hasNewLink = link, false, true
 			w.newLinks++
 		}
+	}
+}
+
+// continueIfStuck has Ben accept the offer to go on without the voters who are out, if the others are no majority.
+func (w *denseWorld) continueIfStuck(v *visitor) {
+	group, margin := v.view(), 0
+	var gone []demes.DeviceID
+	for _, other := range w.visitors {
+		votes := slices.ContainsFunc(group.Members, func(m demes.MemberView) bool { return m.Device == other.id.String() && m.Council })
+		if votes && w.isOut(other.owner) {
+			gone = append(gone, other.id)
+			margin--
+		} else if votes {
+			margin++
+		}
+	}
+	if v == w.visitors[0] && margin <= 0 && group.OffersContinue {
+		w.did(v, "continues", v.ContinueChat(ctx, w.chat, gone))
 	}
 }
 

@@ -193,7 +193,8 @@ func (w *denseWorld) debtOf(v *visitor, shown map[string]demes.MessageView) stri
 	}
 	group := v.view()
 	for _, other := range w.visitors {
-		if isIn := !w.isOut(other.owner); other.isListedIn(group) != isIn {
+		// Leaving ends with the next decision, which a silent chat does not make.
+		if isIn := !w.isOut(other.owner); (other.isListedIn(group) && !other.isLeavingIn(group)) != isIn {
 			return fmt.Sprintf("lists %s: %v, want %v", other.name, !isIn, isIn)
 		}
 	}
@@ -206,7 +207,10 @@ func (w *denseWorld) settleDebts() bool {
 	for round := 1; round <= maxRounds; round++ {
 		w.tracef("last round %d", round)
 		before := w.newLinks
-		w.follow(w.everybody(day), w.replaceFailedLinks)
+		w.follow(w.everybody(day), func(v *visitor) {
+			w.continueIfStuck(v)
+			w.replaceFailedLinks(v)
+		})
 		if w.newLinks > before {
 			round = 0
 		}

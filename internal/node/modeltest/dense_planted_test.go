@@ -17,7 +17,7 @@ var denseBugs = []struct {
 	bug   planted.Bug
 	seeds []uint64
 }{
-	{"Disjointed", planted.Disjointed, []uint64{0, 1, 16}},
+	{"Disjointed", planted.Disjointed, []uint64{8, 25, 33}},
 	{"Drowsy", planted.Drowsy, []uint64{10, 26, 34}},
 }
 

@@ -114,3 +114,11 @@ func TestDenseInvitationWithoutASharedChatKeepsNobodyWaiting(t *testing.T) {
 		})
 	})
 }
+
+// Ana's browser is killed before her file leaves. A month later the server gets it, and the others get it there.
+func TestDenseFileThatWasNeverMailedIsConfirmed(t *testing.T) {
+	denseScene(t, mailSetup{meets: true, hasServer: true, linksBrowsers: true, browser: "Ana1"}, func(w *denseWorld, _, ana, _, _ *visitor) {
+		w.goOut(outing{pause: day, present: []*visitor{ana}, ending: killedPosting}, w.sendFile)
+		w.goOut(after(31*day, ana), nil)
+	})
+}

@@ -120,7 +120,7 @@ func (w *denseWorld) awaitFirstParts() {
 		}
 		return size
 	}
-	enough := stored() + (5+w.IntN(4))*mailPartBytes
+	enough := stored() + (6+w.IntN(24))*mailPartBytes
 	for end := time.Now().Add(glance); stored() < enough && time.Now().Before(end); {
 		w.pass(2 * delayMs * time.Millisecond)
 	}

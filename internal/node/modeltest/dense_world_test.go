@@ -171,6 +171,10 @@ func (v *visitor) isListedIn(chat demes.ChatView) bool {
 	return slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Device == v.id.String() })
 }
 
+func (v *visitor) isLeavingIn(chat demes.ChatView) bool {
+	return slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Device == v.id.String() && m.Leaving })
+}
+
 // chats returns the chats of a running device, by id.
 func (v *visitor) chats() map[demes.ChatID]demes.ChatView {
 	all, _ := v.Chats(ctx) // none if it was killed
