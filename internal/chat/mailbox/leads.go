@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -14,6 +15,9 @@ import (
 // posts its letters there once its log has reached that box, and still has the sender (spec/members.md#the-way-back).
 
 const (
+	// linkFirstDelay is how long an expulsion waits while a member is connected, in ms. The link brings the entry of
+	// the removal, which a voter has to sign before it goes.
+	linkFirstDelay = 2_000
 	// maxLeads bounds the leads, and the expulsions that wait to be judged.
 	maxLeads = 4
 	// lonelyAfter is how long no member must have written before a pointer of an unknown device counts, in ms.
@@ -185,6 +189,7 @@ func (m *Mailbox) queueExpulsion(from demes.DeviceID, s *wire.Slip) {
 	in.expulsions = slices.DeleteFunc(in.expulsions, func(old expulsion) bool { return old.from == from })
 	if m.facts.Knows(from) || len(in.expulsions) < maxLeads {
 		in.expulsions = append(in.expulsions, expulsion{x, from})
+		in.linkFirstUntil = timing.Mono(m.now() + linkFirstDelay)
 	}
 	if at := slices.IndexFunc(k.Leads, func(l *lead) bool { return l.From == from }); at >= 0 {
 		k.Leads = slices.Delete(k.Leads, at, at+1)
@@ -195,7 +200,8 @@ func (m *Mailbox) queueExpulsion(from demes.DeviceID, s *wire.Slip) {
 // judgeExpulsions ends this membership if somebody who may remove this device says that it is over. That waits for
 // the letters and leads, which may show that this somebody was removed first.
 func (m *Mailbox) judgeExpulsions() {
-	if len(m.inbox.expulsions) == 0 || m.isLeftBehind() {
+	awaitsLink := timing.Mono(m.now()) < m.inbox.linkFirstUntil && m.peers.AnyMemberConnected()
+	if len(m.inbox.expulsions) == 0 || m.isLeftBehind() || awaitsLink {
 		return
 	}
 	members := m.facts.State().Members

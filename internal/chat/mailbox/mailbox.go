@@ -452,6 +452,9 @@ func (m *Mailbox) Deadline() int64 {
 		return at
 	}
 	at = session.Earlier(at, m.renewAt)
+	if until := int64(m.inbox.linkFirstUntil); until > m.now() {
+		at = session.Earlier(at, until)
+	}
 	at = session.Earlier(at, m.now()-m.now()%hour+hour) // the wall clock may jump into another week
 	if m.read && !m.schedule.due {
 		at = session.Earlier(at, m.schedule.earliest())

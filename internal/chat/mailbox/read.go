@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/planted"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -21,8 +22,9 @@ type inbox struct {
 	hasNewSides bool  // a member's report has changed since publishSides
 	sidesDay    int64 // the day for which the reports were published; 0: none are
 
-	expulsions []expulsion
-	online     []demes.DeviceID // see DrainOnline
+	expulsions     []expulsion
+	linkFirstUntil timing.Mono      // see linkFirstDelay
+	online         []demes.DeviceID // see DrainOnline
 
 	marks         map[demes.DeviceID]uint64 // the last event of each author that a letter names
 	order         uint64                    // the highest index that a letter has an order for

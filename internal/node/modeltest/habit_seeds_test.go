@@ -163,3 +163,14 @@ func TestHabitWorldsKeepThePromises(t *testing.T) {
 		})
 	}
 }
+
+// On day 3 of this world, Cy's vote settles her removal over a link. The letter that expels her is as fast as that link.
+func TestARemovedVoterSignsBeforeALetterExpelsIt(t *testing.T) {
+	longtest.Only(t)
+	t.Setenv("DEMES_DAYS", "5")
+	synctest.Test(t, func(t *testing.T) {
+		w := drawHabitWorld(t, 9410, daily)
+		w.live()
+		w.report()
+	})
+}
