@@ -23,6 +23,7 @@ type readers struct {
 
 	recent   recentMessages
 	restored bool // restoreDelivered has run
+	hasOlder bool // see hearsOlderMember
 }
 
 // recipient returns the record of what a member device has received and requested, creating it if needed.
@@ -75,6 +76,7 @@ func (rs *readers) updateRecipients() {
 			r.Box = max(r.Box, index) // a base or a link has brought it the box too
 		}
 	}
+	rs.hasOlder = rs.hearsOlderMember()
 	if all := rs.minRecipientIndex(); all > rs.stored.Order {
 		rs.stored.Order, rs.stored.Settled, rs.stored.changed = all, max(all, rs.stored.Settled), true
 	}
@@ -160,7 +162,7 @@ func (rs *readers) nextPartRecipient() (to demes.DeviceID, next *recipient) {
 
 // isExpected reports whether letters are repeated for a member.
 func (rs *readers) isExpected(d demes.DeviceID, r *recipient) bool {
-	isAwaited := !r.hasLapsed() || r.Service.isActive(rs.wall()) && !rs.facts.Config().Planted.Has(planted.Curt)
+	isAwaited := !r.hasLapsed() && !rs.isLeftToOlder(d, r) || r.Service.isActive(rs.wall()) && !rs.facts.Config().Planted.Has(planted.Curt)
 	return isAwaited && r.OffAt == 0 && !rs.isExpelled(d)
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // One member repeats a backlog for all (spec/members.md#repetition). Members who come together take turns, and one that
-// returns relies on those who were there.
+// returns or is new relies on those who were there.
 
 const (
 	// turnDelay separates the first repetitions of two members after a start, in ms. It is the time to post a letter.
@@ -63,4 +63,28 @@ func (rs *readers) presumeReceipts() {
 			r.Index = max(r.Index, min(confirmed, firstCopy-1))
 		}
 	}
+}
+
+// hearsOlderMember reports whether a member who joined before this device has written within a week.
+func (rs *readers) hearsOlderMember() bool {
+	members := rs.facts.State().Members
+	me := members[rs.facts.Self()]
+	for d, r := range rs.stored.Recipients {
+		isOlder := me != nil && members[d] != nil && members[d].SinceIndex < me.SinceIndex
+		if isOlder && rs.wall()-r.WroteAt < minLifeLeft && !rs.roster.IsOut(d) {
+			return true
+		}
+	}
+	return false
+}
+
+// isLeftToOlder reports whether this device leaves a member whom it has never heard to the older ones. Only they know
+// for how long that member has been silent.
+func (rs *readers) isLeftToOlder(d demes.DeviceID, r *recipient) bool {
+	members := rs.facts.State().Members
+	member, me := members[d], members[rs.facts.Self()]
+	if !rs.hasOlder || member == nil || me == nil {
+		return false
+	}
+	return me.SinceMs-member.SinceMs > absenceTimeout && !r.hasUsedMail() && !rs.hasArrived(d)
 }

@@ -122,3 +122,23 @@ func TestDenseFileThatWasNeverMailedIsConfirmed(t *testing.T) {
 		w.goOut(after(31*day, ana), nil)
 	})
 }
+
+// Di has been silent for months. Ed joins, and does not begin another month of repetitions for her.
+func TestDenseNewcomerLeavesASilentMemberToTheOthers(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, cy, _ *visitor) {
+		for range 7 {
+			w.goOut(after(week, ben, ana, cy), w.sendText)
+		}
+		w.goOut(after(day, ben), w.inviteGuest)
+		ed := w.visitors[4]
+		w.goOut(after(time.Hour, ben, ed), nil)
+		w.goOut(after(time.Hour, ben, ed).with(w.sendBacklog), nil)
+		w.goOut(after(day, ben, ana, cy, ed), nil)
+		w.goOut(after(6*day, ben), w.sendText)
+		before := ed.traffic.up.Load()
+		w.goOut(after(2*day, ed), nil)
+		if posted := ed.traffic.up.Load() - before; posted > 3*renewalBytes {
+			w.flag(ruleQuiet, ed, "posts %d KB", posted>>10)
+		}
+	})
+}

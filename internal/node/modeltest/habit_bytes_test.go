@@ -16,6 +16,8 @@ const (
 	changeBytes  = 96 << 10 // a commit, a welcome and new boxes
 	// backlogCopies allows for two weekly repetitions at both ends of a week, or for one and an answer.
 	backlogCopies = 2
+	// smallBacklogBytes is the cost of a backlog of 32 KiB, which also goes along with a day's first text.
+	smallBacklogBytes = 64 << 10
 )
 
 // traffic counts a device's bytes, without TLS and TCP.
@@ -60,9 +62,24 @@ func (w *habitWorld) judgeBytes(r *resident) {
 	news := len(w.uploads)*visitBytes + w.bytesSince(first.at)
 	backlog := w.bytesSince(w.backlogStart(first.at))
 	w.tracef("    the week has %d KB posted, %d KB new and a backlog of %d KB", posted>>10, news>>10, backlog>>10)
-	if posted > news+backlogCopies*backlog {
+	copies := backlogCopies
+	if backlog <= smallBacklogBytes {
+		copies = max(copies, w.daysWithTexts(first.at))
+	}
+	if posted > news+copies*backlog {
 		w.flag(ruleBytes, r, "ends a week with %d KB posted, for %d KB of news and a backlog of %d KB", posted>>10, news>>10, backlog>>10)
 	}
+}
+
+// daysWithTexts counts the days after some time on which somebody has written.
+func (w *habitWorld) daysWithTexts(from time.Time) int {
+	days := map[time.Duration]bool{}
+	for _, m := range w.texts {
+		if m.writtenAt.After(from) {
+			days[m.writtenAt.Sub(w.began)/day] = true
+		}
+	}
+	return len(days)
 }
 
 // backlogStart returns the time up to which all who were still served at some moment had everything.
