@@ -208,7 +208,10 @@ func (r *Raft) Repost() {
 	if r.mail() == nil || r.stored.Posted == nil {
 		return
 	}
-	if own := r.mail().State(); own.GetLastIndex() > r.hosts.Raft().Group().Applied() || r.currentBacklog().hasEvents {
+	own := r.mail().State()
+	isOvertaken := own.GetTerm() < r.facts.State().Term // nobody will acknowledge its entries
+	hasOpenEntries := own.GetLastIndex() > r.hosts.Raft().Group().Applied() && !isOvertaken
+	if hasOpenEntries || r.currentBacklog().hasEvents {
 		r.stored.Posted, r.stored.PostedUpTo, r.changed = nil, 0, true
 	}
 }
