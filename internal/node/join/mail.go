@@ -71,6 +71,9 @@ func (j *join) requestByMail(ctx context.Context) {
 // exchangeByMail posts a join request and waits for the response. After a welcome it enters the chat. It returns a
 // refusal, and otherwise nil.
 func (j *join) exchangeByMail(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk) *wire.JoinAnswer {
+	if j.hasMailbox() && j.joins.cfg.Mail.MayUse(j.relays) {
+		j.recordMailing() // before the post, because a crash may follow it
+	}
 	// The requests over direct connections run concurrently, and get a head start.
 	if !timing.Sleep(ctx, MailDelay) {
 		return nil
@@ -105,13 +108,13 @@ func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
 	if demes.Code(waiting.GetCode()) == demes.CodeUnknownMember {
 		j.orphaned.Store(true)
 	}
+	j.hasReadBox.Store(true)
 	j.setVoters(waiting.GetContacts())
 	if waiting != nil && j.recordOwnVoters(waiting) {
 		j.retryNow() // the join's goroutine persists them
 	}
-	isInTime := j.link != nil && j.joins.cfg.Now().Wall <= j.until
-	if posted && isInTime && j.mailedInTime.CompareAndSwap(false, true) {
-		j.retryNow() // the join's goroutine persists it
+	if posted {
+		j.recordMailing()
 	}
 	j.updateView(func(v *demes.JoinView) {
 		v.Mailed = posted
@@ -120,6 +123,14 @@ func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
 		}
 	})
 	j.explainReturn(j.joins.ctx)
+}
+
+// recordMailing records that a relay may have the request, unless its link has expired.
+func (j *join) recordMailing() {
+	isInTime := j.link != nil && j.joins.cfg.Now().Wall <= j.until
+	if isInTime && j.mailedInTime.CompareAndSwap(false, true) {
+		j.retryNow() // the join's goroutine persists it
+	}
 }
 
 // setVoters stores those contacts that vote, if there are any.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -164,7 +165,7 @@ func (j *join) runRounds(ctx context.Context) error {
 		if refused {
 			return j.refusalError(best)
 		}
-		if j.joins.cfg.Now().Wall <= j.deadline() {
+		if j.joins.cfg.Now().Wall <= j.deadline() || j.awaitsBox() {
 			inTime = time.Now()
 		} else if time.Since(inTime) > j.responses.timeout { // a computer that was off gets a last try
 			return j.timeoutError()
@@ -182,6 +183,12 @@ func (j *join) runRounds(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// awaitsBox reports whether a welcome may wait at relays that this run has not reached yet.
+func (j *join) awaitsBox() bool {
+	mayBeServed := j.mailedInTime.Load() && !j.offered && j.joins.cfg.Now().Wall < j.until+session.ServiceTimeout
+	return mayBeServed && !j.hasReadBox.Load() && j.hasMailbox() && j.joins.cfg.Mail.MayUse(j.relays)
 }
 
 // deadline returns when the join gives up, in Unix ms.
