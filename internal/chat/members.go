@@ -26,7 +26,7 @@ func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, as
 	answer.Card = card
 	if base := answer.GetBase(); base != nil && c.facts.State().IsMember(from) {
 		mayHaveGap := card != nil || c.skipsEntries(base, from)
-		if mayHaveGap && !c.closeGap(base, from, wire.GetHead(ask.GetCard().GetHead())) {
+		if c.leavesWelcomeToOthers(from) || mayHaveGap && !c.closeGap(base, from, wire.GetHead(ask.GetCard().GetHead())) {
 			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Card: card}
 		}
 		base.Board, base.Mailboxes = c.metadata.Proofs(), c.mailbox.ForBase(base.GetState().GetIndex())
@@ -38,6 +38,21 @@ func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, as
 		}
 	}
 	return answer
+}
+
+// leavesWelcomeToOthers reports whether this device has left, and another member can welcome a guest. This one has
+// deleted the mailbox's secret, which the guest would then never get.
+func (c *Chat) leavesWelcomeToOthers(guest demes.DeviceID) bool {
+	members := c.facts.State().Members
+	if me := members[c.facts.Self()]; me == nil || !me.Leaving {
+		return false
+	}
+	for d := range members {
+		if d != guest && !c.roster.IsOut(d) {
+			return true
+		}
+	}
+	return false
 }
 
 // skipsEntries reports whether a base is later than the addition of a member that has not written yet, and so may

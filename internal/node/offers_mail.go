@@ -76,24 +76,28 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) 
 		return invites.Unposted
 	}
 	link.Contacts[0].Relays = relays
-	var posted atomic.Bool // the chats' goroutines write it
+	var posted, isComing atomic.Bool // the chats' goroutines write them
 	// The link itself travels through the mailboxes of chats that the user already shares with the account.
 	for device, carrier := range carriers {
 		d := dispatch.Dispatch{
 			To: device, Topic: offerTopic(id), Version: demes.Sum(wire.Marshal(link)),
 			Frame: &wire.Frame{Kind: &wire.Frame_Offer{Offer: link}}, TTL: offerTTL.Milliseconds(),
 		}
-		o.inMailbox(ctx, carrier, func(m *dispatch.Queue) {
-			m.Send(d)
-			if m.IsPosted(d.To, d.Topic) {
-				posted.Store(true)
-			}
+		_ = o.mutate(ctx, carrier, func(c *chat.Chat, now demes.Now) error { // the next call retries
+			m := c.At(now).Mailbox()
+			m.Dispatches().Send(d)
+			posted.CompareAndSwap(false, m.Dispatches().IsPosted(d.To, d.Topic))
+			isComing.CompareAndSwap(false, m.MayDispatchSoon())
+			return nil
 		})
 	}
-	if posted.Load() {
+	switch {
+	case posted.Load():
 		return invites.Posted
+	case isComing.Load():
+		return invites.Unposted
 	}
-	return invites.Unposted
+	return invites.Unmailable
 }
 
 // Withdraw stops sending a chat invitation to the given account through store-and-forward relay servers.

@@ -28,3 +28,9 @@ func (m *Mailbox) openDispatches(l *letter) {
 	l.nextEpoch = group.Epoch() + 1
 	l.Dispatches = m.dispatches.Open(group, l.from, l.Dispatches)
 }
+
+// MayDispatchSoon reports whether a queued frame may yet be posted without any news from a member.
+func (m *Mailbox) MayDispatchSoon() bool {
+	s := &m.schedule
+	return !m.read || s.due || s.dispatchAt != 0 || s.scanAt != 0
+}

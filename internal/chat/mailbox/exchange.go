@@ -59,8 +59,11 @@ func (m *Mailbox) Behind() demes.Behind {
 // checkBehind caches lacksNamedEvents. It runs a moment after the last letter, because the next may bring them.
 func (m *Mailbox) checkBehind() { m.inbox.isBehind = m.lacksNamedEvents() }
 
-// lacksNamedEvents reports whether members' letters name events that this device lacks, and may still get.
+// lacksNamedEvents reports whether members' letters name events or a box that this device lacks, and may still get.
 func (m *Mailbox) lacksNamedEvents() bool {
+	if m.lacksBox() {
+		return true
+	}
 	for d, r := range m.stored.Recipients {
 		if !m.WroteRecently(d) && !m.awaitsResend() {
 			continue

@@ -183,7 +183,7 @@ func (m *Mailbox) initParts() {
 	m.dispatches = dispatch.NewQueue(m.facts, m.roster, &k.Owed, dispatch.Owner{Persist: m.persist, Reschedule: m.scheduleDispatches, IsCutOff: m.readers.isCutOff})
 	m.joinBoxes = joinbox.New(m.facts, m.roster, m.peers, m.hosts, m.membership, &k.storedJoinBoxes, &k.Owed, joinbox.Owner{
 		Persist: m.persist, Replan: m.planChanged, HasArrived: m.readers.hasArrived, Announce: m.announce, MayServe: m.mayServe,
-		HandleJoin: m.handleJoin, Welcomed: m.welcomed,
+		HandleJoin: m.handleJoin, MayBeBehind: m.mayBeBehind, Welcomed: m.welcomed,
 		Post: func(box demes.Hash, raw []byte, onPosted func()) func() bool {
 			s := &Slip{Relays: m.Plan().Invites.Relays, Secret: box, Raw: raw, IsUrgent: true}
 			m.slips[Responses].Post(s, onPosted)

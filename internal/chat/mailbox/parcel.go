@@ -70,7 +70,8 @@ func (m *Mailbox) unpostedRange(after cursor) parcel {
 	isPassed := func(next *box) bool {
 		awaitsRest := k.Boxes[at].ID == k.Cut.Box && p.from <= min(k.Cut.UpTo, p.signed.Index)
 		isSkipped := m.skipsOldBoxes && len(next.Relays) > 0
-		return isSkipped || next.Index < p.from && !awaitsRest
+		isAheadOfLog := p.from > log.Durable() // a base has named the box, and nothing is left for the one before
+		return isSkipped || isAheadOfLog || next.Index < p.from && !awaitsRest
 	}
 	for at+1 < len(k.Boxes) && isPassed(k.Boxes[at+1]) {
 		at++

@@ -250,8 +250,10 @@ func (m *Mailbox) recordExpected(l *letter) {
 		in.order = max(in.order, l.GetOrder().GetFrom()+uint64(len(entries))-1)
 	}
 	isLeader := l.GetCouncil().GetState().GetRole() == wire.VoterState_LEADER
-	if head := l.GetHave().GetHead(); isLeader && head.GetLine() == m.facts.State().Head.Line {
-		in.order = max(in.order, head.GetIndex()) // a voter cannot follow without these entries
+	// A voter cannot follow without these entries. A newcomer may lack the secret of the week in which they were posted.
+	isNeeded := isLeader || m.proofs.Proven() == 0
+	if head := l.GetHave().GetHead(); isNeeded && head.GetLine() == m.facts.State().Head.Line {
+		in.order = max(in.order, head.GetIndex())
 	}
 }
 
@@ -264,6 +266,21 @@ func (m *Mailbox) hasGap() bool {
 			return true
 		}
 	}
-	lacksOrder := in.order > state.Head.Index || m.proofs.IsStalled()
+	lacksOrder := in.order > state.Head.Index || m.proofs.IsStalled() || m.lacksBox()
 	return in.mayHaveMissed || slices.ContainsFunc(in.waiting.letters, (*letter).needsResend) || lacksOrder
 }
+
+// lacksBox reports whether a member's recent letter names a box that begins after the log here ends.
+func (m *Mailbox) lacksBox() bool {
+	head := m.facts.State().Head
+	for d, r := range m.stored.Recipients {
+		isOfLine := r.Side == nil || r.Side.Line == head.Line
+		if r.Box > head.Index && isOfLine && m.WroteRecently(d) && !m.roster.IsOut(d) {
+			return true
+		}
+	}
+	return false
+}
+
+// mayBeBehind reports whether the members may have settled entries that this device has yet to get.
+func (m *Mailbox) mayBeBehind() bool { return m.hasGap() || m.inbox.wasAway && m.awaitsResend() }

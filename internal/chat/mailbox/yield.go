@@ -44,13 +44,17 @@ func (y *yielding) recordRepeater(lg localLog, d demes.DeviceID) {
 }
 
 // presumeReceipts raises the progress of the readers whose receipts have expired while this device was away. A member
-// who has written within a week has left copies of all that they lack. A reader that lacks more asks for it.
+// who has written within a week has left copies of all that they lack, if its log reaches back so far. A reader that
+// lacks more asks for it.
 func (rs *readers) presumeReceipts() {
-	k, now, confirmed := rs.stored, rs.wall(), uint64(0)
-	for d, r := range k.Recipients {
-		if now-r.WroteAt < minLifeLeft && !rs.roster.IsOut(d) {
-			confirmed = max(confirmed, r.Index)
+	k, now, members := rs.stored, rs.wall(), rs.facts.State().Members
+	confirmedAfter := func(index uint64) (confirmed uint64) {
+		for d, r := range k.Recipients {
+			if now-r.WroteAt < minLifeLeft && !rs.roster.IsOut(d) && members[d].SinceIndex <= index {
+				confirmed = max(confirmed, r.Index)
+			}
 		}
+		return confirmed
 	}
 	firstCopy := uint64(math.MaxUint64)
 	for _, held := range k.Inventory.Order {
@@ -60,7 +64,7 @@ func (rs *readers) presumeReceipts() {
 	}
 	for _, r := range k.Recipients {
 		if r.Number != 0 && now-r.WroteAt > newCopyLife && !k.looksElsewhere(r) {
-			r.Index = max(r.Index, min(confirmed, firstCopy-1))
+			r.Index = max(r.Index, min(confirmedAfter(r.Index), firstCopy-1))
 		}
 	}
 }

@@ -61,7 +61,7 @@ type Mailing int
 
 // The degrees of Mailing, in ascending order.
 const (
-	Unmailable Mailing = iota - 1 // no shared chat has a mailbox that the person reads
+	Unmailable Mailing = iota - 1 // no shared chat can post it where the person reads, until a member comes
 	Unposted
 	Posted
 )

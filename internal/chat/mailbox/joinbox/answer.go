@@ -36,6 +36,9 @@ func (b *Boxes) answer(one *Guest) (isDone bool) {
 		return true
 	}
 	reply := b.decide(d, ask, join)
+	if reply.GetState() == wire.JoinAnswer_REFUSED && b.owner.MayBeBehind() {
+		return false // a guest who is refused gives up, although it may be a member
+	}
 	if reply.GetState() == wire.JoinAnswer_WAITING {
 		b.retain(d, one.Letter, join)
 	} else if reply.GetState() == wire.JoinAnswer_REFUSED && !b.facts.State().IsMember(d) {

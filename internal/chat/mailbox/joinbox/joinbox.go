@@ -54,11 +54,12 @@ type Stored struct {
 
 // Owner has the callbacks of the mailbox that reads the boxes.
 type Owner struct {
-	Persist    func()                    // Stored has changed
-	Replan     func()                    // Secrets has changed
-	Announce   func()                    // the other members need Accepted
-	HasArrived func(demes.DeviceID) bool // whether a member has been heard of since it was added
-	MayServe   func(demes.DeviceID) bool // whether answers may be repeated for a device
+	Persist     func()                    // Stored has changed
+	Replan      func()                    // Secrets has changed
+	Announce    func()                    // the other members need Accepted
+	HasArrived  func(demes.DeviceID) bool // whether a member has been heard of since it was added
+	MayServe    func(demes.DeviceID) bool // whether answers may be repeated for a device
+	MayBeBehind func() bool               // whether this device may lack entries that have added a guest
 
 	// HandleJoin returns the chat's reply to a request.
 	HandleJoin func(demes.DeviceID, *wire.JoinAsk) *wire.JoinAnswer
