@@ -56,7 +56,7 @@ func (w *denseWorld) doAnything(v *visitor) {
 // addItem records what a device has accepted from its user.
 func (w *denseWorld) addItem(v *visitor, it item) *item {
 	chat, _ := v.Chat(ctx, it.chat) // the zero value if it was killed since
-	it.author, it.writtenAt = v, time.Now()
+	it.author, it.writtenAt, it.epoch = v, time.Now(), chat.Epoch
 	for _, reader := range w.visitors {
 		if reader.isListedIn(chat) {
 			it.known = append(it.known, reader)
@@ -187,8 +187,8 @@ func (w *denseWorld) replaceFailedLinks(v *visitor) {
 		return
 	}
 	for _, guest := range w.visitors {
-		isAdmitted := guest.isListedIn(v.view()) // then it is owed its welcome
-		if !guest.isRejected || isAdmitted || w.isOut(guest.owner) {
+		isOwedWelcome := guest.isListedIn(v.view()) && !guest.missedWelcome
+		if !guest.isRejected || isOwedWelcome || w.isOut(guest.owner) {
 			continue
 		}
 		link, _, err := v.Invite(ctx, w.chat, 1, 0, false)

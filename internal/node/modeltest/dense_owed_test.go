@@ -116,7 +116,8 @@ func (w *denseWorld) judgeDelay(v *visitor) {
 func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	current := v.lastCurrent(it.chat)
 	mayNeedLostNote := !w.relayLost.IsZero() && it.writtenAt.Before(w.relayLost.Add(noteLife))
-	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote {
+	mayLackKeys := it.epoch < v.epochs[it.chat] && !it.isEnclosed // then it has to ask
+	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote || mayLackKeys {
 		return ""
 	}
 	away := time.Since(current)
@@ -226,19 +227,41 @@ func (w *denseWorld) settleDebts() bool {
 	return false
 }
 
-// judgeQuiet checks that every repetition has ended. A copy is repeated once it is a week old. A visit may then
-// post its weekly commit in each chat, and about two more for queries, receipts and votes.
+// judgeQuiet checks that every repetition has ended. A copy is repeated once it is a week old, so one that never ends
+// shows in each week. A commit that renews keys is as large, but a short visit seldom makes one.
 func (w *denseWorld) judgeQuiet() {
 	w.tracef("the quiet weeks")
 	w.follow(w.everybody(day), nil) // for the last receipts
+	for weeks := 1; ; weeks++ {
+		loud := w.loudVisits()
+		if len(loud) == 0 {
+			return
+		}
+		if weeks == maxLoudWeeks {
+			for v, posted := range loud {
+				w.flag(ruleQuiet, v, "posts %d KB although everybody has had everything for %d weeks", posted>>10, weeks)
+			}
+			return
+		}
+	}
+}
+
+// maxLoudWeeks allows for such a commit, and for the decision about it.
+const maxLoudWeeks = 3
+
+// loudVisits has everybody visit after eight days. It returns the bytes of those who post more than queries, receipts
+// and votes.
+func (w *denseWorld) loudVisits() map[*visitor]int64 {
+	loud := map[*visitor]int64{}
 	for o := range w.everybody(week + day) {
 		v := o.present[0]
 		before := v.traffic.up.Load()
 		w.goOut(o, nil)
-		posted, limit := v.traffic.up.Load()-before, int64(renewalBytes*(2+len(v.joinedAt)))
+		posted := v.traffic.up.Load() - before
 		w.tracef("    it has posted %d KB in %d chats", posted>>10, len(v.joinedAt))
-		if posted > limit {
-			w.flag(ruleQuiet, v, "posts %d KB although everybody has everything, want at most %d", posted>>10, limit>>10)
+		if posted > int64(renewalBytes*(2+len(v.joinedAt))) {
+			loud[v] = posted
 		}
 	}
+	return loud
 }

@@ -36,6 +36,7 @@ func (w *denseWorld) judgeSigns(present []*visitor, isStay bool) {
 	for _, v := range present {
 		w.tracef("    %s is told %q, and shows %s", v.name, v.sign(w.chat), describe(v.device))
 		w.recordPromises(v)
+		w.recordKeys(v, shown[v], isStay)
 		w.judgeTicks(v, shown[v])
 		w.judgeRejection(v)
 		if !isStay {
@@ -61,11 +62,24 @@ func (w *denseWorld) recordPromises(v *visitor) {
 	}
 }
 
+// recordKeys records a device's epochs, and which of its pending items it has had to enclose because of them.
+func (w *denseWorld) recordKeys(v *visitor, shown map[string]demes.MessageView, isStay bool) {
+	for id, chat := range v.chats() {
+		v.epochs[id] = chat.Epoch
+	}
+	for _, it := range w.items {
+		m, isShown := it.in(shown)
+		isPending := isShown && m.Position == nil && it.kind != kindEdit
+		it.isEnclosed = it.isEnclosed || isStay && it.author == v && isPending && it.epoch < v.epochs[it.chat]
+	}
+}
+
 // judgeKeepOpen has a user stay for as long as any chat asks for it, and checks that the device posts meanwhile.
 func (w *denseWorld) judgeKeepOpen(v *visitor) {
+	var asking demes.ChatView
 	mayLeave := func() bool {
-		for _, chat := range v.chats() {
-			if strings.Contains(wording.Status(chat), "Keep DeMes open") {
+		for _, asking = range v.chats() {
+			if strings.Contains(wording.Status(asking), "Keep DeMes open") {
 				return false
 			}
 		}
@@ -74,7 +88,7 @@ func (w *denseWorld) judgeKeepOpen(v *visitor) {
 	began := time.Now()
 	for sent := v.traffic.up.Load(); !w.await(time.Minute, mayLeave); sent = v.traffic.up.Load() {
 		if v.traffic.up.Load()-sent < minNoteBytes || time.Since(began) > maxPosting {
-			w.flag(ruleKeepOpen, v, "is asked to keep DeMes open, and waits in vain")
+			w.flag(ruleKeepOpen, v, "is asked to keep DeMes open (%s in %s), and waits in vain", asking.StatusCause(), asking.Title)
 			return
 		}
 	}

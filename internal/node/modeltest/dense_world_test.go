@@ -35,18 +35,20 @@ type denseWorld struct {
 // visitor is a device, and what its user has seen on it.
 type visitor struct {
 	*device
-	link       string    // that its user has been given, and has yet to open
-	invitedAt  time.Time // zero: it was there from the beginning
-	sleptAt    time.Time // zero: its lid is open
-	joinedAt   map[demes.ChatID]time.Time
-	gotAt      map[*item]time.Time
-	listed     map[string]bool // the ids of all messages that it has shown, readable or not
-	stays      []stay
-	wasHost    bool   // at the end of its last visit
-	isUnseen   bool   // it was killed before the judge saw what it had
-	isRejected bool   // it says that its link has failed or expired
-	hasNewLink bool   // after that
-	debt       string // something that it was owed and lacked at its last visit
+	link          string    // that its user has been given, and has yet to open
+	invitedAt     time.Time // zero: it was there from the beginning
+	sleptAt       time.Time // zero: its lid is open
+	joinedAt      map[demes.ChatID]time.Time
+	gotAt         map[*item]time.Time
+	listed        map[string]bool // the ids of all messages that it has shown, readable or not
+	stays         []stay
+	epochs        map[demes.ChatID]uint64 // at the end of its last visit
+	wasHost       bool                    // at the end of its last visit
+	isUnseen      bool                    // it was killed before the judge saw what it had, or is loading a history
+	isRejected    bool                    // it says that its link has failed or expired
+	missedWelcome bool                    // no member had come in the relay's time when it first said so
+	hasNewLink    bool                    // after that
+	debt          string                  // something that it was owed and lacked at its last visit
 }
 
 // stay is a visit at which the relay worked, and whose user stayed for as long as DeMes asked.
@@ -65,14 +67,16 @@ const (
 
 // item is one thing that has to reach its readers. A message with a file is two.
 type item struct {
-	kind     itemKind
-	chat     demes.ChatID
-	id, word string
-	content  []byte // of a file
-	replaced *item  // by this edit
-	author   *visitor
-	audience []*person  // members at the time, the author too
-	known    []*visitor // the devices that the author's listed
+	kind       itemKind
+	chat       demes.ChatID
+	id, word   string
+	content    []byte // of a file
+	replaced   *item  // by this edit
+	author     *visitor
+	audience   []*person  // members at the time, the author too
+	known      []*visitor // the devices that the author's listed
+	epoch      uint64     // of its author's keys
+	isEnclosed bool       // its author has stayed with newer keys while it was pending
 
 	writtenAt   time.Time
 	promisedAt  time.Time // when its author was first told "You can close DeMes"
@@ -152,7 +156,7 @@ func (w *denseWorld) newPerson() *person {
 
 // addVisitor starts a new device of a person.
 func (w *denseWorld) addVisitor(p *person) *visitor {
-	v := &visitor{device: w.addDeviceByWords(p), joinedAt: map[demes.ChatID]time.Time{}, gotAt: map[*item]time.Time{}, listed: map[string]bool{}}
+	v := &visitor{device: w.addDeviceByWords(p), joinedAt: map[demes.ChatID]time.Time{}, gotAt: map[*item]time.Time{}, listed: map[string]bool{}, epochs: map[demes.ChatID]uint64{}}
 	w.visitors = append(w.visitors, v)
 	return v
 }
@@ -187,8 +191,9 @@ func (v *visitor) chats() map[demes.ChatID]demes.ChatView {
 
 // observe records what a running device shows. It returns the readable messages by their words.
 func (w *denseWorld) observe(v *visitor) map[string]demes.MessageView {
-	shown := map[string]demes.MessageView{}
+	shown, isLoading := map[string]demes.MessageView{}, false
 	for id, chat := range v.chats() {
+		isLoading = isLoading || chat.History != nil
 		if chat.Phase == demes.PhaseLive && !v.hasJoined(id) {
 			v.joinedAt[id] = time.Now()
 		}
@@ -205,8 +210,12 @@ func (w *denseWorld) observe(v *visitor) map[string]demes.MessageView {
 			w.recordShown(v, it, m)
 		}
 	}
-	v.isUnseen = !v.isRunning()
+	v.isUnseen = !v.isRunning() || isLoading
+	wasRejected := v.isRejected
 	v.isRejected = !v.hasJoined(w.chat) && !v.hasNewLink && v.hasFailedJoin()
+	if v.isRejected && !wasRejected {
+		v.missedWelcome = !slices.ContainsFunc(w.visitors, func(member *visitor) bool { return time.Since(member.lastCurrent(w.chat)) <= noteLife })
+	}
 	return shown
 }
 
