@@ -54,6 +54,7 @@ type marks struct {
 type report struct {
 	held, read uint64
 	lacks      Lacks
+	line       uint64 // in another one, its positions are those of other messages
 }
 
 // markDirty flags the delivery and read receipts as having unsaved changes, and records the time of the first
@@ -95,7 +96,7 @@ func (rs *Reads) RecordMarks(d demes.DeviceID, held, read uint64, lacks Lacks) {
 		return
 	}
 	if max(held, read) > end {
-		r.ahead[d] = report{held, read, lacks}
+		r.ahead[d] = report{held, read, lacks, rs.facts.state.Head.Line}
 	}
 	held = min(held, end)
 	if held > r.held[d] && d != rs.facts.self {
@@ -154,7 +155,11 @@ func (rs *Reads) OwnRead() uint64 { return rs.marks.own }
 // effect up to the current end of the local log.
 func (rs *Reads) ReviewMarks() {
 	for _, d := range demes.SortedDevices(rs.marks.ahead) {
-		rs.RecordMarks(d, rs.marks.ahead[d].held, rs.marks.ahead[d].read, rs.marks.ahead[d].lacks)
+		if r := rs.marks.ahead[d]; r.line == rs.facts.state.Head.Line {
+			rs.RecordMarks(d, r.held, r.read, r.lacks)
+		} else {
+			delete(rs.marks.ahead, d)
+		}
 	}
 }
 
