@@ -116,7 +116,7 @@ func (w *denseWorld) judgeDelay(v *visitor) {
 func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	current := v.lastCurrent(it.chat)
 	mayNeedLostNote := !w.relayLost.IsZero() && it.writtenAt.Before(w.relayLost.Add(noteLife))
-	mayLackKeys := it.epoch < v.epochs[it.chat] && !it.isEnclosed // then it has to ask
+	mayLackKeys := it.epoch < v.epochs[it.chat] // then it has to ask
 	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote || mayLackKeys {
 		return ""
 	}
@@ -255,13 +255,25 @@ func (w *denseWorld) loudVisits() map[*visitor]int64 {
 	loud := map[*visitor]int64{}
 	for o := range w.everybody(week + day) {
 		v := o.present[0]
-		before := v.traffic.up.Load()
-		w.goOut(o, nil)
-		posted := v.traffic.up.Load() - before
-		w.tracef("    it has posted %d KB in %d chats", posted>>10, len(v.joinedAt))
-		if posted > int64(renewalBytes*(2+len(v.joinedAt))) {
+		posted, limit := w.uploadOf(o), int64(renewalBytes*(2+len(v.joinedAt)))
+		if posted > limit { // a second visit shows what its queries cost
+			posted -= min(w.uploadOf(after(time.Minute, v)), maxQueryBytes)
+		}
+		if posted > limit {
 			loud[v] = posted
 		}
 	}
 	return loud
+}
+
+// maxQueryBytes is the cost of the queries for four boxes, with all their weeks and invites.
+const maxQueryBytes = 32 << 10
+
+// uploadOf plays an outing of one device, and returns the bytes that it sends to relays.
+func (w *denseWorld) uploadOf(o outing) int64 {
+	up := &o.present[0].traffic.up
+	before := up.Load()
+	w.goOut(o, nil)
+	w.tracef("    it has sent %d KB", (up.Load()-before)>>10)
+	return up.Load() - before
 }

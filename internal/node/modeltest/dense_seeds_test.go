@@ -90,3 +90,25 @@ func TestDenseWorldsOweEverything(t *testing.T) {
 		})
 	}
 }
+
+func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
+	longtest.Only(t)
+	for _, c := range []struct {
+		seed  uint64
+		fault string
+	}{
+		{1021, "a guest lacks the secret of the week in which it was added"},
+		{1059, "a late guest is not told that the others use a later box"},
+		{1062, "an invitation for a member who is cut off keeps its author waiting"},
+		{1071, "a guest gives up before it has read its box"},
+		{1072, "a member who is behind refuses a guest who is in"},
+		{1094, "a former leader repeats its entries for ever"},
+		{1099, "a member who has left welcomes a guest without the mailbox"},
+		{1117, "a returner presumes receipts on a newcomer's word"},
+		{1139, "a late guest posts for ever to the box before the newest"},
+		{1218, "a receipt from before a continuation counts for a message after it"},
+		{1223, "a guest is killed between its post and the record of it"},
+	} {
+		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, planted.Bugs{})) })
+	}
+}

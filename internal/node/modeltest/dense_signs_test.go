@@ -62,7 +62,7 @@ func (w *denseWorld) recordPromises(v *visitor) {
 	}
 }
 
-// recordKeys records a device's epochs, and which of its pending items it has had to enclose because of them.
+// recordKeys records a device's epochs, in which it has enclosed its older pending items.
 func (w *denseWorld) recordKeys(v *visitor, shown map[string]demes.MessageView, isStay bool) {
 	for id, chat := range v.chats() {
 		v.epochs[id] = chat.Epoch
@@ -70,7 +70,9 @@ func (w *denseWorld) recordKeys(v *visitor, shown map[string]demes.MessageView, 
 	for _, it := range w.items {
 		m, isShown := it.in(shown)
 		isPending := isShown && m.Position == nil && it.kind != kindEdit
-		it.isEnclosed = it.isEnclosed || isStay && it.author == v && isPending && it.epoch < v.epochs[it.chat]
+		if isStay && it.author == v && isPending {
+			it.epoch = v.epochs[it.chat]
+		}
 	}
 }
 

@@ -67,16 +67,15 @@ const (
 
 // item is one thing that has to reach its readers. A message with a file is two.
 type item struct {
-	kind       itemKind
-	chat       demes.ChatID
-	id, word   string
-	content    []byte // of a file
-	replaced   *item  // by this edit
-	author     *visitor
-	audience   []*person  // members at the time, the author too
-	known      []*visitor // the devices that the author's listed
-	epoch      uint64     // of its author's keys
-	isEnclosed bool       // its author has stayed with newer keys while it was pending
+	kind     itemKind
+	chat     demes.ChatID
+	id, word string
+	content  []byte // of a file
+	replaced *item  // by this edit
+	author   *visitor
+	audience []*person  // members at the time, the author too
+	known    []*visitor // the devices that the author's listed
+	epoch    uint64     // of the keys with which its author has last posted it
 
 	writtenAt   time.Time
 	promisedAt  time.Time // when its author was first told "You can close DeMes"
