@@ -283,8 +283,8 @@ func TestRelaysLearnNoNamesIDsKeysOrTexts(t *testing.T) {
 	})
 }
 
-// A message that was sealed before a change of keys, and posted days after it, has no key any more.
-func TestALateMessageIsAskedForByMail(t *testing.T) {
+// A message that was sealed before a change of keys, and posted days after it, has no key any more. Its author encloses it.
+func TestALateMessageIsReadableByMail(t *testing.T) {
 	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
@@ -294,8 +294,6 @@ func TestALateMessageIsAskedForByMail(t *testing.T) {
 		w.joinByMail(ann, w.offline("Cy"))
 		time.Sleep(2 * day)
 		w.visit(ann)
-		w.visit(bo)
-		w.visit(ann, w.sees(ann, ""))
 		w.visit(bo)
 		w.visit(ann, w.sees(ann, "Late"), func() {
 			if missing := ann.View(w.chat).Keys.Missing; missing != nil {

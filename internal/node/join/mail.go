@@ -71,9 +71,6 @@ func (j *join) requestByMail(ctx context.Context) {
 // exchangeByMail posts a join request and waits for the response. After a welcome it enters the chat. It returns a
 // refusal, and otherwise nil.
 func (j *join) exchangeByMail(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk) *wire.JoinAnswer {
-	if j.hasMailbox() && j.joins.cfg.Mail.MayUse(j.relays) {
-		j.recordMailing() // before the post, because a crash may follow it
-	}
 	// The requests over direct connections run concurrently, and get a head start.
 	if !timing.Sleep(ctx, MailDelay) {
 		return nil
@@ -113,8 +110,8 @@ func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
 	if waiting != nil && j.recordOwnVoters(waiting) {
 		j.retryNow() // the join's goroutine persists them
 	}
-	if posted {
-		j.recordMailing()
+	if posted && j.recordMailing() {
+		j.retryNow() // the join's goroutine persists it
 	}
 	j.updateView(func(v *demes.JoinView) {
 		v.Mailed = posted
@@ -126,11 +123,9 @@ func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
 }
 
 // recordMailing records that a relay may have the request, unless its link has expired.
-func (j *join) recordMailing() {
+func (j *join) recordMailing() (isNew bool) {
 	isInTime := j.link != nil && j.joins.cfg.Now().Wall <= j.until
-	if isInTime && j.mailedInTime.CompareAndSwap(false, true) {
-		j.retryNow() // the join's goroutine persists it
-	}
+	return isInTime && j.mailedInTime.CompareAndSwap(false, true)
 }
 
 // setVoters stores those contacts that vote, if there are any.

@@ -143,6 +143,9 @@ func (j *join) runRounds(ctx context.Context) error {
 	}
 	j.responses.timeout = j.seek(ctx)
 	if j.hasMailbox() {
+		if j.joins.cfg.Mail.MayUse(j.relays) {
+			j.recordMailing() // the first round persists it, because a crash may follow the post
+		}
 		var mail sync.WaitGroup
 		ctx, stop := context.WithCancel(ctx)
 		defer mail.Wait()
