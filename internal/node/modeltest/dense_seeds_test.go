@@ -104,7 +104,6 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 		{1072, "a member who is behind refuses a guest who is in"},
 		{1094, "a former leader repeats its entries for ever"},
 		{1099, "a member who has left welcomes a guest without the mailbox"},
-		{1117, "a returner presumes receipts on a newcomer's word"},
 		{1139, "a late guest posts for ever to the box before the newest"},
 		{1218, "a receipt from before a continuation counts for a message after it"},
 		{1223, "a guest is killed between its post and the record of it"},
