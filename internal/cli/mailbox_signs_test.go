@@ -141,6 +141,25 @@ func TestATextFromWhileTheMailboxWasOffIsShownAsPosted(t *testing.T) {
 	})
 }
 
+func TestTheShellSaysWhetherTheMailboxHasAnEditOrALeave(t *testing.T) {
+	const sign = "Not sent to everybody yet. Keep DeMes open"
+	for _, command := range []string{"message edit 1 corrected", "message delete 1", "chat leave -y"} {
+		for _, isDown := range []bool{true, false} {
+			t.Run(command, func(t *testing.T) {
+				withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
+					s.leftAlone(s.Add("Bo", canMail))
+					s.run("send", "hello")
+					relay.SetDown(isDown)
+					time.Sleep(time.Second)
+					if shown := s.run(strings.Fields(command)...); strings.Contains(shown, sign) != isDown {
+						s.t.Errorf("the relay is down: %v, and the command says %q", isDown, shown)
+					}
+				})
+			})
+		}
+	}
+}
+
 func TestTheShellSaysWhetherTheMailboxHasARemoval(t *testing.T) {
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		const sign = "Not sent to everybody yet. Keep DeMes open"

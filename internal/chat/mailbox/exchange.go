@@ -77,8 +77,8 @@ func (m *Mailbox) lacksNamedEvents() bool {
 	return slices.ContainsFunc(m.inbox.waiting.letters, func(l *letter) bool { return l.recorded && !l.isRequested && len(l.Events) > 0 })
 }
 
-// HasUnposted reports whether an offline member who reads the mailbox lacks a message, an amend or a removal by this
-// device, and cannot get it at a relay yet, with all that it depends on.
+// HasUnposted reports whether an offline member who reads the mailbox lacks a message, an amend, a removal or the
+// leave of this device, and cannot get it at a relay yet, with all that it depends on.
 func (m *Mailbox) HasUnposted() bool {
 	return m.hasUnposted(func(id demes.EventID, index uint64) bool {
 		return m.stored.Refilling || m.stored.Inventory.Event(id).Until == 0 && m.readers.isNeeded(id, index)
@@ -97,7 +97,7 @@ func (m *Mailbox) hasUnposted(waits func(id demes.EventID, index uint64) bool) b
 	if !m.IsOn() {
 		return false
 	}
-	if m.hasUnpostedRemoval() {
+	if m.hasUnpostedRemoval() || m.hasUnsignedChange() {
 		return true
 	}
 	id := demes.EventID{Device: m.facts.Self(), Seq: m.lastSeqOf(m.facts.Self())}
@@ -109,12 +109,24 @@ func (m *Mailbox) hasUnposted(waits func(id demes.EventID, index uint64) bool) b
 		if entry.Event == nil || !waits(id, entry.Index) {
 			return false
 		}
-		if entry.Event.Kind == demes.KindMessage || wire.IsUsersAmend(entry.Event.Plain) {
+		if entry.Event.Kind == demes.KindMessage || isAwaitedChange(entry.Event.Kind, entry.Event.Plain) {
 			return m.isAwaitedByMail(entry)
 		}
 		id.Seq--
 	}
 	return false
+}
+
+// isAwaitedChange reports whether an event is an amend or a leave for which its user has to stay.
+func isAwaitedChange(kind demes.Kind, plain []byte) bool {
+	return kind == demes.KindLeave || kind == demes.KindAmend && wire.IsUsersAmend(plain)
+}
+
+// hasUnsignedChange reports whether such an event waits only for the relays, and an offline member needs it.
+func (m *Mailbox) hasUnsignedChange() bool {
+	unsigned := m.outbox.Unsigned()
+	isAwaited := func(item journal.OutboxItem) bool { return isAwaitedChange(item.Kind, item.Payload) }
+	return slices.ContainsFunc(unsigned[max(0, len(unsigned)-maxUnpostedScan):], isAwaited) && m.hasOfflineReader() && !m.AwaitsMember()
 }
 
 // isAwaitedByMail reports whether an offline member who reads the mailbox lacks a message. It also goes by the

@@ -188,7 +188,10 @@ than y or yes. With --yes, the command does not read its input.`,
 		if sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Leave %s on all your devices? You will need a new invite to come back.", console.InQuotes(t.Chat.Title))); err != nil || !sure {
 			return err
 		}
-		return t.Node.Call(ctx, "POST", t.InChat("leave"), nil, nil)
+		if err := t.Node.Call(ctx, "POST", t.InChat("leave"), nil, nil); err != nil {
+			return err
+		}
+		return t.AwaitPosted(ctx)
 	})
 }
 

@@ -303,20 +303,8 @@ you are asked first.`,
 			t.Warn("Let in before this, and still joining: "+console.Plain(demes.NamesTitle(guests)), "You can remove them once they are listed as members.")
 		}
 		t.WarnOfWaiting()
-		return awaitRemovalMailed(ctx, t)
+		return t.AwaitPosted(ctx)
 	})
-}
-
-// awaitRemovalMailed waits until the mailbox has a removal that offline members lack, and warns after a timeout.
-func awaitRemovalMailed(ctx context.Context, t *task.Task) error {
-	if t.JSON || !t.UsesMailbox(ctx) {
-		return nil
-	}
-	chat, err := task.AwaitMailbox(ctx, t, t.InChat(), func(v demes.ChatView) bool { return !v.Unposted })
-	if chat.Unposted {
-		t.Warn(wording.UnpostedSign, "To see whether the mailbox has it: demes chat mailbox")
-	}
-	return err
 }
 
 // removeKeeper removes a keeper. It warns first if the chat would lose its mailbox.

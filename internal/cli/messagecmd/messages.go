@@ -97,7 +97,10 @@ func Edit(p *task.Program) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return t.Node.Call(ctx, "PATCH", message, map[string]string{"text": text}, nil)
+		if err := t.Node.Call(ctx, "PATCH", message, map[string]string{"text": text}, nil); err != nil {
+			return err
+		}
+		return t.AwaitPosted(ctx)
 	})
 }
 
@@ -122,7 +125,10 @@ members and your other devices keep it. This cannot be undone.` + aboutMessage,
 		if here {
 			message += client.Path("here")
 		}
-		return t.Node.Call(ctx, "DELETE", message, nil, nil)
+		if err := t.Node.Call(ctx, "DELETE", message, nil, nil); err != nil || here {
+			return err
+		}
+		return t.AwaitPosted(ctx)
 	})
 }
 

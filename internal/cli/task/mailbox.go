@@ -44,6 +44,18 @@ func AwaitMailbox[V any](ctx context.Context, t *Task, path string, isDone func(
 	}
 }
 
+// AwaitPosted waits until the mailbox has what offline members lack from this device, and warns after a timeout.
+func (t *Task) AwaitPosted(ctx context.Context) error {
+	if t.JSON || !t.UsesMailbox(ctx) {
+		return nil
+	}
+	chat, err := AwaitMailbox(ctx, t, t.InChat(), func(v demes.ChatView) bool { return !v.Unposted })
+	if chat.Unposted {
+		t.Warn(wording.UnpostedSign, "To see whether the mailbox has it: demes chat mailbox")
+	}
+	return err
+}
+
 // NetworkSettings returns whom the node may contact. If it does not say, mailboxes are out of the question.
 func (t *Task) NetworkSettings(ctx context.Context) demes.NetworkSettings {
 	settings, err := client.Get[demes.NetworkSettings](ctx, t.Node, "/network/settings")
