@@ -160,6 +160,19 @@ func TestTheShellSaysWhetherTheMailboxHasAnEditOrALeave(t *testing.T) {
 	}
 }
 
+func TestSendWaitsForTheMailboxIfOnlyAServerIsOnline(t *testing.T) {
+	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
+		s.leftAlone(s.Add("Bo", canMail))
+		link := regexp.MustCompile(`demes://\S+`).FindString(s.run("invite", "--keeper"))
+		s.Add("Kim", func(c *node.Config) { c.Keeper = true }).Enter(link)
+		if shown := s.run("send", "first"); strings.Contains(shown, "DeMes open") {
+			s.t.Errorf("with a working relay, send says %q", shown)
+		}
+		relay.SetDown(true)
+		s.wantShown("send second", "Keep DeMes open")
+	})
+}
+
 func TestTheShellSaysWhetherTheMailboxHasARemoval(t *testing.T) {
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		const sign = "Not sent to everybody yet. Keep DeMes open"

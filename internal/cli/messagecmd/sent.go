@@ -22,7 +22,14 @@ func printSent(ctx context.Context, t *task.Task, sent demes.MessageView) {
 		return
 	}
 	if t.IsAnybodyOnline() {
-		if status := t.Chat.Status; status != nil && status.Warning {
+		hasOnlyServer := t.Chat.Mailbox && !slices.ContainsFunc(t.Chat.Members, func(m demes.MemberView) bool {
+			return m.Online && !m.Keeper && m.Device != t.Chat.Me
+		})
+		if hasOnlyServer {
+			sent = awaitMailed(ctx, t, sent)
+			awaitEarlierMail(ctx, t, sent)
+		}
+		if status := t.Chat.Status; status != nil && status.Warning || hasOnlyServer && isPosting(t.Chat) {
 			printStatus(ctx, t, sent)
 		}
 		return
