@@ -70,7 +70,7 @@ func (m *Mailbox) unpostedRange(after cursor) parcel {
 	isPassed := func(next *box) bool {
 		awaitsRest := k.Boxes[at].ID == k.Cut.Box && p.from <= min(k.Cut.UpTo, p.signed.Index)
 		isSkipped := m.skipsOldBoxes && len(next.Relays) > 0
-		isAheadOfLog := p.from > log.Durable() // a base has named the box, and nothing is left for the one before
+		isAheadOfLog := p.from > log.Durable() && len(next.Relays) > 0 // a base has named the box, and nothing is left for the one before
 		return isSkipped || isAheadOfLog || next.Index < p.from && !awaitsRest
 	}
 	for at+1 < len(k.Boxes) && isPassed(k.Boxes[at+1]) {
