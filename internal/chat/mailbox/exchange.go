@@ -97,7 +97,8 @@ func (m *Mailbox) hasUnposted(waits func(id demes.EventID, index uint64) bool) b
 	if !m.IsOn() {
 		return false
 	}
-	if m.hasUnpostedRemoval() || m.hasUnsignedChange() {
+	waitsForRelays := m.HasUnsignedChange() && m.hasOfflineReader() && !m.AwaitsMember()
+	if m.hasUnpostedRemoval() || waitsForRelays {
 		return true
 	}
 	id := demes.EventID{Device: m.facts.Self(), Seq: m.lastSeqOf(m.facts.Self())}
@@ -122,11 +123,11 @@ func isAwaitedChange(kind demes.Kind, plain []byte) bool {
 	return kind == demes.KindLeave || kind == demes.KindAmend && wire.IsUsersAmend(plain)
 }
 
-// hasUnsignedChange reports whether such an event waits only for the relays, and an offline member needs it.
-func (m *Mailbox) hasUnsignedChange() bool {
+// HasUnsignedChange reports whether the mailbox is on, and such an event is not signed yet.
+func (m *Mailbox) HasUnsignedChange() bool {
 	unsigned := m.outbox.Unsigned()
 	isAwaited := func(item journal.OutboxItem) bool { return isAwaitedChange(item.Kind, item.Payload) }
-	return slices.ContainsFunc(unsigned[max(0, len(unsigned)-maxUnpostedScan):], isAwaited) && m.hasOfflineReader() && !m.AwaitsMember()
+	return m.IsOn() && slices.ContainsFunc(unsigned[max(0, len(unsigned)-maxUnpostedScan):], isAwaited)
 }
 
 // isAwaitedByMail reports whether an offline member who reads the mailbox lacks a message. It also goes by the

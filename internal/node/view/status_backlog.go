@@ -6,8 +6,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // maxTracked bounds the events of this device that are read for a status.
@@ -82,11 +80,7 @@ func (f *Feed) readBacklog(c *chat.Chat, v *demes.ChatView) backlog {
 		}
 		break
 	}
-	isAmend := func(item journal.OutboxItem) bool {
-		return item.Kind == demes.KindAmend && wire.IsUsersAmend(item.Payload)
-	}
-	unsigned := c.Outbox().Unsigned()
-	b.isUnsent = b.isUnsent || c.Mailbox().IsOn() && slices.ContainsFunc(unsigned[max(0, len(unsigned)-maxTracked):], isAmend)
+	b.isUnsent = b.isUnsent || c.Mailbox().HasUnsignedChange()
 	maps.DeleteFunc(o.withFiles, func(seq uint64, _ bool) bool {
 		m, counts := find(seq)
 		return !counts || !b.addFiles(m.Files, len(c.Facts().State().Keepers) > 0)
