@@ -38,7 +38,10 @@ func (s senders) include(state *ledger.State, d demes.DeviceID) bool {
 		return true
 	}
 	_, isFormer := state.Gone[d]
-	return s == formerToo && isFormer || s == keepersToo && state.Keepers[d] != nil
+	if s == formerToo {
+		return isFormer
+	}
+	return s == keepersToo && state.Keepers[d] != nil
 }
 
 // frameKinds maps every frame type to its handler and rules.

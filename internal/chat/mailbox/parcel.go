@@ -69,9 +69,10 @@ func (m *Mailbox) unpostedRange(after cursor) parcel {
 	at := 0
 	isPassed := func(next *box) bool {
 		awaitsRest := k.Boxes[at].ID == k.Cut.Box && p.from <= min(k.Cut.UpTo, p.signed.Index)
-		isSkipped := m.skipsOldBoxes && len(next.Relays) > 0
-		isAheadOfLog := p.from > log.Durable() && len(next.Relays) > 0 // a base has named the box, and nothing is left for the one before
-		return isSkipped || isAheadOfLog || next.Index < p.from && !awaitsRest
+		isFilled := next.Index < p.from && !awaitsRest
+		hasNothingLeft := p.from > log.Durable() // a base can name a box that the log has not reached
+		isSkipped := len(next.Relays) > 0 && (m.skipsOldBoxes || hasNothingLeft)
+		return isFilled || isSkipped
 	}
 	for at+1 < len(k.Boxes) && isPassed(k.Boxes[at+1]) {
 		at++
@@ -101,7 +102,8 @@ func (m *Mailbox) gather() parcel {
 	isLongRepetition := p.repeats && (p.more || p.size > smallBacklog)
 	hasAsk := len(k.Owed.Due(inventory.Enclosure)) > 0
 	yields := p.repeats && timing.Mono(m.now()) < m.schedule.yield.until
-	if yields || isLongRepetition || hasAsk && m.HasUnpostedNews() {
+	precedesAnswer := hasAsk && m.HasUnpostedNews()
+	if yields || isLongRepetition || precedesAnswer {
 		if news := m.gatherNews(); (yields || news.oldest != 0) && !news.isOld {
 			return news
 		}

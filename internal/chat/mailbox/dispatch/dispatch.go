@@ -127,7 +127,8 @@ func (q *Queue) MarkDelivered(to demes.DeviceID, topic string, version demes.Has
 func (q *Queue) IsPosted(to demes.DeviceID, topic string) bool {
 	key := topicKey(to, topic)
 	o := q.lastPost(key)
-	return o != nil && q.now() < o.Ends && !q.needsPosting(key) && !q.owner.IsCutOff(to)
+	isHeld := o != nil && q.now() < o.Ends && !q.needsPosting(key)
+	return isHeld && !q.owner.IsCutOff(to)
 }
 
 // HasReceived reports whether DrainReceived would return a frame.
@@ -214,7 +215,8 @@ func (q *Queue) Posted(owed []inventory.Obligation, until timing.Wall) {
 	}
 	q.owed.DeleteFunc(func(o *inventory.Obligation) bool {
 		_, isQueued := q.queued[o.Key]
-		return o.Kind == inventory.Dispatch && !isQueued && o.Ends != 0 && o.Ends < q.now()
+		hasEnded := o.Ends != 0 && o.Ends < q.now()
+		return o.Kind == inventory.Dispatch && !isQueued && hasEnded
 	})
 	q.owner.Persist()
 	q.owner.Reschedule()

@@ -87,8 +87,11 @@ func (b *Boxes) isOver(r Request) bool {
 		return true
 	case member == nil:
 		used := b.findInvite(r.Invite)
+		if used == nil {
+			return r.Invite != nil
+		}
 		// Until the log has passed the invite's expiry, entries that have not arrived may add the device.
-		return r.Invite != nil && (used == nil || b.isTooOld(*used) && used.NotAfter < state.LogMs)
+		return b.isTooOld(*used) && used.NotAfter < state.LogMs
 	}
 	hasWritten := goneAt == 0 && member.LastSeq > 0
 	return hasWritten || b.isLinkedHere(r.Device) || b.owner.HasArrived(r.Device)
