@@ -91,6 +91,20 @@ func (r *Recovery) writesFrom(d demes.DeviceID, line uint64) bool {
 	return !r.roster.IsOut(d)
 }
 
+// waitsInLeftLine reports whether a member waits for this device as the host of a line that this device has left. Two
+// devices that move at the same time can swap lines, and the move deletes the Raft state of both.
+func (r *Recovery) waitsInLeftLine(d demes.DeviceID) bool {
+	report := r.mail.reports[d]
+	if report.Line == r.facts.State().Head.Line || !r.writesFrom(d, report.Line) {
+		return false
+	}
+	if report.Followers > 0 {
+		return report.Host == r.facts.Self()
+	}
+	begun := r.facts.Lines().Known[report.Line]
+	return begun != nil && begun.First == r.facts.Self()
+}
+
 // mailedClaims returns the hosts that members follow according to their letters, sorted by device.
 func (r *Recovery) mailedClaims() (out []hostClaim) {
 	for _, d := range demes.SortedDevices(r.mail.reports) {

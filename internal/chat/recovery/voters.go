@@ -38,7 +38,7 @@ func (r *Recovery) heardFrom() int64 { return r.facts.Now().Wall - OfferDelay + 
 
 // isAway reports whether another device is offline, and may return.
 func (r *Recovery) isAway(d demes.DeviceID) bool {
-	if d == r.facts.Self() || r.isGone(d) {
+	if d == r.facts.Self() || r.isGone(d) || r.waitsInLeftLine(d) {
 		return false
 	}
 	return !r.exchangesFrames(d) || r.peers.All()[d].Goodbye()

@@ -99,7 +99,7 @@ func TestMailSeedsThatHaveFoundAFault(t *testing.T) {
 		"a pin settles before a restored device has its history":          13076,
 		"a restored device is added, and then opens a link":               14060,
 		"a voter that is being replaced is elected":                       12176,
-		"letters from another line hide that a welcome is due":            16177,
+		"a welcome is due, and then two people swap lines":                16177,
 		"guests are welcomed without keys while the mailbox is off":       12007,
 		"two of three voters are lost, so a user has to continue":         11118,
 	} {
