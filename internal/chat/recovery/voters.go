@@ -89,9 +89,10 @@ func (r *Recovery) isChangeImpossible() bool {
 
 // votersMetAt returns the earliest time at which the connected Raft voters could have begun an election, in
 // monotonic ms. That is when the leader was lost or when the last of these voters connected, whichever is later.
+// During a change of the council, the former voters count too.
 func (r *Recovery) votersMetAt() int64 {
 	at := r.hostLostAt()
-	for _, d := range r.facts.State().Council {
+	for _, d := range r.neededVoters() {
 		if r.peers.IsConnected(d) {
 			at = max(at, r.peers.All()[d].Since())
 		}
