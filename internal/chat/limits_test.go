@@ -295,7 +295,7 @@ func TestAChatGoesOnAfterTooManyJudgements(t *testing.T) {
 func TestWhatAnAuthorMaySettle(t *testing.T) {
 	a := ledgertest.NewAuthor(1)
 	s, _ := session.New(session.Config{Key: a.Key}, demes.Now{}, ledger.New(demes.ChatID{}))
-	h := hosting.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Reads, s.Turn, nil, nil, nil)
+	h := hosting.New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Reads, s.Turn, nil, nil, nil, nil)
 	part := ledgertest.Event(a, 1, 1, 1<<20)
 	for i := range hosting.AuthorBurst / part.Size() {
 		if !h.Sequencer().Allow(part, 1) {

@@ -12,6 +12,7 @@ type Candidate struct {
 	Account   demes.AccountID
 	IsRegular bool // by its attendance; otherwise it is a visitor
 	IsBrowser bool
+	IsSeldom  bool // it comes too seldom to share the only vote of a browser that a server wakes
 	IsPresent bool // it can acknowledge a change of the voters
 	IsPinned  bool // it leads, or is about to
 }
@@ -28,8 +29,8 @@ type Seats struct {
 const minShared = 3
 
 // Choose corrects the voters that a leader wants, given best first, and returns them sorted. Regulars get a majority
-// if they can, and keep one that they have. An only voter shares its vote with no browser. Choose returns nil if the
-// current voters should stay.
+// if they can, and keep one that they have. An only voter shares its vote with no browser, and no seldom device.
+// Choose returns nil if the current voters should stay.
 func (s Seats) Choose(wanted []demes.DeviceID) []demes.DeviceID {
 	return slices.SortedFunc(slices.Values(s.choose(wanted)), demes.DeviceID.Compare)
 }
@@ -64,9 +65,10 @@ func (s Seats) fill(size int, wanted []demes.DeviceID) (chosen []demes.DeviceID)
 	add := func(from []demes.DeviceID, qualifies func(Candidate) bool) {
 		for _, d := range from {
 			c := s.Describe(d)
-			growsByBrowser := c.IsBrowser && len(s.Voters) == 1 && d != s.Voters[0]
+			joinsOnlyVoter := len(s.Voters) == 1 && d != s.Voters[0]
+			wouldStall := joinsOnlyVoter && (c.IsBrowser || c.IsSeldom)
 			hasRoom := len(chosen) < size && !seated[c.Account]
-			if hasRoom && !growsByBrowser && qualifies(c) {
+			if hasRoom && !wouldStall && qualifies(c) {
 				seated[c.Account] = true
 				chosen = append(chosen, d)
 			}

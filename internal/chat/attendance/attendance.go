@@ -24,6 +24,8 @@ func DayOf(ms int64) Day { return Day(ms / DayMs) }
 const (
 	// Window is how many active days are retained. A daily member becomes a visitor after missing 14 of them.
 	Window = 21
+	// MinProvenDays is on how many days a device must have been seen before its attendance earns it a vote.
+	MinProvenDays = 7
 	// regularShare: a regular comes more than a third as often as the most frequent device.
 	regularShare = 3
 )

@@ -58,7 +58,7 @@ func New(facts *session.Facts, roster *session.Roster, peers *session.Peers, out
 	return &Elections{facts: facts, roster: roster, peers: peers, out: out}
 }
 
-// Restore loads the stored results. Damaged ones are discarded, since they are only displayed.
+// Restore loads the stored results. Damaged ones are discarded, since the order does not depend on them.
 func (e *Elections) Restore(values journal.Values) {
 	if json.Unmarshal(values[value], &e.results) != nil {
 		e.results = nil
@@ -115,6 +115,15 @@ func (e *Elections) Unsettle(to uint64) {
 func (e *Elections) save() {
 	data, _ := json.Marshal(e.results) // numbers and strings always encode
 	e.out.Put(value, data)
+}
+
+// RequestedAt returns when a user's request made host the host, in Unix ms, if that is the latest election.
+func (e *Elections) RequestedAt(host demes.DeviceID) (atMs int64, found bool) {
+	if len(e.results) == 0 {
+		return 0, false
+	}
+	last := e.results[len(e.results)-1]
+	return last.AtMs, last.Cause == demes.CauseRequested && wire.Device(last.Host) == host
 }
 
 // Views returns the results for display, oldest first.

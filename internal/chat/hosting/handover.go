@@ -36,7 +36,7 @@ func (h *Hosting) nextSuccessor(cause wire.HostRecord_Cause) (next demes.DeviceI
 	leaves := h.outbox.Leaving() || h.outbox.Left()
 	isOut := leaves || h.voters.isLeaving(self) || h.roster.IsOut(self)
 	for _, d := range h.peers.Attendance().RegularsFirst(h.peers.Succession()) {
-		isAllowed := isOut || cause == wire.HostRecord_REQUESTED || h.mayHandOverUnasked(d)
+		isAllowed := isOut || cause == wire.HostRecord_REQUESTED || h.MayTakeOver(d)
 		isCandidate := d != self && isAllowed
 		if isCandidate && h.voters.qualifies(d, true) && h.roster.PendingRemovalOf(d) == nil {
 			return d, true
@@ -110,9 +110,7 @@ func (h *Hosting) StepHandoverAsk(from demes.DeviceID, m *wire.HandoverAsk) erro
 // startHandover begins to transfer Raft leadership to a device.
 func (h *Hosting) startHandover(to demes.DeviceID, cause wire.HostRecord_Cause) {
 	h.successor, h.successorAt, h.cause = to, h.facts.Now().Mono, cause
-	heir, hasHeir := h.Heir()
-	mayUseMail := h.facts.State().Members[h.facts.Self()].IsBrowser() || hasHeir && to == heir
-	h.isByMail = mayUseMail && !h.peers.SameLine(to)
+	h.isByMail = !h.peers.SameLine(to)
 	h.continueHandover()
 	h.hosts.ScheduleDuties(0)
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/delta"
+	"github.com/demes-chat/demes/internal/chat/elections"
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/chat/proof"
@@ -47,9 +48,10 @@ type Hosting struct {
 	reads  *session.Reads
 	out    *session.Turn
 
-	outbox *outbox.Outbox
-	keys   *keys.Keys
-	proofs *proof.Proofs
+	outbox    *outbox.Outbox
+	keys      *keys.Keys
+	proofs    *proof.Proofs
+	elections *elections.Elections
 
 	links session.PerPeer[link]
 
@@ -87,7 +89,7 @@ type Hosting struct {
 	isByMail    bool                  // it passes an only vote, and began without a link to the successor
 	cause       wire.HostRecord_Cause // of that handover
 	yielding    yielding
-	heirRetryAt int64 // Mono ms before which no further handover to the Heir begins
+	heirRetryAt int64 // Mono ms before which no further handover to the heir begins
 	movedAt     int64 // Mono ms of the last handover that a member requested
 
 	// The host's status for all members.
@@ -102,9 +104,9 @@ type Hosting struct {
 // reports this device's progress and latencies to the leader.
 func New(
 	facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, reads *session.Reads, out *session.Turn,
-	own *outbox.Outbox, keys *keys.Keys, proofs *proof.Proofs,
+	own *outbox.Outbox, keys *keys.Keys, proofs *proof.Proofs, results *elections.Elections,
 ) *Hosting {
-	h := &Hosting{facts: facts, roster: roster, peers: peers, hosts: hosts, reads: reads, out: out, outbox: own, keys: keys, proofs: proofs, links: session.NewPerPeer[link](peers)}
+	h := &Hosting{facts: facts, roster: roster, peers: peers, hosts: hosts, reads: reads, out: out, outbox: own, keys: keys, proofs: proofs, elections: results, links: session.NewPerPeer[link](peers)}
 	h.sequencer = &Sequencer{facts: h.facts, roster: h.roster, peers: h.peers, hosts: h.hosts, keys: h.keys, links: h.links, hosting: h}
 	h.voters = &Voters{facts: h.facts, peers: h.peers, hosts: h.hosts, links: h.links, hosting: h}
 	h.marks = &Marks{facts: h.facts, peers: h.peers, hosts: h.hosts, reads: h.reads, out: h.out, outbox: h.outbox, links: h.links, hosting: h}

@@ -14,7 +14,7 @@ import (
 // host returns the founder's device, whose term as host has begun.
 func host(s *ledgertest.Script) (*sessiontest.Device, *hosting.Hosting) {
 	d := sessiontest.As(s, s.A[0])
-	h := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.Keys(), d.NewProofs())
+	h := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.Keys(), d.NewProofs(), nil)
 	d.Host()
 	h.Sequencer().ProposePending()
 	return d, h
@@ -58,7 +58,7 @@ func TestCommitWaitsForAVerdictButNotForEver(t *testing.T) {
 	d = sessiontest.As(s, s.A[0])
 	d.Host()
 	d.Hold(commit)
-	keyless := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.NewKeys(), d.NewProofs())
+	keyless := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.NewKeys(), d.NewProofs(), nil)
 	keyless.Sequencer().ProposePending()
 	if len(d.Proposed()) != 0 {
 		t.Error("no voter has judged the commit, and it was proposed at once")
@@ -98,7 +98,7 @@ func TestStampStaysNearTheMembersClocks(t *testing.T) {
 func TestStatusIsTakenOnlyFromTheHost(t *testing.T) {
 	s := sessiontest.Chat(t, 4)
 	d, far := sessiontest.As(s, s.A[1]), s.A[3].ID
-	h := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.Keys(), d.NewProofs())
+	h := hosting.New(d.Facts, d.Roster, d.Peers, d.Hosts, d.Reads, d.Session.Turn, d.NewOutbox(), d.Keys(), d.NewProofs(), nil)
 	d.Follow(s.A[0], s.A[2])
 	status := &wire.Status{Online: [][]byte{far[:]}}
 

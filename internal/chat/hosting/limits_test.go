@@ -18,7 +18,7 @@ func founderOfThree(t *testing.T) (*Hosting, session.Owner, []demes.DeviceID) {
 	script.Joins(script.A[2])
 	script.Starts()
 	s, owner := session.New(session.Config{Key: script.A[0].Key}, demes.Now{Mono: 1_000, Wall: ledgertest.Start}, script.State)
-	return New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Reads, s.Turn, nil, nil, nil), owner, []demes.DeviceID{script.A[0].ID, script.A[1].ID, script.A[2].ID}
+	return New(s.Facts, s.Roster, s.Peers, s.Hosts, s.Reads, s.Turn, nil, nil, nil, nil), owner, []demes.DeviceID{script.A[0].ID, script.A[1].ID, script.A[2].ID}
 }
 
 func TestAMembersClockAtTheEdgeOfTime(t *testing.T) {

@@ -159,7 +159,7 @@ func (h *Hosting) steerHost() {
 	}
 	for _, r := range matrix.Routes().Succession() {
 		d := demes.DeviceID(r.ID)
-		mayHost := h.peers.Attendance().IsRegular(d) && h.mayHandOverUnasked(d)
+		mayHost := h.peers.Attendance().IsRegular(d) && h.MayTakeOver(d)
 		if d == h.facts.Self() || mayHost && h.voters.qualifies(d, false) {
 			ranks = append(ranks, r)
 		}

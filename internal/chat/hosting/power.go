@@ -137,12 +137,16 @@ func (h *Hosting) mayYieldTo(d demes.DeviceID) bool {
 		return false
 	}
 	// The connection must be stable, or date from before this device entered low-power sleep.
-	return !p.Silent() && h.mayHandOverUnasked(d) && h.voters.qualifies(d, p.Since() < lowered)
+	return !p.Silent() && h.MayTakeOver(d) && h.voters.qualifies(d, p.Since() < lowered)
 }
 
 // checkHostCandidate returns an error if the candidate is less suited to be Raft leader than the current leader
-// is. Phones and devices in low-power sleep are less suited than other devices.
+// is. Phones and devices in low-power sleep are less suited than other devices, except for an only vote in a chat with
+// a server.
 func (h *Hosting) checkHostCandidate(candidate, leader demes.DeviceID) error {
+	if h.mayRequestVoteFor(candidate, leader) {
+		return nil
+	}
 	if h.peers.StandingOf(candidate) <= h.peers.StandingOf(leader) && (!h.hosts.IsAsleep(candidate) || !h.isFit(leader)) {
 		return nil
 	}

@@ -116,8 +116,10 @@ func (a *Attendance) RegularsFirst(devices []demes.DeviceID) []demes.DeviceID {
 // Candidate describes a member for a choice of voters that this device leads.
 func (a *Attendance) Candidate(d demes.DeviceID, isPresent bool) council.Candidate {
 	state, isSelf := a.facts.state, d == a.facts.self
+	isServedBrowser := state.Members[a.facts.self].IsBrowser() && state.LinksBrowsers()
 	return council.Candidate{
 		Account: state.AccountOf(d), IsRegular: a.IsRegular(d), IsBrowser: state.Members[d].IsBrowser(),
+		IsSeldom:  isServedBrowser && a.Days(d) < max(a.Days(a.facts.self), attendance.MinProvenDays),
 		IsPresent: isPresent || isSelf, IsPinned: isSelf,
 	}
 }

@@ -64,7 +64,7 @@ func TestABrowserHasLinksOnlyInAChatWithAServer(t *testing.T) {
 	})
 }
 
-func TestALinkedBrowserHandsOverToAnInstalledDevice(t *testing.T) {
+func TestALinkedBrowserHandsOverToAnInstalledDeviceOnlyOnRequest(t *testing.T) {
 	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, web, bo := w.person("Ann"), w.browser("Web"), w.person("Bo")
@@ -75,6 +75,9 @@ func TestALinkedBrowserHandsOverToAnInstalledDevice(t *testing.T) {
 		time.Sleep(time.Minute)
 		w.wantVoters(web, "Web")
 		w.admit(web, bo)
+		w.wantVoters(web, "Web")
+		w.must(web.Handover(ctx, w.chat, &bo.DeviceID))
+		time.Sleep(time.Minute)
 		w.wantVoters(web, "Bo")
 		w.wantHost("Bo", web, bo)
 	})
