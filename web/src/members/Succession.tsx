@@ -29,15 +29,24 @@ function Why({ chat, names, me }: SuccessionProps) {
   return <p>{tRich(reason ? '{name} is the host and has the best connection to everyone.' : '{name} is the host.', { name })}</p>
 }
 
+/** Returns this device if it is a browser that can take the chat's only vote. It is seldom the next in line. */
+function ownBrowser(chat: Chat, me: string) {
+  const hasOneVoter = chat.members.filter((member) => member.council).length === 1
+  const own = chat.members.find((member) => member.device === me)
+  return hasOneVoter && own?.linkable && own.role !== 'member' && !own.council ? own : undefined
+}
+
 function HandOver({ chat, names, me }: SuccessionProps) {
   const session = useSession()
   const [busy, setBusy] = useState(false)
-  if (chat.next === null || chat.mode === 'provisional') return null
-  const isOwn = chat.next.device === me
-  const name = displayName(names, chat.next)
+  const own = ownBrowser(chat, me)
+  const next = own ?? chat.next
+  if (next === null || chat.mode === 'provisional') return null
+  const isOwn = next.device === me
+  const name = displayName(names, next)
   const move = async () => {
     setBusy(true)
-    if (await session.attempt(session.api.handover(chat.id))) session.toast(isOwn ? t('You’re taking over as host') : t('{name} is taking over as host', { name }))
+    if (await session.attempt(session.api.handover(chat.id, own?.device))) session.toast(isOwn ? t('You’re taking over as host') : t('{name} is taking over as host', { name }))
     setBusy(false)
   }
   return (
