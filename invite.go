@@ -49,6 +49,7 @@ type JoinView struct {
 	OwnMailbox bool       `json:"own_mailbox,omitempty" doc:"The link names the chat's own server, which needs no consent to public relays."`
 	Mailbox    bool       `json:"mailbox,omitempty" doc:"The link names relays. They are contacted only if the network settings allow mailboxes."`
 	Mailed     bool       `json:"mailed,omitempty" doc:"A relay has taken the request. A member finds it there, even if this device goes offline."`
+	Notifies   bool       `json:"notifies,omitempty" doc:"The chat's server can notify this browser when the request is answered. Offer to subscribe."`
 
 	Unreachable bool `json:"unreachable,omitempty" doc:"A member is online, but its network and this one cannot connect. The join goes on."`
 

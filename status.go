@@ -7,6 +7,8 @@ type StatusView struct {
 	Warning bool         `json:"warning,omitempty" doc:"Messages do not get through, and waiting does not help."`
 	Lacking []PersonView `json:"lacking,omitempty" doc:"With partly_delivered: the people who have not confirmed the message."`
 	Expires bool         `json:"expires,omitempty" doc:"With unsent: the message's timer runs already, so it may disappear before anybody gets it."`
+
+	ComeBack bool `json:"come_back,omitempty" doc:"With invited: the user has to open DeMes again after the invited have, before they can read."`
 }
 
 // StatusCause says what a chat waits for.

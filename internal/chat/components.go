@@ -122,7 +122,7 @@ func newChat(cfg session.Config, now demes.Now, state *ledger.State) *Chat {
 		},
 	})
 	c.servers = server.NewOffers(c.facts, c.roster, c.peers, c.out, c.contents, c.mailbox)
-	c.pushes = server.NewPushes(c.facts, c.roster, c.out)
+	c.pushes = server.NewPushes(c.facts, c.roster, c.peers, c.out)
 	c.pushNotes = server.NewPushNotes(c.facts, c.roster, c.peers, c.out, c.servers, c.mailbox)
 	c.announcer = server.NewAnnouncer(c.facts, c.roster, c.peers, c.pushes)
 	c.fanout = fanout.New(c.facts, c.peers, c.hosts, func(host demes.DeviceID, f *wire.Frame) error { return c.Step(c.facts.Now(), host, f) })

@@ -14,43 +14,6 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// Create creates a new chat that has not started yet, with this device as its founder and Raft leader.
-func Create(cfg session.Config, now demes.Now, title, name string, nonce [16]byte, addresses []string) (*Chat, error) {
-	if title != "" && !wire.ValidTitle(title) || !wire.ValidName(name) {
-		return nil, demes.ProblemOf(demes.CodeBadInput, "The title or the name cannot be used",
-			demes.Wordsf("A title has at most %d characters and a name 1 to %d, on one line.", demes.MaxTitle, demes.MaxName))
-	}
-	self := demes.DeviceID(cfg.Key.Public().(ed25519.PublicKey))
-	if cfg.Suite == 0 {
-		cfg.Suite = mls.XWing
-	}
-	c := newChat(cfg, now, ledger.New(demes.ChatID{}))
-	info, err := c.keys.CreateGroup(cfg.Suite, nonce[:])
-	if err != nil {
-		return nil, fmt.Errorf("found chat: %w", err)
-	}
-	payload := wire.Marshal(&wire.Found{
-		Format: ledger.Format, Title: title, Suite: uint32(cfg.Suite), Cert: cfg.Cert, Name: name, Nonce: nonce[:], Mls: info, Addresses: addresses,
-	})
-	e := wire.Seal(cfg.Key, wire.Draft{
-		ID: demes.EventID{Device: self, Seq: 1}, Kind: demes.KindFound, Lamport: 1, SentAt: now.Wall, Payload: payload,
-	})
-	c.owner.SetID(e.Chat)
-	c.status.MarkChecked()
-	c.facts.State().Council = []demes.DeviceID{self}
-	c.out.Batch().Events = append(c.out.Batch().Events, e)
-	if out := c.apply(ledger.Entry{LogMs: now.Wall, Event: e}); out != ledger.Consumed {
-		return nil, demes.Problem(demes.CodeInternal, "The chat could not be founded", "Try another title.")
-	}
-	c.owner.SetFound(wire.PutEvent(e))
-	c.changes.Begin()
-	c.proofs.Begin(&wire.Signers{})
-	c.snapshots.SaveState(true)
-	c.voting.EnterLine(nil, true)
-	c.out.MakeStrict()
-	return c, nil
-}
-
 // Enter returns the chat that this device has just joined, built from a base (join snapshot) that it trusts:
 // see CheckAndEnter. secrets belong to the MLS key package in its join request.
 func Enter(cfg session.Config, now demes.Now, base *wire.Base, secrets *mls.KeyPackageSecrets) (*Chat, error) {

@@ -1,46 +1,108 @@
 package chat
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // Pushes returns the pushes that this device sends as the chat's server.
 func (c *Chat) Pushes() *server.Pushes { return c.pushes }
 
-// HandlePushBox handles a note from one of the boxes that [server.Pushes.Boxes] lists.
+// PushNotes returns what this member tells the chat's server about pushes.
+func (c *Chat) PushNotes() *server.PushNotes { return c.pushNotes }
+
+// PushBoxes returns the secrets of the boxes that a server reads. An invite's box counts before the invite has settled,
+// which takes a voter, and after it is used up, because its guest may ask again.
+func (c *Chat) PushBoxes() []demes.Hash {
+	invites, state := c.membership.PendingInvites(), c.facts.State()
+	maps.Copy(invites, state.Invites)
+	maps.DeleteFunc(invites, func(_ [32]byte, i *ledger.Invite) bool { return i.Keeper || i.NotAfter < state.LogMs })
+	return c.pushes.Boxes(maps.Keys(invites))
+}
+
+// HandlePushBox handles a note from one of the PushBoxes.
 func (c *Chat) HandlePushBox(box demes.Hash, note []byte) {
 	if from, isMember := c.pushes.OwnerOf(box); isMember {
 		c.pushes.Step(from, note)
 		return
 	}
-	inviter, isInvited := inviterOf(c, note)
-	away := unlinkedVoters(c)
-	if !isInvited || 2*len(away) < len(c.hosts.Deciders()) {
-		return
-	}
-	for _, voter := range away {
-		c.pushes.Await(voter, inviter)
+	letter, from, err := wire.OpenLetter(note, c.facts.ChatID())
+	switch {
+	case err != nil:
+	case letter.GetJoin() != nil:
+		recordGuest(c, from, box, letter)
+	case letter.GetGuestNote() != nil:
+		c.pushes.StepGuestNote(from, letter.GetGuestNote())
+	case len(letter.GetEnclosures()) > 0:
+		c.pushes.StepAnswer(from, wire.HashOf(letter.GetEnclosures()[0].GetKeyHash()), !letter.GetMore())
 	}
 }
 
-// inviterOf returns the maker of the open invite with which a letter asks to join.
-func inviterOf(c *Chat, raw []byte) (demes.DeviceID, bool) {
-	letter, guest, err := wire.OpenLetter(raw, c.facts.ChatID())
-	request, body := letter.GetJoin().GetRequest(), &wire.JoinBody{}
-	if err != nil || request == nil || wire.Unmarshal(request.GetBody(), body) != nil {
-		return demes.DeviceID{}, false
+// recordGuest handles a join request on a server. One that cannot succeed wakes nobody, but its refusal wakes the guest.
+func recordGuest(c *Chat, from demes.DeviceID, box demes.Hash, letter *wire.LetterBody) {
+	body, signer, err := c.facts.Checker().OpenJoin(letter.GetJoin().GetRequest())
+	if err != nil || signer != from {
+		return
 	}
-	state := c.facts.State()
-	key, _ := wire.Bytes32(body.GetInviteKey())
-	invite := state.Invites[key]
-	if invite == nil || state.Includes(guest) || !c.membership.MayLearnAddresses(guest, request) {
-		return demes.DeviceID{}, false
+	guest := server.Guest{Box: box, AnswerKey: demes.Sum(letter.GetAsk().GetKey()), IsBrowser: wire.IsBrowser(body.GetAddresses())}
+	var awaited []demes.DeviceID
+	sponsor, mayJoin := c.membership.SponsorOf(from, body)
+	if mayJoin {
+		awaited, guest.NeedsOwn = awaitedFor(c, from, body, letter)
 	}
-	return invite.Author, true
+	c.pushes.AddGuest(from, guest, awaited, sponsor)
+}
+
+// awaitedFor returns the members who have the next step of a join. needsOwn reports whether that cannot settle without
+// another device of the guest's person.
+func awaitedFor(c *Chat, guest demes.DeviceID, body *wire.JoinBody, letter *wire.LetterBody) (awaited []demes.DeviceID, needsOwn bool) {
+	state, voters := c.facts.State(), c.hosts.Deciders()
+	isMajority := func(some []demes.DeviceID) bool { return 2*len(some) > len(voters) }
+	without := func(all []demes.DeviceID, omits func(demes.DeviceID) bool) []demes.DeviceID {
+		return slices.DeleteFunc(slices.Clone(all), omits)
+	}
+	isLost := func(d demes.DeviceID) bool {
+		return c.roster.IsOut(d) || revokes(letter.GetJoin(), state.AccountOf(d), d)
+	}
+	isOwn := func(d demes.DeviceID) bool { return state.AccountOf(d) == wire.Certified(body.GetCert()).Account }
+
+	// One of those whom the guest believes posts its welcome, or continues the chat without its lost voters.
+	var believed []demes.DeviceID
+	for _, raw := range letter.GetBelieves() {
+		believed = append(believed, wire.Device(raw))
+	}
+	believed = without(believed, isLost)
+	if len(body.GetInviteKey()) > 0 { // the link's maker comes first
+		believed = believed[:min(1, len(believed))]
+	}
+
+	usable := without(voters, isLost)
+	linked := without(usable, func(d demes.DeviceID) bool { return !c.peers.Present(d) })
+	switch {
+	case state.IsMember(guest) || !isMajority(usable):
+		return believed, false
+	case isMajority(linked):
+		return linked, false
+	case !isMajority(without(usable, isOwn)) && len(body.GetInviteKey()) > 0: // only a member can tell it so
+		return slices.Concat(usable, believed), true
+	}
+	return usable, false
+}
+
+// revokes reports whether a join request carries a valid revocation of a device.
+func revokes(ask *wire.JoinAsk, account demes.AccountID, d demes.DeviceID) bool {
+	return slices.ContainsFunc(ask.GetRevocations(), func(r *wire.Revocation) bool {
+		if wire.Certified(r.GetRevoked()) != (wire.AccountDevice{Account: account, Device: d}) {
+			return false
+		}
+		_, err := wire.OpenRevocation(r)
+		return err == nil
+	})
 }
 
 // recordForPushes passes an event, which may be nil, to both sides of a server's pushes if it is a message.
@@ -59,14 +121,19 @@ func awaitedVoters(c *Chat) []demes.DeviceID {
 	if len(removedPeople(c))+len(joiningPeople(c)) == 0 && !membersChanging(c) {
 		return nil
 	}
-	return slices.DeleteFunc(unlinkedVoters(c), func(d demes.DeviceID) bool { return !c.facts.State().Members[d].IsBrowser() })
+	voters := slices.SortedFunc(slices.Values(slices.Concat(c.hosts.Quorums()...)), demes.DeviceID.Compare) // two, during a move
+	return slices.DeleteFunc(slices.Compact(voters), func(d demes.DeviceID) bool {
+		return c.peers.Present(d) || !c.facts.State().Members[d].IsBrowser()
+	})
 }
 
-func unlinkedVoters(c *Chat) (away []demes.DeviceID) {
-	for _, d := range c.hosts.Deciders() {
-		if d != c.facts.Self() && !c.peers.Present(d) {
-			away = append(away, d)
+// HasMessage reports whether somebody has written in the chat, as far as this device knows.
+func (c *Chat) HasMessage() bool {
+	isMessage := func(e *demes.Event) bool { return e.Kind == demes.KindMessage }
+	for _, log := range c.facts.Pending().Logs {
+		if slices.ContainsFunc(log, isMessage) {
+			return true
 		}
 	}
-	return away
+	return c.facts.State().Position > 0
 }

@@ -26,6 +26,7 @@ type syncState struct {
 	carrier demes.ChatID
 	consent uint64     // its version
 	missing demes.Hash // of the chats that the device is not in
+	steps   int        // how many of them have a message
 }
 
 // mailSyncs queues a sync for each of the user's devices that has no link, if its inputs have changed.
@@ -41,13 +42,17 @@ func (a *announcer) mailSyncs(ctx context.Context) {
 		}
 		missing := cs.mailedChatsWithout(device)
 		var ids []byte
+		var steps []string
 		for _, id := range missing {
 			ids = append(ids, id[:]...)
+			if r := cs.runner(id); r != nil && r.hasMessage.Load() {
+				steps = append(steps, joinStep(id))
+			}
 		}
-		state := syncState{carrier, cs.consent.Version(), demes.Sum(ids)}
+		state := syncState{carrier, cs.consent.Version(), demes.Sum(ids), len(steps)}
 		if a.syncStates[device] != state {
 			a.syncStates[device] = state
-			cs.mailSync(ctx, device, carrier, missing)
+			cs.mailSync(ctx, device, carrier, missing, steps)
 		}
 	}
 }
@@ -64,7 +69,7 @@ func (cs *chats) mailedChatsWithout(device demes.DeviceID) (ids []demes.ChatID) 
 }
 
 // mailSync builds the sync for a device, and queues it in the mailbox of the carrier chat.
-func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier demes.ChatID, missing []demes.ChatID) {
+func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier demes.ChatID, missing []demes.ChatID, steps []string) {
 	out := &wire.AccountSync{Consent: cs.consent.Parts()}
 	version := slices.Clone(out.Consent) // without titles and contacts, which change often
 	for _, id := range missing {
@@ -80,8 +85,11 @@ func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier de
 			m.Withdraw(device, syncTopic)
 			return
 		}
+		steps = slices.DeleteFunc(steps, func(step string) bool {
+			return !slices.ContainsFunc(out.Chats, func(one *wire.AddedChat) bool { return joinStep(demes.ChatID(wire.HashOf(one.GetChat()))) == step })
+		})
 		frame := &wire.Frame{Kind: &wire.Frame_AccountSync{AccountSync: out}}
-		m.Send(dispatch.Dispatch{To: device, Topic: syncTopic, Version: demes.Sum(version...), Frame: frame, TTL: syncTTL.Milliseconds()})
+		m.Send(dispatch.Dispatch{To: device, Topic: syncTopic, Version: demes.Sum(version...), Frame: frame, TTL: syncTTL.Milliseconds(), Steps: steps})
 	})
 }
 

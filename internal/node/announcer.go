@@ -13,6 +13,9 @@ import (
 const (
 	// announceInterval is the time between two rounds of announcements.
 	announceInterval = 2 * time.Second
+	// hurriedInterval replaces it for hurryTime after a round was requested. The user may be about to close the page.
+	hurriedInterval = announceInterval / 4
+	hurryTime       = 10 * time.Second
 	// reannounceInterval is the time after which a chat is announced again to a device that has not joined it yet.
 	reannounceInterval = time.Minute
 	// MaxBrought keeps a peer from flooding the chat list. Direct invitations are refused from a peer that already
@@ -64,17 +67,45 @@ func (a *announcer) run(ctx context.Context) {
 	defer close(a.done)
 	timer := time.NewTimer(timing.Until(announceInterval))
 	defer timer.Stop()
-	for {
+	for hurryUntil := time.Now(); ; {
 		select {
 		case <-ctx.Done():
 			return
+		case <-a.chats.rounds.wake:
+			hurryUntil = time.Now().Add(hurryTime)
 		case <-timer.C:
-			a.announce(ctx)
-			a.chats.purgeDeleted() // on this timer, so that an idle node wakes up no more often
+		}
+		round := a.chats.rounds.requested.Load()
+		a.announce(ctx)
+		if a.chats.rounds.finished.Swap(round) != round {
+			a.chats.wakeAll()
+		}
+		a.chats.purgeDeleted() // on this timer, so that an idle node wakes up no more often
+		if time.Now().Before(hurryUntil) {
+			timer.Reset(hurriedInterval)
+		} else {
 			timer.Reset(timing.Until(announceInterval))
 		}
 	}
 }
+
+// rounds lets other goroutines start a round of the announcer, and tell when that is over.
+type rounds struct {
+	wake                chan struct{}
+	requested, finished atomic.Uint64
+}
+
+// request starts a round soon, and returns its number.
+func (r *rounds) request() (round uint64) {
+	round = r.requested.Add(1)
+	select {
+	case r.wake <- struct{}{}:
+	default:
+	}
+	return round
+}
+
+func (r *rounds) isOver(round uint64) bool { return r.finished.Load() >= round }
 
 // handleRevocation reacts to the news that a device was removed from its account. It wakes every chat to apply the
 // revocation, and immediately retries this device's pending attempts to rejoin chats.
@@ -97,6 +128,7 @@ func (a *announcer) announce(ctx context.Context) {
 	a.chats.serverRequests.Review(ctx)
 	a.applyMailedSyncs(ctx)
 	a.acceptMailedOffers(ctx)
+	a.chats.reviewPrepared(ctx) // after the offers, which may need the secrets that it evicts
 	if err := a.chats.offers.Send(ctx); err != nil {
 		a.chats.log.Warn("an offer stays open", "err", err)
 		return

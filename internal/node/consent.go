@@ -26,6 +26,7 @@ func (n *Node) SetBlocked(ctx context.Context, account demes.AccountID, blocked 
 	}
 	n.refreshAllChats(ctx)
 	n.joins.PublishOffers(account)
+	n.waking.Notify() // a blocked person's offer must not wake this browser
 	return nil
 }
 

@@ -100,6 +100,14 @@ var routes = map[string]route{
 		r.mailedOffers.add(from, f.GetOffer(), MaxBrought)
 		return nil
 	}},
+	"Frame.prepared": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
+		r.mailedLists.add(from, f.GetPrepared(), MaxBrought)
+		return nil
+	}},
+	"Frame.prepared_join": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
+		r.mailedAnswers.add(from, f.GetPreparedJoin(), MaxBrought)
+		return nil
+	}},
 	"Frame.place": {dispatched: func(r *runner, from demes.DeviceID, f *wire.Frame) error {
 		r.mailedPlaces.add(from, f.GetPlace(), MaxBrought)
 		return nil
@@ -159,5 +167,9 @@ func (r *runner) handleMailed() bool {
 			r.log.Debug("a mailed frame was refused", "chat", r.id.Short(), "from", one.From.Short(), "err", err)
 		}
 	}
+	if len(received) > 0 {
+		r.awaitedRound = r.rounds.request()
+	}
+	r.chat.Mailbox().Dispatches().SetHeld(!r.rounds.isOver(r.awaitedRound))
 	return len(received) > 0
 }

@@ -34,7 +34,8 @@ func (s *services) guestContacts(c *chat.Chat, maxMembers int) []*wire.Contact {
 	members := len(contacts)
 	for _, d := range demes.SortedDevices(c.Facts().State().Keepers) {
 		if d != s.me.Device && len(contacts) < members+maxLinkKeepers {
-			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: trimAddresses(c.Facts().State().Keepers[d].Addresses)})
+			addresses := trimAddresses(c.Facts().State().Keepers[d].Addresses)
+			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: addresses, WakesGuests: d == c.PushNotes().StepWaker()})
 		}
 	}
 	return contacts

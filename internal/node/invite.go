@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"crypto/ed25519"
-	"crypto/rand"
 	"slices"
 	"time"
 
@@ -29,11 +28,21 @@ const (
 // means 10, and a validFor of 0 means 7 days. If history is true, invitees can read all older messages. Otherwise they
 // get the prologue (the shared imports, and what the founder wrote alone), unless the history setting is turned off.
 func (cs *chats) Invite(ctx context.Context, id demes.ChatID, maxUses int, validFor time.Duration, history bool) (link string, expires time.Time, err error) {
+	return cs.inviteWithSecret(ctx, id, newInviteSecret(), maxUses, validFor, history)
+}
+
+func newInviteSecret() []byte {
+	secret := randomNonce()
+	return secret[:]
+}
+
+// inviteWithSecret is Invite for a link with a given secret.
+func (cs *chats) inviteWithSecret(ctx context.Context, id demes.ChatID, secret []byte, maxUses int, validFor time.Duration, history bool) (string, time.Time, error) {
 	if err := cs.checkInvitable(id); err != nil {
 		return "", time.Time{}, err
 	}
 	uses, validForMs := inviteLimits(maxUses, validFor)
-	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+	return cs.makeLink(ctx, id, secret, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
 		if history || c.View().Settings.WithoutPast {
 			return c.At(now).Outbox().Invite(key, uses, validForMs, history)
 		}
@@ -61,7 +70,7 @@ func (cs *chats) InviteWithoutPast(ctx context.Context, id demes.ChatID, maxUses
 		return "", time.Time{}, err
 	}
 	uses, validForMs := inviteLimits(maxUses, validFor)
-	return cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+	return cs.makeLink(ctx, id, newInviteSecret(), func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
 		if c.Facts().State().GivesEverything() {
 			return 0, demes.Problem(demes.CodeWrongPhase, "The first guest of a chat always sees all of it", "Delete what they should not see, and create an ordinary link.")
 		}
@@ -87,7 +96,7 @@ func inviteLimits(maxUses int, validFor time.Duration) (uses uint32, validForMs 
 // member.
 func (cs *chats) InviteKeeper(ctx context.Context, id demes.ChatID) (link string, expires time.Time, err error) {
 	var tag string
-	link, expires, err = cs.makeLink(ctx, id, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+	link, expires, err = cs.makeLink(ctx, id, newInviteSecret(), func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
 		tag = wire.ServerTag(c.Facts().State().Group.ID())
 		return c.At(now).Outbox().InviteKeeper(key)
 	})
@@ -102,14 +111,10 @@ func (cs *chats) InviteKeeper(ctx context.Context, id demes.ChatID) (link string
 	return wire.PutLink(made), expires, nil
 }
 
-// makeLink creates an invite link for a chat, and returns it with its expiry. It generates a key pair for the
-// invite, and passes the public key to the callback, which must write the invite to the chat's log.
-func (cs *chats) makeLink(ctx context.Context, id demes.ChatID, invite func(*chat.Chat, demes.Now, ed25519.PublicKey) (notAfter int64, err error)) (link string, expires time.Time, err error) {
+// makeLink creates an invite link for a chat, and returns it with its expiry. It derives the invite's key pair
+// from a secret, and passes the public key to the callback, which must write the invite to the chat's log.
+func (cs *chats) makeLink(ctx context.Context, id demes.ChatID, secret []byte, invite func(*chat.Chat, demes.Now, ed25519.PublicKey) (notAfter int64, err error)) (link string, expires time.Time, err error) {
 	if _, err := cs.find(id); err != nil {
-		return "", time.Time{}, err
-	}
-	secret := make([]byte, 16)
-	if _, err := rand.Read(secret); err != nil {
 		return "", time.Time{}, err
 	}
 	key, err := wire.InviteKey(id, secret)

@@ -172,6 +172,6 @@ func (r *runner) findChangeable(c *chat.Chat, target demes.EventID) (demes.Messa
 // those from before the user cleared the history.
 func (cs *chats) Changes(ctx context.Context, id demes.ChatID) ([]demes.ChangeView, error) {
 	return readChat(ctx, cs, id, func(r *runner, c *chat.Chat) ([]demes.ChangeView, error) {
-		return c.Changes().Shown(c.Contents().ClearedIndex()), nil
+		return r.feed.WithoutUnarrived(c, c.Changes().Shown(c.Contents().ClearedIndex())), nil
 	})
 }

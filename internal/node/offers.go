@@ -7,7 +7,10 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/membership"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node/invites"
+	"github.com/demes-chat/demes/internal/node/view"
+	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -20,7 +23,52 @@ func (o offerer) State(ctx context.Context, id demes.ChatID) (invites.Chat, erro
 	if r == nil {
 		return invites.Chat{IsOut: true}, nil
 	}
-	return submitToRunner(ctx, r, nil, func(c *chat.Chat) (invites.Chat, error) { return offeredChat(c), nil })
+	awaitsServer := o.serverRequests.IsRecent(id) // an answer would wake nobody
+	return submitToRunner(ctx, r, nil, func(c *chat.Chat) (invites.Chat, error) {
+		state := offeredChat(c)
+		state.IsRead, state.HasNews, state.HasPostedAll = c.Mailbox().IsRead(), c.HasMessage() && !awaitsServer, c.Mailbox().HasPostedAll()
+		return state, nil
+	})
+}
+
+// offerProgress describes a chat's offers to package view.
+func (s *services) offerProgress(id demes.ChatID) view.Offers {
+	return view.Offers(s.offers.ProgressOf(id))
+}
+
+// hurryOffers starts a round of the announcer if the user has written in a chat whose offers may wait for that.
+func (r *runner) hurryOffers() {
+	isMessage := func(item journal.OutboxItem) bool { return item.Kind == demes.KindMessage }
+	if slices.ContainsFunc(r.chat.Outbox().Unsigned(), isMessage) && r.offers.ProgressOf(r.id).IsPosting {
+		r.rounds.request()
+	}
+}
+
+// Admit submits the join requests for a prepared chat.
+func (o offerer) Admit(ctx context.Context, link *wire.Link, requests [][]byte) {
+	route, err := wire.InviteRoute(link)
+	if err != nil {
+		return
+	}
+	_ = o.mutate(ctx, route.Scope, func(c *chat.Chat, now demes.Now) error { // the next call retries
+		for _, raw := range requests {
+			c.At(now).Mailbox().JoinBoxes().Step(raw, route.Secrets(now.Wall)[0], timing.Wall(now.Wall))
+		}
+		return nil
+	})
+}
+
+// Dismiss removes a person from a chat, if that is a member whom this device may remove.
+func (o offerer) Dismiss(ctx context.Context, id demes.ChatID, account demes.AccountID) error {
+	return o.mutate(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		for d, m := range c.Facts().State().Members {
+			if m.Account == account && !c.Roster().IsOut(d) {
+				_ = c.Remove(now, d) // otherwise the person is listed from now on, and an admin decides
+				break
+			}
+		}
+		return nil
+	})
 }
 
 func offeredChat(c *chat.Chat) invites.Chat {

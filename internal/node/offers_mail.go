@@ -63,7 +63,7 @@ func (a *announcer) acceptMailedOffers(ctx context.Context) {
 
 // Mail leaves an invite link for an account's devices on store-and-forward relay servers, so that the devices need
 // not be online.
-func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) invites.Mailing {
+func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link, wakes bool) invites.Mailing {
 	id, carriers := demes.ChatID(wire.HashOf(link.GetChat())), o.carriersTo(to)
 	if len(carriers) == 0 {
 		return invites.Unmailable
@@ -76,22 +76,29 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link) 
 		return invites.Unposted
 	}
 	link.Contacts[0].Relays = relays
-	var posted, isComing atomic.Bool // the chats' goroutines write them
+	var posted, isComing, owesPush atomic.Bool // the chats' goroutines write them
 	// The link itself travels through the mailboxes of chats that the user already shares with the account.
 	for device, carrier := range carriers {
 		d := dispatch.Dispatch{
 			To: device, Topic: offerTopic(id), Version: demes.Sum(wire.Marshal(link)),
 			Frame: &wire.Frame{Kind: &wire.Frame_Offer{Offer: link}}, TTL: offerTTL.Milliseconds(),
 		}
+		if wakes {
+			d.Steps = []string{joinStep(id)}
+		}
 		_ = o.mutate(ctx, carrier, func(c *chat.Chat, now demes.Now) error { // the next call retries
 			m := c.At(now).Mailbox()
 			m.Dispatches().Send(d)
 			posted.CompareAndSwap(false, m.Dispatches().IsPosted(d.To, d.Topic))
 			isComing.CompareAndSwap(false, m.MayDispatchSoon())
+			mayBePosted := m.Dispatches().IsPosted(d.To, d.Topic) || m.MayDispatchSoon()
+			owesPush.CompareAndSwap(false, mayBePosted && c.PushNotes().Owes(d.To, joinStep(id)))
 			return nil
 		})
 	}
 	switch {
+	case posted.Load() && wakes && !owesPush.Load():
+		return invites.Announced
 	case posted.Load():
 		return invites.Posted
 	case isComing.Load():
@@ -106,6 +113,9 @@ func (o offerer) Withdraw(ctx context.Context, id demes.ChatID, to demes.Account
 		o.inMailbox(ctx, carrier, func(m *dispatch.Queue) { m.Withdraw(device, offerTopic(id)) })
 	}
 }
+
+// joinStep names the step of joining a chat. A closed browser is woken for it once, whichever frame asks for it.
+func joinStep(id demes.ChatID) string { return "join " + id.Short() }
 
 func offerTopic(id demes.ChatID) string { return "offer " + id.String() }
 

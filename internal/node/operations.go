@@ -73,8 +73,16 @@ func (cs *chats) Chat(ctx context.Context, id demes.ChatID) (demes.ChatView, err
 // phase until StartChat.
 func (cs *chats) FoundChat(ctx context.Context, title string) (demes.ChatView, error) {
 	v, err := cs.found(ctx, title, randomNonce())
-	if err != nil || cs.WebApp() == "" {
+	if err != nil {
 		return v, err
+	}
+	return cs.withDefaultWebApp(ctx, v)
+}
+
+// withDefaultWebApp gives a new chat this device's address of the browser app, if it has one.
+func (cs *chats) withDefaultWebApp(ctx context.Context, v demes.ChatView) (demes.ChatView, error) {
+	if cs.WebApp() == "" {
+		return v, nil
 	}
 	id, _ := demes.ParseChatID(v.ID) // the node wrote it
 	return cs.applyDefaultWebApp(ctx, id)
@@ -98,6 +106,11 @@ func (cs *chats) found(ctx context.Context, title string, nonce [16]byte) (demes
 	if err != nil {
 		return demes.ChatView{}, err
 	}
+	return cs.launchFounded(ctx, c)
+}
+
+// launchFounded starts and persists a chat that this device has just created.
+func (cs *chats) launchFounded(ctx context.Context, c *chat.Chat) (demes.ChatView, error) {
 	r, err := cs.startNew(ctx, c)
 	if err != nil {
 		return demes.ChatView{}, err

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/prepared"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
@@ -106,7 +107,7 @@ func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.
 			return demes.ChatView{}, errNeedsMailbox
 		}
 	}
-	v, err := cs.FoundLive(ctx, title)
+	v, guests, err := cs.foundFor(ctx, title, people)
 	if err != nil {
 		return v, err
 	}
@@ -122,7 +123,7 @@ func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.
 	if err := cs.inheritMailbox(ctx, id, people); err != nil {
 		return v, err
 	}
-	if err := cs.AddPeople(ctx, id, people, true); err != nil {
+	if err := cs.addPeople(ctx, id, people, true, guests); err != nil {
 		return v, err
 	}
 	return cs.Chat(ctx, id)
@@ -166,6 +167,11 @@ func (cs *chats) checkCanInviteDirectly(account demes.AccountID) error {
 // AddPeople invites people whom the user knows from other chats. They join as soon as they are online. If history
 // is true, they can read older messages.
 func (cs *chats) AddPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, history bool) error {
+	return cs.addPeople(ctx, id, people, history, nil)
+}
+
+// addPeople is AddPeople for a chat that some guests have asked to join in advance.
+func (cs *chats) addPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, history bool, guests map[demes.AccountID]prepared.Guest) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
@@ -174,17 +180,24 @@ func (cs *chats) AddPeople(ctx context.Context, id demes.ChatID, people []demes.
 		if err := cs.checkCanInviteDirectly(account); err != nil {
 			return err
 		}
-		if slices.ContainsFunc(r.feed.Last().Members, func(m demes.MemberView) bool { return m.Account == account.String() }) {
+		isMember := slices.ContainsFunc(r.feed.Last().Members, func(m demes.MemberView) bool { return m.Account == account.String() })
+		if isMember || slices.Contains(cs.offers.ProgressOf(id).Prepared, account.String()) {
 			continue
 		}
 		if err := cs.ensureMailboxFor(ctx, id, account); err != nil {
 			return err
 		}
 		person := demes.PersonView{Account: account.String(), Name: cs.nameOf(account.String())}
-		if err := cs.offers.Add(ctx, id, person, history); err != nil {
+		if guest, hasAsked := guests[account]; hasAsked {
+			err = cs.invitePrepared(ctx, id, person, guest)
+		} else {
+			err = cs.offers.Add(ctx, id, person, history)
+		}
+		if err != nil {
 			return err
 		}
 	}
+	cs.rounds.request()
 	cs.publishMembers(ctx, id)
 	return nil
 }

@@ -49,7 +49,7 @@ func newNode(cfg Config) *Node {
 	}
 	cfg.Phone = cfg.Phone || cfg.Browser
 	s := &services{log: cfg.Log, now: cfg.Now, export: cfg.Export, timing: cfg.Timing, planted: cfg.Planted, mailPartBytes: cfg.MailPartBytes, store: cfg.Store, hub: live.NewHub(), uploads: &uploads{}}
-	s.clock = journey.NewClock()
+	s.clock, s.rounds.wake = journey.NewClock(), make(chan struct{}, 1)
 	s.builtInWebApp, s.server = cfg.WebApp, cfg.Server
 	s.traceLimiter = journey.NewLimiter(s.clock)
 	s.power.state = demes.Power{Mode: demes.PowerAwake, Phone: cfg.Phone, Battery: cfg.OnBattery != nil && cfg.OnBattery()}
@@ -133,7 +133,7 @@ func (n *Node) start(stored *resumeState) {
 	}
 	n.joins = join.New(join.Config{
 		Profile: n.me, Returns: n.returns, Revoked: n.revocations, Consent: n.consent, Store: n.store, Restored: n.cfg.Restored,
-		Chats: &joinChats{chats: n.chats}, ChatConfig: n.chatConfig(), Network: n.transport, Mail: n.mail,
+		Chats: &joinChats{chats: n.chats}, ChatConfig: n.chatConfig(), Network: n.transport, Mail: n.mail, GuestNote: n.waking.GuestNote, PreparedKeys: n.preparedJoins.KeysFor,
 		Publish: n.hub.Publish, Now: n.now, Log: n.log, Keeper: n.keeper, Browser: n.cfg.Browser, Server: n.cfg.Server,
 	}, stored.returning)
 	n.announcer.start(n.joins)
@@ -187,6 +187,9 @@ func (n *Node) openComponents() (err error) {
 	if err != nil {
 		return fmt.Errorf("open offers: %w", err)
 	}
+	if err := n.openPrepared(); err != nil {
+		return fmt.Errorf("open prepared chats: %w", err)
+	}
 	n.serverRequests = servers.OpenRequests(servers.Config{Values: n.store, Chats: serverChooser{offerer{n.chats}}, Now: n.now, Log: n.log})
 	n.admissions, err = servers.OpenAdmissions(n.store, keptChats{n}, n.now)
 	if err != nil && n.server != nil {
@@ -202,7 +205,7 @@ func (n *Node) openComponents() (err error) {
 	n.drive = openDrive(n.chats, n.Exports, n.cfg.Files, n.cfg.MaxFiles, n.cfg.Browser)
 	n.feeds, err = view.Open(view.Config{
 		Store: n.store, Me: n.me, Verified: n.verified, Consent: n.consent, Drive: n.drive, Hub: n.hub,
-		Invited: n.offers.Of, InvitedByMail: n.offers.AreMailed, IsUnmailable: n.offers.HasUnmailable, ServerRequest: n.serverRequests.View,
+		Invited: n.offers.Of, Offers: n.offerProgress, ServerRequest: n.serverRequests.View,
 		IsKnown: n.sharesAcceptedChat, IsUp: n.links.IsUp, Path: n.relayOf, IsUnreachable: n.isUnreachable,
 		MailSettings: func() demes.NetworkSettings { return n.mail.FillSettings(demes.NetworkSettings{}) },
 		StayAwake:    n.cfg.StayAwake, Now: n.now, Log: n.log,

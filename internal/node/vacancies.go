@@ -61,6 +61,9 @@ func (r *runner) vacancyFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat
 	if relays := c.Mailbox().Relays(); len(relays) > 0 {
 		place.Relays, place.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 	}
+	if server := c.PushNotes().StepWaker(); !server.IsZero() {
+		place.Server = server[:]
+	}
 	var others []demes.PersonView
 	for _, one := range place.Contacts {
 		m := c.Facts().State().Members[wire.Device(one.GetDevice())]

@@ -68,7 +68,7 @@ func (cs *chats) mailVacancy(ctx context.Context, v vacancy, carrier demes.ChatI
 	}
 	d := dispatch.Dispatch{
 		To: v.to.Device, Topic: v.topic(), Version: demes.Sum(wire.Marshal(&wire.AddedChat{Relays: place.GetRelays()})),
-		Frame: &wire.Frame{Kind: &wire.Frame_Place{Place: place}}, TTL: offerTTL.Milliseconds(),
+		Frame: &wire.Frame{Kind: &wire.Frame_Place{Place: place}}, TTL: offerTTL.Milliseconds(), Steps: []string{joinStep(v.chat)},
 	}
 	cs.inMailbox(ctx, carrier, func(q *dispatch.Queue) { q.Send(d) })
 	return nil

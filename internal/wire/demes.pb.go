@@ -552,7 +552,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159, 0}
+	return file_demes_proto_rawDescGZIP(), []int{161, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -602,7 +602,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163, 0}
+	return file_demes_proto_rawDescGZIP(), []int{165, 0}
 }
 
 type Sleep_Minder int32
@@ -651,7 +651,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164, 0}
+	return file_demes_proto_rawDescGZIP(), []int{166, 0}
 }
 
 // Why there are no notes, or not all.
@@ -716,7 +716,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175, 0}
+	return file_demes_proto_rawDescGZIP(), []int{177, 0}
 }
 
 type Event struct {
@@ -6446,6 +6446,8 @@ type Frame struct {
 	//	*Frame_AccountSync
 	//	*Frame_Place
 	//	*Frame_Server
+	//	*Frame_Prepared
+	//	*Frame_PreparedJoin
 	//	*Frame_Forward
 	//	*Frame_Forwarded
 	//	*Frame_Hint
@@ -6839,6 +6841,24 @@ func (x *Frame) GetServer() *ServerOffer {
 	return nil
 }
 
+func (x *Frame) GetPrepared() *Prepared {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_Prepared); ok {
+			return x.Prepared
+		}
+	}
+	return nil
+}
+
+func (x *Frame) GetPreparedJoin() *PreparedJoin {
+	if x != nil {
+		if x, ok := x.Kind.(*Frame_PreparedJoin); ok {
+			return x.PreparedJoin
+		}
+	}
+	return nil
+}
+
 func (x *Frame) GetForward() *Forward {
 	if x != nil {
 		if x, ok := x.Kind.(*Frame_Forward); ok {
@@ -7025,6 +7045,14 @@ type Frame_Server struct {
 	Server *ServerOffer `protobuf:"bytes,85,opt,name=server,proto3,oneof"` // from a keeper
 }
 
+type Frame_Prepared struct {
+	Prepared *Prepared `protobuf:"bytes,86,opt,name=prepared,proto3,oneof"` // only in a Dispatch: chats that the sender has prepared
+}
+
+type Frame_PreparedJoin struct {
+	PreparedJoin *PreparedJoin `protobuf:"bytes,87,opt,name=prepared_join,json=preparedJoin,proto3,oneof"` // only in a Dispatch: the answer
+}
+
 type Frame_Forward struct {
 	Forward *Forward `protobuf:"bytes,90,opt,name=forward,proto3,oneof"`
 }
@@ -7111,6 +7139,10 @@ func (*Frame_Place) isFrame_Kind() {}
 
 func (*Frame_Server) isFrame_Kind() {}
 
+func (*Frame_Prepared) isFrame_Kind() {}
+
+func (*Frame_PreparedJoin) isFrame_Kind() {}
+
 func (*Frame_Forward) isFrame_Kind() {}
 
 func (*Frame_Forwarded) isFrame_Kind() {}
@@ -7130,6 +7162,7 @@ type ServerOffer struct {
 	Room              ServerOffer_Room       `protobuf:"varint,13,opt,name=room,proto3,enum=demes.v1.ServerOffer_Room" json:"room,omitempty"`                       // for this chat's files and notes
 	CertificateEndsMs int64                  `protobuf:"varint,14,opt,name=certificate_ends_ms,json=certificateEndsMs,proto3" json:"certificate_ends_ms,omitempty"` // only while its renewal is overdue
 	Calls             *CallRelay             `protobuf:"bytes,15,opt,name=calls,proto3" json:"calls,omitempty"`
+	WakesForSteps     bool                   `protobuf:"varint,16,opt,name=wakes_for_steps,json=wakesForSteps,proto3" json:"wakes_for_steps,omitempty"` // it knows the fields of PushNote from limited on, and LetterBody.guest_note
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -7234,15 +7267,27 @@ func (x *ServerOffer) GetCalls() *CallRelay {
 	return nil
 }
 
+func (x *ServerOffer) GetWakesForSteps() bool {
+	if x != nil {
+		return x.WakesForSteps
+	}
+	return false
+}
+
 // What a device posts in its push box at a server (server.md#pushes).
 type PushNote struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
-	Subscription  []byte                 `protobuf:"bytes,2,opt,name=subscription,proto3" json:"subscription,omitempty"` // a Subscription; empty: the sender wants no pushes for this chat
-	Blocked       [][]byte               `protobuf:"bytes,3,rep,name=blocked,proto3" json:"blocked,omitempty"`           // devices whose people must not wake the sender
-	Held          []*Mark                `protobuf:"bytes,4,rep,name=held,proto3" json:"held,omitempty"`                 // the last message that the sender holds of each author, without hash
-	Message       uint64                 `protobuf:"varint,5,opt,name=message,proto3" json:"message,omitempty"`          // the sequence number of a message that the sender has posted in a letter
-	Awaited       [][]byte               `protobuf:"bytes,6,rep,name=awaited,proto3" json:"awaited,omitempty"`           // the voters for whom a join or removal waits
+	Subscription  []byte                 `protobuf:"bytes,2,opt,name=subscription,proto3" json:"subscription,omitempty"`                   // a Subscription; empty: the sender wants no pushes for this chat
+	Blocked       [][]byte               `protobuf:"bytes,3,rep,name=blocked,proto3" json:"blocked,omitempty"`                             // devices whose people must not wake the sender
+	Held          []*Mark                `protobuf:"bytes,4,rep,name=held,proto3" json:"held,omitempty"`                                   // the last message that the sender holds of each author, without hash
+	Message       uint64                 `protobuf:"varint,5,opt,name=message,proto3" json:"message,omitempty"`                            // the sequence number of a message that the sender has posted in a letter
+	Awaited       [][]byte               `protobuf:"bytes,6,rep,name=awaited,proto3" json:"awaited,omitempty"`                             // the voters for whom a join or removal waits
+	Limited       bool                   `protobuf:"varint,7,opt,name=limited,proto3" json:"limited,omitempty"`                            // the subscription is not for this chat's messages, calls and votes
+	AwaitsFirst   bool                   `protobuf:"varint,8,opt,name=awaits_first,json=awaitsFirst,proto3" json:"awaits_first,omitempty"` // with limited: but it is for the next message
+	Lasting       bool                   `protobuf:"varint,9,opt,name=lasting,proto3" json:"lasting,omitempty"`                            // it is also for the sender's later chats at this server
+	Invited       [][]byte               `protobuf:"bytes,10,rep,name=invited,proto3" json:"invited,omitempty"`                            // the devices for which a dispatch about another chat waits
+	ReturnKey     []byte                 `protobuf:"bytes,11,opt,name=return_key,json=returnKey,proto3" json:"return_key,omitempty"`       // with subscription
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7315,6 +7360,41 @@ func (x *PushNote) GetMessage() uint64 {
 func (x *PushNote) GetAwaited() [][]byte {
 	if x != nil {
 		return x.Awaited
+	}
+	return nil
+}
+
+func (x *PushNote) GetLimited() bool {
+	if x != nil {
+		return x.Limited
+	}
+	return false
+}
+
+func (x *PushNote) GetAwaitsFirst() bool {
+	if x != nil {
+		return x.AwaitsFirst
+	}
+	return false
+}
+
+func (x *PushNote) GetLasting() bool {
+	if x != nil {
+		return x.Lasting
+	}
+	return false
+}
+
+func (x *PushNote) GetInvited() [][]byte {
+	if x != nil {
+		return x.Invited
+	}
+	return nil
+}
+
+func (x *PushNote) GetReturnKey() []byte {
+	if x != nil {
+		return x.ReturnKey
 	}
 	return nil
 }
@@ -11457,6 +11537,7 @@ type LetterBody struct {
 	Reopens          bool                   `protobuf:"varint,31,opt,name=reopens,proto3" json:"reopens,omitempty"`                                          // the mailbox is off, and the sender has a pending amend that turns it on
 	Proof            *ProofLetter           `protobuf:"bytes,32,opt,name=proof,proto3" json:"proof,omitempty"`
 	Early            []*EarlyReceipt        `protobuf:"bytes,33,rep,name=early,proto3" json:"early,omitempty"`
+	GuestNote        []byte                 `protobuf:"bytes,34,opt,name=guest_note,json=guestNote,proto3" json:"guest_note,omitempty"` // alone, after its sender's join: a PushNote, encrypted to the server (server.md#guests)
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -11718,6 +11799,13 @@ func (x *LetterBody) GetProof() *ProofLetter {
 func (x *LetterBody) GetEarly() []*EarlyReceipt {
 	if x != nil {
 		return x.Early
+	}
+	return nil
+}
+
+func (x *LetterBody) GetGuestNote() []byte {
+	if x != nil {
+		return x.GuestNote
 	}
 	return nil
 }
@@ -12402,6 +12490,104 @@ func (x *Dispatch) GetNotAfterMs() int64 {
 	return 0
 }
 
+// Prepared lists the sender's prepared chats that the receiver has not answered (spec/members.md#prepared-chats).
+type Prepared struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Links         []*Link                `protobuf:"bytes,1,rep,name=links,proto3" json:"links,omitempty"` // without account and contacts
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Prepared) Reset() {
+	*x = Prepared{}
+	mi := &file_demes_proto_msgTypes[145]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Prepared) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Prepared) ProtoMessage() {}
+
+func (x *Prepared) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[145]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
+func (*Prepared) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{145}
+}
+
+func (x *Prepared) GetLinks() []*Link {
+	if x != nil {
+		return x.Links
+	}
+	return nil
+}
+
+// PreparedJoin asks in advance to join a prepared chat.
+type PreparedJoin struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Letter        []byte                 `protobuf:"bytes,2,opt,name=letter,proto3" json:"letter,omitempty"` // a Letter with a join; empty: the sender will not join
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PreparedJoin) Reset() {
+	*x = PreparedJoin{}
+	mi := &file_demes_proto_msgTypes[146]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PreparedJoin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PreparedJoin) ProtoMessage() {}
+
+func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[146]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
+func (*PreparedJoin) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{146}
+}
+
+func (x *PreparedJoin) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *PreparedJoin) GetLetter() []byte {
+	if x != nil {
+		return x.Letter
+	}
+	return nil
+}
+
 // AccountSync is what JoinAsk.consent and JoinAsk.own carry over a connection (spec/members.md#dispatches).
 type AccountSync struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -12413,7 +12599,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12425,7 +12611,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12438,7 +12624,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -12472,7 +12658,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12484,7 +12670,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12497,7 +12683,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -12569,7 +12755,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12581,7 +12767,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12594,7 +12780,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -12640,7 +12826,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12652,7 +12838,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12665,7 +12851,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -12721,7 +12907,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12733,7 +12919,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12746,7 +12932,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -12777,7 +12963,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12789,7 +12975,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12802,7 +12988,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -12853,7 +13039,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12865,7 +13051,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12878,7 +13064,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -12932,7 +13118,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12944,7 +13130,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12957,7 +13143,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13016,7 +13202,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13028,7 +13214,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13041,7 +13227,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13108,7 +13294,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13120,7 +13306,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13133,7 +13319,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13244,7 +13430,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13256,7 +13442,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13269,7 +13455,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Card) GetChat() []byte {
@@ -13382,7 +13568,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13394,7 +13580,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13407,7 +13593,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -13445,7 +13631,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13457,7 +13643,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13470,7 +13656,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -13528,7 +13714,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13540,7 +13726,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13553,7 +13739,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -13607,7 +13793,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13619,7 +13805,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13632,7 +13818,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -13782,7 +13968,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13794,7 +13980,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13807,7 +13993,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -13855,13 +14041,14 @@ type AddedChat struct {
 	Relays        []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`                        // of its mailbox
 	ReturnKey     []byte                 `protobuf:"bytes,7,opt,name=return_key,json=returnKey,proto3" json:"return_key,omitempty"` // with relays: gives the secrets of its return box
 	Invitee       []byte                 `protobuf:"bytes,8,opt,name=invitee,proto3" json:"invitee,omitempty"`                      // of a private chat: the account that has not joined yet
+	Server        []byte                 `protobuf:"bytes,9,opt,name=server,proto3" json:"server,omitempty"`                        // with relays: the keeper that takes a returning device's subscription
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13873,7 +14060,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13886,7 +14073,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -13945,6 +14132,13 @@ func (x *AddedChat) GetInvitee() []byte {
 	return nil
 }
 
+func (x *AddedChat) GetServer() []byte {
+	if x != nil {
+		return x.Server
+	}
+	return nil
+}
+
 type Contact struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -13952,16 +14146,17 @@ type Contact struct {
 	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`     // of its person; in AddedChat only of other people
 	Places        []byte                 `protobuf:"bytes,4,opt,name=places,proto3" json:"places,omitempty"` // only in links: the first addresses in a short form
 	Keeper        bool                   `protobuf:"varint,5,opt,name=keeper,proto3" json:"keeper,omitempty"`
-	Relays        []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`   // only in links: where the maker takes requests while it is offline
-	Votes         bool                   `protobuf:"varint,7,opt,name=votes,proto3" json:"votes,omitempty"`    // only in a chat with a mailbox: the device is in the council
-	Account       []byte                 `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"` // only in AddedChat
+	Relays        []string               `protobuf:"bytes,6,rep,name=relays,proto3" json:"relays,omitempty"`                               // only in links: where the maker takes requests while it is offline
+	Votes         bool                   `protobuf:"varint,7,opt,name=votes,proto3" json:"votes,omitempty"`                                // only in a chat with a mailbox: the device is in the council
+	Account       []byte                 `protobuf:"bytes,8,opt,name=account,proto3" json:"account,omitempty"`                             // only in AddedChat
+	WakesGuests   bool                   `protobuf:"varint,9,opt,name=wakes_guests,json=wakesGuests,proto3" json:"wakes_guests,omitempty"` // only in links: this keeper is the server that takes a guest's subscription
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13973,7 +14168,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13986,7 +14181,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14045,6 +14240,13 @@ func (x *Contact) GetAccount() []byte {
 	return nil
 }
 
+func (x *Contact) GetWakesGuests() bool {
+	if x != nil {
+		return x.WakesGuests
+	}
+	return false
+}
+
 // Ways helps two members to find a better connection, and to find each other again
 // (spec/wire.md#finding-each-other).
 type Ways struct {
@@ -14063,7 +14265,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14075,7 +14277,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14088,7 +14290,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14170,7 +14372,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14182,7 +14384,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14195,7 +14397,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -14307,7 +14509,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14319,7 +14521,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14332,7 +14534,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -14409,7 +14611,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14421,7 +14623,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14434,7 +14636,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -14461,7 +14663,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14473,7 +14675,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14486,7 +14688,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -14514,7 +14716,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14526,7 +14728,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14539,7 +14741,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -14569,7 +14771,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14581,7 +14783,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14594,7 +14796,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -14636,7 +14838,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14648,7 +14850,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14661,7 +14863,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -14690,7 +14892,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14702,7 +14904,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14715,7 +14917,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -14751,7 +14953,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14763,7 +14965,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14776,7 +14978,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -14815,7 +15017,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14827,7 +15029,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14840,7 +15042,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -14904,7 +15106,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14916,7 +15118,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14929,7 +15131,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -14959,7 +15161,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14971,7 +15173,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14984,7 +15186,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15033,7 +15235,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15045,7 +15247,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15058,7 +15260,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15093,7 +15295,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15105,7 +15307,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15118,7 +15320,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15146,7 +15348,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15158,7 +15360,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15171,7 +15373,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15191,7 +15393,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15203,7 +15405,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15216,7 +15418,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -15244,7 +15446,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15256,7 +15458,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15269,7 +15471,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -15299,7 +15501,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15311,7 +15513,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15324,7 +15526,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -15379,7 +15581,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15391,7 +15593,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15404,7 +15606,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Link) GetChat() []byte {
@@ -15476,7 +15678,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15488,7 +15690,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15501,7 +15703,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16002,7 +16204,7 @@ const file_demes_proto_rawDesc = "" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
-	"\x05index\x18\x03 \x01(\x04R\x05index\"\xbd\x0f\n" +
+	"\x05index\x18\x03 \x01(\x04R\x05index\"\xae\x10\n" +
 	"\x05Frame\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x12\n" +
 	"\x04line\x18\x02 \x01(\x04R\x04line\x12$\n" +
@@ -16045,12 +16247,14 @@ const file_demes_proto_rawDesc = "" +
 	"\x04ways\x18R \x01(\v2\x0e.demes.v1.WaysH\x00R\x04ways\x12:\n" +
 	"\faccount_sync\x18S \x01(\v2\x15.demes.v1.AccountSyncH\x00R\vaccountSync\x12+\n" +
 	"\x05place\x18T \x01(\v2\x13.demes.v1.AddedChatH\x00R\x05place\x12/\n" +
-	"\x06server\x18U \x01(\v2\x15.demes.v1.ServerOfferH\x00R\x06server\x12-\n" +
+	"\x06server\x18U \x01(\v2\x15.demes.v1.ServerOfferH\x00R\x06server\x120\n" +
+	"\bprepared\x18V \x01(\v2\x12.demes.v1.PreparedH\x00R\bprepared\x12=\n" +
+	"\rprepared_join\x18W \x01(\v2\x16.demes.v1.PreparedJoinH\x00R\fpreparedJoin\x12-\n" +
 	"\aforward\x18Z \x01(\v2\x11.demes.v1.ForwardH\x00R\aforward\x123\n" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"\x82\x03\n" +
+	"\x04kind\"\xaa\x03\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
@@ -16064,19 +16268,27 @@ const file_demes_proto_rawDesc = "" +
 	"\x06lapsed\x18\f \x01(\bR\x06lapsed\x12.\n" +
 	"\x04room\x18\r \x01(\x0e2\x1a.demes.v1.ServerOffer.RoomR\x04room\x12.\n" +
 	"\x13certificate_ends_ms\x18\x0e \x01(\x03R\x11certificateEndsMs\x12)\n" +
-	"\x05calls\x18\x0f \x01(\v2\x13.demes.v1.CallRelayR\x05calls\"%\n" +
+	"\x05calls\x18\x0f \x01(\v2\x13.demes.v1.CallRelayR\x05calls\x12&\n" +
+	"\x0fwakes_for_steps\x18\x10 \x01(\bR\rwakesForSteps\"%\n" +
 	"\x04Room\x12\n" +
 	"\n" +
 	"\x06ENOUGH\x10\x00\x12\a\n" +
 	"\x03LOW\x10\x01\x12\b\n" +
-	"\x04FULL\x10\x02\"\xb4\x01\n" +
+	"\x04FULL\x10\x02\"\xc4\x02\n" +
 	"\bPushNote\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\fR\fsubscription\x12\x18\n" +
 	"\ablocked\x18\x03 \x03(\fR\ablocked\x12\"\n" +
 	"\x04held\x18\x04 \x03(\v2\x0e.demes.v1.MarkR\x04held\x12\x18\n" +
 	"\amessage\x18\x05 \x01(\x04R\amessage\x12\x18\n" +
-	"\aawaited\x18\x06 \x03(\fR\aawaited\"D\n" +
+	"\aawaited\x18\x06 \x03(\fR\aawaited\x12\x18\n" +
+	"\alimited\x18\a \x01(\bR\alimited\x12!\n" +
+	"\fawaits_first\x18\b \x01(\bR\vawaitsFirst\x12\x18\n" +
+	"\alasting\x18\t \x01(\bR\alasting\x12\x18\n" +
+	"\ainvited\x18\n" +
+	" \x03(\fR\ainvited\x12\x1d\n" +
+	"\n" +
+	"return_key\x18\v \x01(\fR\treturnKey\"D\n" +
 	"\bServeAsk\x12\"\n" +
 	"\x04link\x18\x01 \x01(\v2\x0e.demes.v1.LinkR\x04link\x12\x14\n" +
 	"\x05setup\x18\x02 \x01(\fR\x05setup\"\x8a\x01\n" +
@@ -16404,7 +16616,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xe7\b\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x86\t\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -16444,7 +16656,9 @@ const file_demes_proto_rawDesc = "" +
 	"\x06lapsed\x18\x1e \x03(\fR\x06lapsed\x12\x18\n" +
 	"\areopens\x18\x1f \x01(\bR\areopens\x12+\n" +
 	"\x05proof\x18  \x01(\v2\x15.demes.v1.ProofLetterR\x05proof\x12,\n" +
-	"\x05early\x18! \x03(\v2\x16.demes.v1.EarlyReceiptR\x05early\"C\n" +
+	"\x05early\x18! \x03(\v2\x16.demes.v1.EarlyReceiptR\x05early\x12\x1d\n" +
+	"\n" +
+	"guest_note\x18\" \x01(\fR\tguestNote\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
@@ -16510,7 +16724,12 @@ const file_demes_proto_rawDesc = "" +
 	"\bDispatch\x12%\n" +
 	"\x05frame\x18\x01 \x01(\v2\x0f.demes.v1.FrameR\x05frame\x12 \n" +
 	"\fnot_after_ms\x18\x02 \x01(\x03R\n" +
-	"notAfterMs\"R\n" +
+	"notAfterMs\"0\n" +
+	"\bPrepared\x12$\n" +
+	"\x05links\x18\x01 \x03(\v2\x0e.demes.v1.LinkR\x05links\":\n" +
+	"\fPreparedJoin\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
+	"\x06letter\x18\x02 \x01(\fR\x06letter\"R\n" +
 	"\vAccountSync\x12\x18\n" +
 	"\aconsent\x18\x01 \x03(\fR\aconsent\x12)\n" +
 	"\x05chats\x18\x02 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\"\xe5\x01\n" +
@@ -16649,7 +16868,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12)\n" +
 	"\x05chats\x18\x03 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\x12\x1a\n" +
 	"\bverified\x18\x04 \x01(\fR\bverified\x12\x18\n" +
-	"\aconsent\x18\x05 \x01(\fR\aconsent\"\xe1\x01\n" +
+	"\aconsent\x18\x05 \x01(\fR\aconsent\"\xf9\x01\n" +
 	"\tAddedChat\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05suite\x18\x02 \x01(\rR\x05suite\x12\x14\n" +
@@ -16659,7 +16878,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x06relays\x18\x06 \x03(\tR\x06relays\x12\x1d\n" +
 	"\n" +
 	"return_key\x18\a \x01(\fR\treturnKey\x12\x18\n" +
-	"\ainvitee\x18\b \x01(\fR\ainvitee\"\xcb\x01\n" +
+	"\ainvitee\x18\b \x01(\fR\ainvitee\x12\x16\n" +
+	"\x06server\x18\t \x01(\fR\x06server\"\xee\x01\n" +
 	"\aContact\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
 	"\taddresses\x18\x02 \x03(\tR\taddresses\x12\x12\n" +
@@ -16668,7 +16888,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x06keeper\x18\x05 \x01(\bR\x06keeper\x12\x16\n" +
 	"\x06relays\x18\x06 \x03(\tR\x06relays\x12\x14\n" +
 	"\x05votes\x18\a \x01(\bR\x05votes\x12\x18\n" +
-	"\aaccount\x18\b \x01(\fR\aaccount\"\x8f\x02\n" +
+	"\aaccount\x18\b \x01(\fR\aaccount\x12!\n" +
+	"\fwakes_guests\x18\t \x01(\bR\vwakesGuests\"\x8f\x02\n" +
 	"\x04Ways\x12\x1c\n" +
 	"\taddresses\x18\x01 \x03(\tR\taddresses\x12\x12\n" +
 	"\x04seen\x18\x02 \x01(\tR\x04seen\x12\x16\n" +
@@ -16828,7 +17049,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 13)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 184)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 186)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -16988,45 +17209,47 @@ var file_demes_proto_goTypes = []any{
 	(*CouncilLetter)(nil),      // 155: demes.v1.CouncilLetter
 	(*VoterState)(nil),         // 156: demes.v1.VoterState
 	(*Dispatch)(nil),           // 157: demes.v1.Dispatch
-	(*AccountSync)(nil),        // 158: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 159: demes.v1.FileLetter
-	(*FilePart)(nil),           // 160: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 161: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 162: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 163: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 164: demes.v1.Enclosed
-	(*Beat)(nil),               // 165: demes.v1.Beat
-	(*Hosting)(nil),            // 166: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 167: demes.v1.JoinAsk
-	(*Card)(nil),               // 168: demes.v1.Card
-	(*Admission)(nil),          // 169: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 170: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 171: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 172: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 173: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 174: demes.v1.AddedChat
-	(*Contact)(nil),            // 175: demes.v1.Contact
-	(*Ways)(nil),               // 176: demes.v1.Ways
-	(*Sleep)(nil),              // 177: demes.v1.Sleep
-	(*FileAsk)(nil),            // 178: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 179: demes.v1.ListChanges
-	(*ListRow)(nil),            // 180: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 181: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 182: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 183: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 184: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 185: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 186: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 187: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 188: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 189: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 190: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 191: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 192: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 193: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 194: demes.v1.FileKnown
-	(*Link)(nil),               // 195: demes.v1.Link
-	(*DeviceLink)(nil),         // 196: demes.v1.DeviceLink
+	(*Prepared)(nil),           // 158: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 159: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 160: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 161: demes.v1.FileLetter
+	(*FilePart)(nil),           // 162: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 163: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 164: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 165: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 166: demes.v1.Enclosed
+	(*Beat)(nil),               // 167: demes.v1.Beat
+	(*Hosting)(nil),            // 168: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 169: demes.v1.JoinAsk
+	(*Card)(nil),               // 170: demes.v1.Card
+	(*Admission)(nil),          // 171: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 172: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 173: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 174: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 175: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 176: demes.v1.AddedChat
+	(*Contact)(nil),            // 177: demes.v1.Contact
+	(*Ways)(nil),               // 178: demes.v1.Ways
+	(*Sleep)(nil),              // 179: demes.v1.Sleep
+	(*FileAsk)(nil),            // 180: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 181: demes.v1.ListChanges
+	(*ListRow)(nil),            // 182: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 183: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 184: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 185: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 186: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 187: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 188: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 189: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 190: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 191: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 192: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 193: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 194: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 195: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 196: demes.v1.FileKnown
+	(*Link)(nil),               // 197: demes.v1.Link
+	(*DeviceLink)(nil),         // 198: demes.v1.DeviceLink
 }
 var file_demes_proto_depIdxs = []int32{
 	15,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -17097,7 +17320,7 @@ var file_demes_proto_depIdxs = []int32{
 	70,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	13,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
 	84,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	169, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	171, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	37,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	84,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
 	147, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
@@ -17142,168 +17365,171 @@ var file_demes_proto_depIdxs = []int32{
 	95,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
 	90,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
 	147, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	195, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	176, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	158, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	174, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	197, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	178, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	160, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	176, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
 	86,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	133, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	134, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	144, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	19,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 122: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	92,  // 123: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	15,  // 124: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	195, // 125: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	175, // 126: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	3,   // 127: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	65,  // 128: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	4,   // 129: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	5,   // 130: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	91,  // 131: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	16,  // 132: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	15,  // 133: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	98,  // 134: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	13,  // 135: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	167, // 136: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	100, // 137: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	16,  // 138: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	100, // 139: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	16,  // 140: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	16,  // 141: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	65,  // 142: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	111, // 143: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	38,  // 144: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	141, // 145: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	13,  // 146: demes.v1.Events.events:type_name -> demes.v1.Event
-	15,  // 147: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	115, // 148: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	139, // 149: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	116, // 150: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	139, // 151: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	116, // 152: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	119, // 153: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	16,  // 154: demes.v1.Settled.head:type_name -> demes.v1.Head
-	100, // 155: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	13,  // 156: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	21,  // 157: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	15,  // 158: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	16,  // 159: demes.v1.Have.head:type_name -> demes.v1.Head
-	15,  // 160: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	16,  // 161: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	123, // 162: demes.v1.Have.version:type_name -> demes.v1.Version
-	38,  // 163: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	121, // 164: demes.v1.Have.power:type_name -> demes.v1.Power
-	125, // 165: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	123, // 166: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	129, // 167: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	135, // 168: demes.v1.Status.held:type_name -> demes.v1.Held
-	129, // 169: demes.v1.Status.reports:type_name -> demes.v1.Report
-	100, // 170: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	131, // 171: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	132, // 172: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	6,   // 173: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	139, // 174: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	135, // 175: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	137, // 176: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	139, // 177: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	16,  // 178: demes.v1.Marks.head:type_name -> demes.v1.Head
-	15,  // 179: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	139, // 180: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	139, // 181: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 182: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	65,  // 183: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	65,  // 184: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	120, // 185: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	13,  // 186: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	118, // 187: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	161, // 188: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	163, // 189: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	167, // 190: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	155, // 191: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	154, // 192: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	85,  // 193: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	139, // 194: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	18,  // 195: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	150, // 196: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	151, // 197: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	102, // 198: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	116, // 199: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	16,  // 200: demes.v1.Slip.head:type_name -> demes.v1.Head
-	163, // 201: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	147, // 202: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	152, // 203: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	7,   // 204: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	163, // 205: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	38,  // 206: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	70,  // 207: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	156, // 208: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	118, // 209: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	8,   // 210: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	85,  // 211: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	174, // 212: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	160, // 213: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	65,  // 214: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	162, // 215: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	96,  // 216: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	162, // 217: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	162, // 218: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	119, // 219: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	111, // 220: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	81,  // 221: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	97,  // 222: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	83,  // 223: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	166, // 224: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	16,  // 225: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	46,  // 226: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	171, // 227: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	195, // 228: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	174, // 229: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	174, // 230: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	168, // 231: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	18,  // 232: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	88,  // 233: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	16,  // 234: demes.v1.Card.head:type_name -> demes.v1.Head
-	169, // 235: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	38,  // 236: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	9,   // 237: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	79,  // 238: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	175, // 239: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	173, // 240: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	168, // 241: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	17,  // 242: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	17,  // 243: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	86,  // 244: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	13,  // 245: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	17,  // 246: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	174, // 247: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	175, // 248: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	10,  // 249: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	11,  // 250: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	183, // 251: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	191, // 252: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	184, // 253: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	187, // 254: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	179, // 255: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	179, // 256: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	180, // 257: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	16,  // 258: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	16,  // 259: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	16,  // 260: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	16,  // 261: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	65,  // 262: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	190, // 263: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	12,  // 264: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	189, // 265: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	192, // 266: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	194, // 267: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	175, // 268: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	175, // 269: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	270, // [270:270] is the sub-list for method output_type
-	270, // [270:270] is the sub-list for method input_type
-	270, // [270:270] is the sub-list for extension type_name
-	270, // [270:270] is the sub-list for extension extendee
-	0,   // [0:270] is the sub-list for field type_name
+	158, // 118: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	159, // 119: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	133, // 120: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	134, // 121: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	144, // 122: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	19,  // 123: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 124: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	92,  // 125: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	15,  // 126: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	197, // 127: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	177, // 128: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	3,   // 129: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	65,  // 130: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	4,   // 131: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	5,   // 132: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	91,  // 133: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	16,  // 134: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	15,  // 135: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	98,  // 136: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	13,  // 137: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	169, // 138: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	100, // 139: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	16,  // 140: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	100, // 141: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	16,  // 142: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	16,  // 143: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	65,  // 144: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	111, // 145: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	38,  // 146: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	141, // 147: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	13,  // 148: demes.v1.Events.events:type_name -> demes.v1.Event
+	15,  // 149: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	115, // 150: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	139, // 151: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	116, // 152: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	139, // 153: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	116, // 154: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	119, // 155: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	16,  // 156: demes.v1.Settled.head:type_name -> demes.v1.Head
+	100, // 157: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	13,  // 158: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	21,  // 159: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	15,  // 160: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	16,  // 161: demes.v1.Have.head:type_name -> demes.v1.Head
+	15,  // 162: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	16,  // 163: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	123, // 164: demes.v1.Have.version:type_name -> demes.v1.Version
+	38,  // 165: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	121, // 166: demes.v1.Have.power:type_name -> demes.v1.Power
+	125, // 167: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	123, // 168: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	129, // 169: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	135, // 170: demes.v1.Status.held:type_name -> demes.v1.Held
+	129, // 171: demes.v1.Status.reports:type_name -> demes.v1.Report
+	100, // 172: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	131, // 173: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	132, // 174: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	6,   // 175: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	139, // 176: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	135, // 177: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	137, // 178: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	139, // 179: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	16,  // 180: demes.v1.Marks.head:type_name -> demes.v1.Head
+	15,  // 181: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	139, // 182: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	139, // 183: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 184: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	65,  // 185: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	65,  // 186: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	120, // 187: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	13,  // 188: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	118, // 189: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	163, // 190: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	165, // 191: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	169, // 192: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	155, // 193: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	154, // 194: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	85,  // 195: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	139, // 196: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	18,  // 197: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	150, // 198: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	151, // 199: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	102, // 200: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	116, // 201: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	16,  // 202: demes.v1.Slip.head:type_name -> demes.v1.Head
+	165, // 203: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	147, // 204: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	152, // 205: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	7,   // 206: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	165, // 207: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	38,  // 208: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	70,  // 209: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	156, // 210: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	118, // 211: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	8,   // 212: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	85,  // 213: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	197, // 214: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	176, // 215: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	162, // 216: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	65,  // 217: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	164, // 218: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	96,  // 219: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	164, // 220: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	164, // 221: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	119, // 222: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	111, // 223: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	81,  // 224: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	97,  // 225: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	83,  // 226: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	168, // 227: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	16,  // 228: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	46,  // 229: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	173, // 230: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	197, // 231: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	176, // 232: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	176, // 233: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	170, // 234: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	18,  // 235: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	88,  // 236: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	16,  // 237: demes.v1.Card.head:type_name -> demes.v1.Head
+	171, // 238: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	38,  // 239: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	9,   // 240: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	79,  // 241: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	177, // 242: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	175, // 243: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	170, // 244: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	17,  // 245: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	17,  // 246: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	86,  // 247: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	13,  // 248: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	17,  // 249: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	176, // 250: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	177, // 251: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	10,  // 252: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	11,  // 253: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	185, // 254: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	193, // 255: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	186, // 256: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	189, // 257: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	181, // 258: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	181, // 259: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	182, // 260: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	16,  // 261: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	16,  // 262: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	16,  // 263: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	16,  // 264: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	65,  // 265: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	192, // 266: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	12,  // 267: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	191, // 268: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	194, // 269: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	196, // 270: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	177, // 271: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	177, // 272: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	273, // [273:273] is the sub-list for method output_type
+	273, // [273:273] is the sub-list for method input_type
+	273, // [273:273] is the sub-list for extension type_name
+	273, // [273:273] is the sub-list for extension extendee
+	0,   // [0:273] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -17398,6 +17624,8 @@ func file_demes_proto_init() {
 		(*Frame_AccountSync)(nil),
 		(*Frame_Place)(nil),
 		(*Frame_Server)(nil),
+		(*Frame_Prepared)(nil),
+		(*Frame_PreparedJoin)(nil),
 		(*Frame_Forward)(nil),
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
@@ -17421,7 +17649,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      13,
-			NumMessages:   184,
+			NumMessages:   186,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -29,6 +29,11 @@ type MailRoute struct {
 	IsRevoked func(demes.AccountID, demes.DeviceID) bool
 	// Secrets returns the secrets to read at a time in Unix ms. The first is the one to post with.
 	Secrets func(nowMs int64) []demes.Hash
+
+	// Server wakes the asking browser when it is answered. It is zero if there is none.
+	Server demes.DeviceID
+	// PushNote returns what that server should know now. It is set with Server.
+	PushNote func() *PushNote
 }
 
 // Accepts reports whether the answer of a device counts. cert is the certificate in that answer, and may be nil.

@@ -22,6 +22,7 @@ func packAddresses(contacts []*Contact) []*Contact {
 	out := make([]*Contact, 0, len(contacts))
 	for _, c := range contacts {
 		short := &Contact{Device: c.GetDevice(), Name: c.GetName(), Keeper: c.GetKeeper(), Relays: c.GetRelays(), Votes: c.GetVotes(), Addresses: c.GetAddresses()}
+		short.WakesGuests = c.GetWakesGuests()
 		for len(short.Addresses) > 0 {
 			place, used := packPlace(short.Addresses)
 			if used == 0 {

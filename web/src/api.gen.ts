@@ -3391,6 +3391,8 @@ export interface components {
             mailbox?: boolean;
             /** @description A relay has taken the request. A member finds it there, even if this device goes offline. */
             mailed?: boolean;
+            /** @description The chat's server can notify this browser when the request is answered. Offer to subscribe. */
+            notifies?: boolean;
             /** @description The link names the chat's own server, which needs no consent to public relays. */
             own_mailbox?: boolean;
             /** @description Who has begun this private chat with the user. Show it among the chats. */
@@ -4665,6 +4667,8 @@ export interface components {
              * @enum {string}
              */
             cause: "removed" | "stalled" | "no_keys" | "invited" | "awaits_member" | "posting" | "partly_posted" | "overdue" | "incompatible" | "unreachable" | "unsent" | "consent" | "files_later" | "files_tomorrow" | "behind" | "mailed" | "stored" | "change" | "knocks" | "invite" | "partly_delivered";
+            /** @description With invited: the user has to open DeMes again after the invited have, before they can read. */
+            come_back?: boolean;
             /** @description With unsent: the message's timer runs already, so it may disappear before anybody gets it. */
             expires?: boolean;
             /** @description With partly_delivered: the people who have not confirmed the message. */

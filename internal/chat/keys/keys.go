@@ -145,6 +145,14 @@ func (k *Keys) CreateGroup(suite mls.Suite, id []byte) (info []byte, err error) 
 	return k.group.GroupInfo(true)
 }
 
+// AdoptGroup is CreateGroup for a group that was created earlier.
+func (k *Keys) AdoptGroup(records []mls.Record) (err error) {
+	if k.group, err = mls.Load(records, k.facts.Policy()); err == nil {
+		k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true, Put: recordsOf(records)})
+	}
+	return err
+}
+
 // newGroup creates an MLS group in epoch 0 with this device as its only member.
 func (k *Keys) newGroup(suite mls.Suite, id []byte) (*mls.Group, error) {
 	profile, err := NewProfile(k.facts.Config(), suite, id)

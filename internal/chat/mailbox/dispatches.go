@@ -34,3 +34,9 @@ func (m *Mailbox) MayDispatchSoon() bool {
 	s := &m.schedule
 	return !m.read || s.due || s.dispatchAt != 0 || s.scanAt != 0
 }
+
+// HasPostedAll reports whether the relays hold all that this device has for its readers, welcomes and histories too.
+func (m *Mailbox) HasPostedAll() bool {
+	hasSlips := !m.slips[Responses].isEmpty() || !m.slips[Bulk].isEmpty()
+	return !m.MayDispatchSoon() && !m.HasUnposted() && !hasSlips && !m.joinBoxes.OwesWelcome()
+}

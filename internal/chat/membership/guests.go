@@ -1,6 +1,8 @@
 package membership
 
 import (
+	"cmp"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -24,4 +26,26 @@ func (m *Membership) MayLearnAddresses(from demes.DeviceID, request *wire.JoinRe
 	invite := m.facts.State().Invites[key]
 	usable := invite != nil && invite.UsesLeft > 0 && invite.NotAfter >= m.facts.Now().Wall
 	return usable && !m.closedInvites()[key]
+}
+
+// SponsorOf returns the person by whose right a device asks to join: the maker of its invite, or its own person if that
+// is a member. mayJoin is false if the request cannot succeed. The caller has verified the body.
+func (m *Membership) SponsorOf(d demes.DeviceID, body *wire.JoinBody) (sponsor demes.AccountID, mayJoin bool) {
+	state, account := m.facts.State(), accountOf(body)
+	isForThisChat := demes.ChatID(wire.HashOf(body.GetChat())) == m.facts.ChatID()
+	if !isForThisChat || m.isFromRevokedDevice(body) || m.isBeingRemoved(account) {
+		return sponsor, false
+	}
+	key, _ := wire.Bytes32(body.GetInviteKey())
+	invite := cmp.Or(state.Invites[key], m.PendingInvites()[key])
+	if invite != nil && invite.UsesLeft > 0 && invite.NotAfter >= m.facts.Now().Wall && !m.closedInvites()[key] {
+		return state.AccountOf(invite.Author), true
+	}
+	_, wasMember := state.Gone[d]
+	for _, member := range state.Members {
+		if member.Account == account && !member.Leaving {
+			return account, state.IsMember(d) || !wasMember
+		}
+	}
+	return sponsor, false
 }

@@ -30,6 +30,8 @@ type offer struct {
 	TakesChats  bool `json:",omitempty"`
 	SendsPushes bool `json:",omitempty"`
 
+	WakesForSteps bool `json:",omitempty"`
+
 	Warnings session.ServerWarnings `json:",omitzero"`
 	Calls    callRelay              `json:",omitzero"`
 
@@ -81,7 +83,8 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	last := o.all[from]
 	isSame := last.Relay == relay && last.ServesApp == m.GetServesApp() && last.TakesChats == m.GetTakesChats()
 	sendsPushes := len(m.GetPushBox()) > 0
-	hasSameState := last.SendsPushes == sendsPushes && last.Warnings == warningsOf(m) && last.Calls == callRelayOf(m.GetCalls())
+	hasSamePushes := last.SendsPushes == sendsPushes && last.WakesForSteps == m.GetWakesForSteps()
+	hasSameState := hasSamePushes && last.Warnings == warningsOf(m) && last.Calls == callRelayOf(m.GetCalls())
 	if last.isCurrent && isSame && hasSameState {
 		return nil
 	}
@@ -89,7 +92,7 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
 		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
-		SendsPushes: sendsPushes, Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()),
+		SendsPushes: sendsPushes, WakesForSteps: m.GetWakesForSteps(), Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()),
 	})
 	return nil
 }

@@ -20,11 +20,23 @@ var valuePushBoxes = storekey.NewChat("push boxes", storekey.NotInBackup, storek
 // ackInterval is the minimum time between a note and one that only acknowledges messages, in ms.
 const ackInterval = 1_000
 
+// toldTTL is for how long a step wakes its browser only once, in ms. It outlasts the dispatches that have steps.
+const toldTTL = 183 * 24 * 3_600_000
+
+// Wish says which pushes a browser wants of a chat's server.
+type Wish struct {
+	Subscription []byte // encoded; nil: none
+	IsLimited    bool   // not for this chat's messages, calls and votes
+	AwaitsFirst  bool   // but for its next message
+}
+
 // pushBox is this device's box at one server.
 type pushBox struct {
 	Secret   demes.Hash
 	Settings []byte // the subscription and blocks that the server has, as an encoded note
 	Message  uint64 // this device's last message, while the server may not know of it
+
+	Told map[string]int64 `json:",omitempty"` // Unix ms at which the server got each step, by stepKey
 
 	slip        *mailbox.Slip // the last note
 	queuedAt    int64         // Mono ms
@@ -42,6 +54,8 @@ type PushNotes struct {
 	offers  *Offers
 	mailbox *mailbox.Mailbox
 
+	wish     Wish
+	lapsed   demes.Hash                  // of a subscription that its push service has ended
 	boxes    map[demes.DeviceID]*pushBox // by keeper
 	held     marks                       // the messages that have arrived in this run
 	received int                         // counts them
@@ -76,17 +90,74 @@ func (n *PushNotes) Step(keeper demes.DeviceID, m *wire.ServerOffer) {
 		n.persist()
 	}
 	var want demes.Hash
-	if own := n.mailbox.Waking().Subscription(); own != nil && n.pusher() == keeper {
+	if own := n.wishFor(keeper).Subscription; own != nil && n.Pusher() == keeper {
 		want = demes.Sum(own)
 	}
 	b.isOutOfStep = want != wire.HashOf(m.GetSubscription())
 	if m.GetLapsed() {
-		n.mailbox.Waking().HandleLapsed([][]byte{m.GetSubscription()})
+		n.lapsed = wire.HashOf(m.GetSubscription())
 	}
 }
 
-// pusher returns the server that sends the chat's pushes, or zero. A replacement precedes the keeper that it replaces.
-func (n *PushNotes) pusher() (found demes.DeviceID) {
+// SetWish sets which pushes this browser wants, and reports whether that has changed.
+func (n *PushNotes) SetWish(w Wish) (hasChanged bool) {
+	old := n.wish
+	n.wish = w
+	return !bytes.Equal(old.Subscription, w.Subscription) || old.IsLimited != w.IsLimited || old.AwaitsFirst != w.AwaitsFirst
+}
+
+// wishFor returns the wish to tell a server. An earlier release would take a limited one for a full one.
+func (n *PushNotes) wishFor(keeper demes.DeviceID) Wish {
+	if n.wish.IsLimited && !n.offers.all[keeper].WakesForSteps {
+		return Wish{}
+	}
+	return n.wish
+}
+
+// HasLapsed reports whether the server has found that this browser's subscription has ended.
+func (n *PushNotes) HasLapsed() bool {
+	return n.wish.Subscription != nil && n.lapsed == demes.Sum(n.wish.Subscription)
+}
+
+// StepWaker returns the Pusher if it wakes guests and invited devices too, and otherwise zero.
+func (n *PushNotes) StepWaker() demes.DeviceID {
+	if d := n.Pusher(); n.offers.all[d].WakesForSteps {
+		return d
+	}
+	return demes.DeviceID{}
+}
+
+// Owes reports whether the server has yet to be asked to wake a device for a step of a dispatch.
+func (n *PushNotes) Owes(d demes.DeviceID, step string) bool {
+	b := n.boxes[n.StepWaker()]
+	return b != nil && n.facts.State().Members[d].IsBrowser() && b.Told[stepKey(d, step)] == 0
+}
+
+func stepKey(d demes.DeviceID, step string) string { return d.Short() + " " + step }
+
+// addInvited names the devices for whose steps a push is owed, and returns the keys of those steps.
+func (n *PushNotes) addInvited(note *wire.PushNote) (keys []string) {
+	for d, step := range n.mailbox.Dispatches().Steps {
+		if n.Owes(d, step) {
+			note.Invited, keys = append(note.Invited, d[:]), append(keys, stepKey(d, step))
+		}
+	}
+	note.Invited = slices.CompactFunc(note.Invited, bytes.Equal)
+	return keys
+}
+
+func (b *pushBox) recordTold(keys []string, now int64) {
+	maps.DeleteFunc(b.Told, func(_ string, at int64) bool { return now-at > toldTTL })
+	for _, key := range keys {
+		if b.Told == nil {
+			b.Told = map[string]int64{}
+		}
+		b.Told[key] = now
+	}
+}
+
+// Pusher returns the server that sends the chat's pushes, or zero. A replacement precedes the keeper that it replaces.
+func (n *PushNotes) Pusher() (found demes.DeviceID) {
 	for _, d := range demes.SortedDevices(n.boxes) {
 		relay := n.offers.Relay(d)
 		if slices.Contains(n.mailbox.Relays(), relay) {
@@ -107,7 +178,7 @@ func (n *PushNotes) AddMessage(id demes.EventID) {
 	n.held[id.Device] = id.Seq
 	if id.Device != n.facts.Self() {
 		n.received++
-	} else if b := n.boxes[n.pusher()]; b != nil {
+	} else if b := n.boxes[n.Pusher()]; b != nil {
 		b.Message = id.Seq
 		n.persist()
 	}
@@ -115,7 +186,7 @@ func (n *PushNotes) AddMessage(id demes.EventID) {
 
 // Review queues the notes that are due. awaited returns the voters for whom a join or removal waits.
 func (n *PushNotes) Review(awaited func() []demes.DeviceID) {
-	pusher := n.pusher()
+	pusher := n.Pusher()
 	n.mailbox.Waking().SetServed(!pusher.IsZero())
 	n.ackAt = 0
 	for _, d := range demes.SortedDevices(n.boxes) {
@@ -132,7 +203,7 @@ func (n *PushNotes) Review(awaited func() []demes.DeviceID) {
 
 // update posts a note if the server lacks something.
 func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited []demes.DeviceID) {
-	note := n.settings()
+	note := n.settings(keeper)
 	settings, received := wire.Marshal(note), n.received
 	if n.peers.IsConnected(keeper) && n.peers.Peer(keeper).Holds()[n.facts.Self()] >= b.Message {
 		b.Message = 0
@@ -146,9 +217,10 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited []demes.De
 			note.Awaited = append(note.Awaited, d[:])
 		}
 	}
+	steps := n.addInvited(note)
 	hasSettings := b.isOutOfStep || !bytes.Equal(settings, b.Settings)
-	hasNews := hasSettings || note.Message != 0 || len(note.Awaited) > 0
-	owesAck := note.Subscription != nil && b.acked != received
+	hasNews := hasSettings || note.Message != 0 || len(note.Awaited)+len(steps) > 0
+	owesAck := note.Subscription != nil && (!note.Limited || note.AwaitsFirst) && b.acked != received
 	if !hasNews && !owesAck {
 		return
 	}
@@ -164,6 +236,7 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited []demes.De
 	n.post(keeper, b, note, func() {
 		b.Settings, b.isOutOfStep = settings, false
 		b.acked, b.awaited = received, awaited
+		b.recordTold(steps, n.facts.Now().Wall)
 		if b.Message == note.Message {
 			b.Message = 0
 		}
@@ -171,10 +244,14 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited []demes.De
 }
 
 // settings returns a note with this browser's subscription, and the devices that must not wake it.
-func (n *PushNotes) settings() *wire.PushNote {
-	note := &wire.PushNote{Subscription: n.mailbox.Waking().Subscription()}
-	if note.Subscription == nil {
-		return note
+func (n *PushNotes) settings(keeper demes.DeviceID) *wire.PushNote {
+	wish := n.wishFor(keeper)
+	if wish.Subscription == nil {
+		return &wire.PushNote{}
+	}
+	note := &wire.PushNote{Subscription: wish.Subscription, Limited: wish.IsLimited, AwaitsFirst: wish.AwaitsFirst, Lasting: true}
+	if !wish.IsLimited && n.offers.all[keeper].WakesForSteps {
+		note.ReturnKey = wire.ReturnKey(n.facts.Found())
 	}
 	for _, d := range demes.SortedDevices(n.facts.State().Members) {
 		if n.roster.Blocks(d) {

@@ -1,7 +1,9 @@
 package server
 
 import (
+	"bytes"
 	"encoding/json"
+	"iter"
 	"maps"
 	"slices"
 
@@ -20,47 +22,36 @@ var valuePushes = storekey.NewChat("server pushes", storekey.NotInBackup, storek
 const (
 	ackTimeout       = 3_000 // a hidden page has to wait for the author's letter
 	mailedAckTimeout = 2_000 // that letter is posted
+	// linkedStepTimeout is how long a linked browser has for a step. One that is closed sooner gets a push.
+	linkedStepTimeout = 10_000
 )
 
 // marks has a sequence number for each author.
 type marks map[demes.DeviceID]uint64
-
-// subscriber is a browser that wants pushes. Times are Unix ms.
-type subscriber struct {
-	Subscription []byte
-	HasLapsed    bool
-	Blocked      []demes.AccountID
-	Held         marks
-	Owed         marks                   // the messages that need a push
-	AwaitedBy    map[demes.DeviceID]bool // the members who wait for its vote
-	OwedAt       int64                   // of the newest reason
-	DueAt        int64                   // 0: no push is owed
-	PausedUntil  int64                   // by the rate limit
-	RetryAt      int64
-
-	isUnderWay bool
-	rung       ringing
-}
 
 // Pushes decides which browsers a server wakes, and when (spec/server.md#pushes). The caller sends the pushes of
 // DrainWakes, and reports each to Finished.
 type Pushes struct {
 	facts  *session.Facts
 	roster *session.Roster
+	peers  *session.Peers
 	out    *session.Turn
 
 	stored struct {
 		Subscribers map[demes.DeviceID]*subscriber
-		Seen        marks // a message wakes once, by whichever route it comes first
+		Guests      map[demes.DeviceID]*Guest `json:",omitempty"`
+		Seen        marks                     // a message wakes once, by whichever route it comes first
 	}
-	isDirty bool
-	due     []waking.Wake
+	isDirty   bool
+	version   int // changes with Boxes and Lasting, apart from the log
+	elsewhere func(demes.DeviceID) Lasting
+	due       []waking.Wake
 }
 
 // NewPushes returns the pushes of a chat. There are none on a device that is no server.
-func NewPushes(facts *session.Facts, roster *session.Roster, out *session.Turn) *Pushes {
-	p := &Pushes{facts: facts, roster: roster, out: out}
-	p.stored.Subscribers, p.stored.Seen = map[demes.DeviceID]*subscriber{}, marks{}
+func NewPushes(facts *session.Facts, roster *session.Roster, peers *session.Peers, out *session.Turn) *Pushes {
+	p := &Pushes{facts: facts, roster: roster, peers: peers, out: out}
+	p.stored.Subscribers, p.stored.Guests, p.stored.Seen = map[demes.DeviceID]*subscriber{}, map[demes.DeviceID]*Guest{}, marks{}
 	return p
 }
 
@@ -75,60 +66,38 @@ func (p *Pushes) Step(from demes.DeviceID, raw []byte) {
 	if p.roster.IsOut(from) || wire.Unmarshal(raw, note) != nil {
 		return
 	}
-	p.subscribe(from, note)
+	p.deleteGuest(from)
+	p.subscribe(from, note, p.facts.State().Members[from].IsBrowser())
+	p.RecordOpen(from)
 	p.addMessage(demes.EventID{Device: from, Seq: note.GetMessage()}, mailedAckTimeout)
 	for _, voter := range note.GetAwaited() {
 		if wire.Device(voter) != from {
-			p.Await(wire.Device(voter), from)
+			p.await(wire.Device(voter), from)
+		}
+	}
+	for _, invited := range note.GetInvited() {
+		if s := p.stored.Subscribers[wire.Device(invited)]; s != nil && wire.Device(invited) != from {
+			s.InvitedBy = append(slices.DeleteFunc(s.InvitedBy, func(d demes.DeviceID) bool { return d == from }), from)
+			p.schedule(s, ackTimeout)
 		}
 	}
 }
 
-// Await schedules a push to a voter, on behalf of the member whose change waits for it.
-func (p *Pushes) Await(voter, by demes.DeviceID) {
-	if s := p.stored.Subscribers[voter]; s != nil {
-		s.AwaitedBy[by], p.isDirty = true, true
+// await schedules a push to a member, on behalf of another whose change waits for it.
+func (p *Pushes) await(d, by demes.DeviceID) {
+	if s := p.stored.Subscribers[d]; s != nil && !s.IsLimited {
+		s.AwaitedBy[by] = true
 		p.schedule(s, ackTimeout)
 	}
 }
 
-// subscribe stores or deletes a browser's subscription, and records what it holds.
-func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote) {
-	state, raw := p.facts.State(), note.GetSubscription()
-	p.isDirty = true
-	if len(raw) == 0 || len(raw) > waking.MaxSubscriptionBytes || !state.Members[d].IsBrowser() {
-		delete(p.stored.Subscribers, d)
-		return
-	}
-	s := p.stored.Subscribers[d]
-	if s == nil || !slices.Equal(s.Subscription, raw) {
-		s = &subscriber{Subscription: raw, Held: marks{}, Owed: marks{}, AwaitedBy: map[demes.DeviceID]bool{}}
-		p.stored.Subscribers[d] = s
-	}
-	s.Blocked = nil
-	for _, blocked := range note.GetBlocked() {
-		if m := state.Members[wire.Device(blocked)]; m != nil && !slices.Contains(s.Blocked, m.Account) {
-			s.Blocked = append(s.Blocked, m.Account)
-		}
-	}
-	for _, mark := range note.GetHeld() {
-		if author := wire.Device(mark.GetDevice()); state.IsMember(author) {
-			if s.DueAt != 0 && mark.GetSeq() > s.Held[author] { // it is keeping up with a conversation
-				s.DueAt = max(s.DueAt, s.OwedAt+ackTimeout)
-			}
-			s.Held[author] = mark.GetSeq()
-		}
-	}
-	p.RecordOpen(d)
-}
-
-// RecordOpen ends the rate limit of a browser that is running, and the calls for its vote.
+// RecordOpen ends the rate limit of a browser that is running, and the pushes for its steps.
 func (p *Pushes) RecordOpen(d demes.DeviceID) {
 	s := p.stored.Subscribers[d]
-	if s == nil || s.PausedUntil == 0 && len(s.AwaitedBy) == 0 {
+	if s == nil || s.PausedUntil == 0 && !s.hasStep() {
 		return
 	}
-	clear(s.AwaitedBy)
+	s.clearSteps()
 	s.PausedUntil, p.isDirty = 0, true
 	if s.DueAt != 0 {
 		s.DueAt = p.facts.Now().Wall + ackTimeout
@@ -139,13 +108,15 @@ func (p *Pushes) RecordOpen(d demes.DeviceID) {
 func (p *Pushes) AddMessage(id demes.EventID) { p.addMessage(id, ackTimeout) }
 
 func (p *Pushes) addMessage(id demes.EventID, timeout int64) {
-	if len(p.stored.Subscribers) == 0 || id.Seq <= p.stored.Seen[id.Device] {
+	if len(p.stored.Subscribers) == 0 && p.elsewhere == nil || id.Seq <= p.stored.Seen[id.Device] {
 		return
 	}
 	state := p.facts.State()
 	p.stored.Seen[id.Device], p.isDirty = id.Seq, true
+	p.inherit(state.AccountOf(id.Device))
 	for d, s := range p.stored.Subscribers {
-		if state.AccountOf(d) != state.AccountOf(id.Device) {
+		wantsIt := !s.IsLimited || s.AwaitsFirst
+		if wantsIt && state.IsMember(d) && state.AccountOf(d) != state.AccountOf(id.Device) && !p.awaitsWelcome(d) {
 			s.Owed[id.Device] = id.Seq
 			p.schedule(s, timeout)
 		}
@@ -153,18 +124,18 @@ func (p *Pushes) addMessage(id demes.EventID, timeout int64) {
 }
 
 func (p *Pushes) schedule(s *subscriber, timeout int64) {
-	s.OwedAt = p.facts.Now().Wall
+	s.OwedAt, p.isDirty = p.facts.Now().Wall, true
 	s.DueAt = session.Earlier(s.DueAt, s.OwedAt+timeout)
 }
 
 // Review drops former members, starts the pushes that are due, and persists what has changed.
 func (p *Pushes) Review() {
+	p.expireGuests()
 	for _, d := range demes.SortedDevices(p.stored.Subscribers) {
 		s := p.stored.Subscribers[d]
 		switch {
-		case !p.facts.State().IsMember(d):
-			delete(p.stored.Subscribers, d)
-			p.isDirty = true
+		case !p.facts.State().IsMember(d) && p.stored.Guests[d] == nil:
+			p.unsubscribe(d)
 		case s.DueAt != 0 && !s.isUnderWay:
 			p.advance(d, s)
 		}
@@ -179,32 +150,44 @@ func (p *Pushes) Review() {
 // advance cancels a push that has lost its reasons, or starts it if it is due.
 func (p *Pushes) advance(d demes.DeviceID, s *subscriber) {
 	now, subscription := p.facts.Now().Wall, &wire.Subscription{}
-	isBarred := func(by demes.DeviceID) bool {
-		return p.roster.IsOut(by) || slices.Contains(s.Blocked, p.facts.State().AccountOf(by))
-	}
+	isBarred := func(by demes.DeviceID) bool { return p.roster.IsOut(by) || s.blocks(p.facts.State().AccountOf(by)) }
 	maps.DeleteFunc(s.Owed, func(by demes.DeviceID, seq uint64) bool { return seq <= s.Held[by] || isBarred(by) })
 	maps.DeleteFunc(s.AwaitedBy, func(by demes.DeviceID, _ bool) bool { return isBarred(by) })
+	s.InvitedBy = slices.DeleteFunc(s.InvitedBy, isBarred)
+	isLinked := p.peers.IsConnected(d)
+	if isLinked && now >= s.OwedAt+linkedStepTimeout {
+		s.clearSteps()
+	}
 	isStale := now-s.OwedAt > waking.TTL || s.nextAt()-now > waking.TTL // or the clock was set back
-	isUnreachable := s.HasLapsed || p.roster.IsOut(d) || wire.Unmarshal(s.Subscription, subscription) != nil
+	isOut := p.roster.IsOut(d) && !s.IsAnswered
+	isUnreachable := s.HasLapsed || isOut || wire.Unmarshal(s.Subscription, subscription) != nil
 	if isStale {
 		s.PausedUntil, s.RetryAt = 0, 0
 	}
 	switch {
-	case isStale || isUnreachable || len(s.Owed)+len(s.AwaitedBy) == 0:
+	case isStale || isUnreachable || len(s.Owed) == 0 && !s.hasStep():
 		s.cancel()
 		p.isDirty = true
-	case s.nextAt() <= now:
+	case s.nextAt() > now:
+	case isLinked && len(s.Owed) == 0:
+		s.DueAt = s.OwedAt + linkedStepTimeout
+	default:
 		s.isUnderWay = true
-		p.due = append(p.due, waking.Wake{To: d, Subscription: subscription})
+		p.due = append(p.due, waking.Wake{To: d, Subscription: subscription, Step: p.stepOf(d, s)})
 	}
 }
 
-func (s *subscriber) nextAt() int64 { return max(s.DueAt, s.PausedUntil, s.RetryAt) }
-
-func (s *subscriber) cancel() {
-	clear(s.Owed)
-	clear(s.AwaitedBy)
-	s.DueAt = 0
+// stepOf returns what a push is for. An invitation has a message behind it.
+func (p *Pushes) stepOf(d demes.DeviceID, s *subscriber) waking.Step {
+	switch {
+	case s.IsAnswered && !p.facts.State().IsMember(d):
+		return waking.StepAnswered
+	case s.IsAnswered && !s.IsLimited:
+		return waking.StepAdmitted
+	case len(s.AwaitedBy) > 0 && len(s.Owed)+len(s.InvitedBy) == 0:
+		return waking.StepAwaited
+	}
+	return ""
 }
 
 // Deadline returns the time of the next push, in monotonic ms, or 0 if there is none.
@@ -237,13 +220,17 @@ func (p *Pushes) Finished(wake waking.Wake, result waking.Result) {
 		return
 	}
 	s.HasLapsed, s.PausedUntil = result.IsGone, now+waking.Interval
+	s.AwaitsFirst = s.AwaitsFirst && len(s.Owed) == 0
 	s.cancel()
+	if result.IsGone {
+		p.version++
+	}
 }
 
 // describe adds a device's push box to an offer, with the state of its subscription.
 func (p *Pushes) describe(d demes.DeviceID, offer *wire.ServerOffer) {
 	box := p.boxOf(d)
-	offer.PushBox = box[:]
+	offer.PushBox, offer.WakesForSteps = box[:], true
 	if s := p.stored.Subscribers[d]; s != nil {
 		hash := demes.Sum(s.Subscription)
 		offer.Subscription, offer.Lapsed = hash[:], s.HasLapsed
@@ -254,18 +241,27 @@ func (p *Pushes) boxOf(d demes.DeviceID) demes.Hash {
 	return wire.PushBox(p.facts.Config().Key, p.facts.ChatID(), d)
 }
 
-// Boxes returns the secrets of the boxes that the server reads: the members' push boxes, and those of open invites.
-func (p *Pushes) Boxes() (all []demes.Hash) {
-	state := p.facts.State()
-	for d := range state.Members {
+// Version changes whenever Boxes or Lasting may change without the log.
+func (p *Pushes) Version() int { return p.version }
+
+// Boxes returns the secrets of the members' push boxes, and of the boxes in which guests ask or wait.
+func (p *Pushes) Boxes(invites iter.Seq[[32]byte]) (all []demes.Hash) {
+	for d := range p.facts.State().Members {
 		all = append(all, p.boxOf(d))
 	}
-	for key, invite := range state.Invites {
-		if !invite.Keeper && invite.UsesLeft > 0 && invite.NotAfter >= state.LogMs {
-			all = append(all, wire.InviteSecret(p.facts.ChatID(), key[:]))
+	for key := range invites {
+		all = append(all, wire.InviteSecret(p.facts.ChatID(), key[:]))
+	}
+	for _, g := range p.stored.Guests {
+		all = append(all, g.Box)
+	}
+	for _, s := range p.stored.Subscribers {
+		if s.ReturnKey != nil {
+			all = append(all, wire.ReturnSecrets(s.ReturnKey, p.facts.Now().Wall)...)
 		}
 	}
-	return all
+	slices.SortFunc(all, func(a, b demes.Hash) int { return bytes.Compare(a[:], b[:]) })
+	return slices.Compact(all)
 }
 
 // OwnerOf returns the member whose push box has a secret.

@@ -37,7 +37,7 @@ func TestOnlyAMembersNoteWakesAValidSubscriber(t *testing.T) {
 			if tc.isAcked {
 				note.Held = []*wire.Mark{{Device: author[:], Seq: 7}}
 			}
-			p := NewPushes(d.Facts, d.Roster, d.Session.Turn)
+			p := NewPushes(d.Facts, d.Roster, d.Peers, d.Session.Turn)
 			p.Step(reader, wire.Marshal(note))
 			p.Step(author, wire.Marshal(&wire.PushNote{Message: 7}))
 			d.Wait(ackTimeout)
@@ -76,7 +76,7 @@ func TestACallIsPushedAtOnceAndOnce(t *testing.T) {
 			if tc.isRelayed {
 				presence.Device = s.A[0].ID[:]
 			}
-			p := NewPushes(d.Facts, d.Roster, d.Session.Turn)
+			p := NewPushes(d.Facts, d.Roster, d.Peers, d.Session.Turn)
 			p.Step(reader, wire.Marshal(note))
 			p.stored.Subscribers[reader].PausedUntil = d.Facts.Now().Wall + 1_000 // it has just had a push
 			p.AddMessage(call)

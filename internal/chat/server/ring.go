@@ -1,8 +1,6 @@
 package server
 
 import (
-	"slices"
-
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/wire"
@@ -34,7 +32,7 @@ func (p *Pushes) Ring(from demes.DeviceID, presence *wire.CallPresence, isLinked
 	isAnswered := presence.GetAnswered() && len(state.People()) == 2
 	for _, d := range demes.SortedDevices(p.stored.Subscribers) {
 		s, subscription := p.stored.Subscribers[d], &wire.Subscription{}
-		isCalled := state.AccountOf(d) != state.AccountOf(from) && !slices.Contains(s.Blocked, state.AccountOf(from)) && !isAnswered
+		isCalled := state.AccountOf(d) != state.AccountOf(from) && !s.blocks(state.AccountOf(from)) && !isAnswered && !s.IsLimited
 		isReachable := !s.HasLapsed && !p.roster.IsOut(d) && wire.Unmarshal(s.Subscription, subscription) == nil
 		isTooSoon := s.rung.at != 0 && now.Mono < s.rung.at+minRingInterval
 		needsPush := isCalled && s.rung.call != call && !isLinked(d)

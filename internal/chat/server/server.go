@@ -1,7 +1,8 @@
 // Package server is a chat's side of its own server: a keeper that also runs a relay (spec/server.md). The keeper
 // offers its mailbox to the members (this file), and an admin decides whether the chat uses it (offers.go).
-// The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go), and for a call
-// (ring.go). It admits their calls to its relay (callers.go), of which they learn from its offer (call_relays.go).
+// The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go), for a join
+// (push_guests.go), and for a call (ring.go). subscribers.go has whom it can wake. It admits their calls to its relay
+// (callers.go), of which they learn from its offer (call_relays.go).
 package server
 
 import (

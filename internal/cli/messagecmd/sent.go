@@ -102,6 +102,9 @@ func statusWords(ctx context.Context, t *task.Task, m demes.MessageView) (sign, 
 	case demes.StatusRemoved:
 		return sign, ""
 	case demes.StatusInvited:
+		if !t.Chat.Status.ComeBack {
+			return sign, ""
+		}
 		return sign, "They have to open DeMes first. After that, your messages follow when you open DeMes again."
 	case demes.StatusPosting, demes.StatusPartlyPosted:
 		return postingWords(ctx, t, m)

@@ -27,7 +27,7 @@ func Status(chat demes.ChatView, messages ...demes.MessageView) string {
 	cause := chat.StatusCause()
 	switch cause {
 	case demes.StatusInvited:
-		return "Waiting for " + demes.NamesTitle(chat.Invited) + " to join. You can close DeMes"
+		return invitedSign(chat)
 	case demes.StatusUnreachable:
 		return Unreachable(chat)
 	case demes.StatusBehind:
@@ -49,6 +49,14 @@ func Status(chat demes.ChatView, messages ...demes.MessageView) string {
 		return statusSigns[cause] + ": " + postingProgress(messages)
 	}
 	return statusSigns[cause]
+}
+
+func invitedSign(chat demes.ChatView) string {
+	sign := "Waiting for " + demes.NamesTitle(chat.Invited)
+	if chat.Status.ComeBack {
+		return sign + " to join. After that, you have to open DeMes again. You can close DeMes"
+	}
+	return sign + " to open DeMes. You can close DeMes"
 }
 
 // HasUnsent reports whether a chat's status is that something has yet to leave this device.

@@ -82,6 +82,13 @@ func (ms *Mailboxes) awaitResponse(ctx context.Context, route wire.MailRoute, j 
 				again = time.After(postRetryDelay)
 			}
 		}
+		var resubscribed <-chan struct{}
+		if batch.CaughtUp && isThere && again == nil && !route.Server.IsZero() {
+			resubscribed = ms.cfg.Resubscribed()
+			if postNote(ctx, box, secret, j, route.PushNote()) != nil {
+				again = time.After(postRetryDelay)
+			}
+		}
 		if isThere || batch.CaughtUp {
 			onProgress(isThere, j.Waiting())
 		}
@@ -89,8 +96,22 @@ func (ms *Mailboxes) awaitResponse(ctx context.Context, route wire.MailRoute, j 
 		case <-ctx.Done():
 			return nil, demes.DeviceID{}
 		case <-box.Updates():
+		case <-resubscribed:
 		case <-again:
 			again = nil
 		}
 	}
+}
+
+// postNote gives the server of a join a note, unless the box has that.
+func postNote(ctx context.Context, box *nostr.Box, secret nostr.Secret, j *joinbox.Joiner, note *wire.PushNote) error {
+	raw := j.NoteLetter(note, wallNow())
+	if raw == nil {
+		return nil
+	}
+	err := box.Post(ctx, secret, raw)
+	if err == nil {
+		j.Step(raw)
+	}
+	return err
 }

@@ -68,6 +68,8 @@ type Config struct {
 
 	// OnRevocations receives the revocations in a letter or a join request.
 	OnRevocations func(from demes.DeviceID, sent []*wire.Revocation)
+	// Resubscribed returns a channel that is closed when a MailRoute's PushNote may have changed.
+	Resubscribed func() <-chan struct{}
 }
 
 // Mailboxes manages the mailboxes (store-and-forward queues at Nostr relays) of all chats of a node.

@@ -80,7 +80,7 @@ func replaceKey(next *state) error {
 	if err != nil {
 		return err
 	}
-	next.Endpoint, next.PrivateKey = "", key.Bytes()
+	next.Endpoint, next.PrivateKey, next.Servers = "", key.Bytes(), nil
 	next.PublicKey = base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes())
 	return nil
 }

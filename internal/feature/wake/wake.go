@@ -16,7 +16,6 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/storekey"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // valueState is the profile key under which the state is stored, as JSON.
@@ -62,6 +61,8 @@ type state struct {
 	Endpoint   string `json:"endpoint,omitempty"` // empty: the page has not subscribed with this key
 	P256dh     []byte `json:"p256dh,omitempty"`
 	Auth       []byte `json:"auth,omitempty"`
+	// Servers has those that got the key through a chat that the user has accepted.
+	Servers []demes.DeviceID `json:"servers,omitempty"`
 }
 
 // Service is a node's part in waking browsers. It is safe for concurrent use.
@@ -74,12 +75,15 @@ type Service struct {
 
 	mu       sync.Mutex
 	state    state
+	changed  chan struct{} // closed and replaced by Notify
 	outcomes map[demes.ChatID][]outcome
+
+	directory directory
 }
 
 // Open loads the user's choices. If they cannot be read, nobody is woken.
 func Open(cfg Config) *Service {
-	s := &Service{cfg: cfg, slots: make(chan struct{}, maxPushes), outcomes: map[demes.ChatID][]outcome{}}
+	s := &Service{cfg: cfg, slots: make(chan struct{}, maxPushes), changed: make(chan struct{}), outcomes: map[demes.ChatID][]outcome{}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	raw, err := cfg.Store.Value(valueState)
 	if err != nil || json.Unmarshal(raw, &s.state) != nil {
@@ -107,7 +111,7 @@ func (s *Service) current() state {
 
 // update persists an edit of the state, and then applies it.
 func (s *Service) update(edit func(*state) error) error {
-	defer s.cfg.OnChanged()
+	defer s.Notify()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	next := s.state
@@ -144,13 +148,15 @@ func (s *Service) SetWakesOthers(on bool) error {
 	})
 }
 
-// Prepare gives a chat the user's choice and the outcomes of its pushes. In a browser it gives it the subscription,
-// unless the user has muted or blocked that chat, or has yet to accept it.
+// Prepare gives a chat the user's choice and the outcomes of its pushes. In a browser it calls Resubscribe.
 // The chat's goroutine calls it before each iteration of its event loop.
 func (s *Service) Prepare(c *chat.Chat, isMuted func() bool) {
 	schedule, now := c.Mailbox().Waking(), s.current()
 	if !s.cfg.Browser {
 		schedule.SetWakes(now.WakesOthers && s.cfg.Pusher != nil)
+		if c.Facts().Config().Server.Origin != "" {
+			c.Pushes().SetElsewhere(s.directory.find)
+		}
 		for _, one := range s.drainOutcomes(c.Facts().ChatID()) {
 			senderOf(c).Finished(one.wake, one.result)
 		}
@@ -159,27 +165,19 @@ func (s *Service) Prepare(c *chat.Chat, isMuted func() bool) {
 	s.Resubscribe(c, isMuted)
 }
 
-// Resubscribe gives a chat this browser's current subscription, and reports whether that has changed. The page may be
-// closed right after a mute, so the chat's goroutine also calls it before it rests.
-func (s *Service) Resubscribe(c *chat.Chat, isMuted func() bool) bool {
-	now := s.current()
-	var subscription *wire.Subscription
-	if now.Endpoint != "" && !isMuted() && !c.Roster().IsSilent() {
-		subscription = &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey, P256Dh: now.P256dh, Auth: now.Auth}
-	}
-	return c.Mailbox().Waking().SetSubscription(subscription)
-}
-
 // Update sends the pushes that a chat asks for, and replaces a subscription that is of no more use. The chat's
 // goroutine calls it after each iteration of its event loop.
 func (s *Service) Update(c *chat.Chat) {
-	if c.Mailbox().Waking().MustResubscribe() {
+	if c.Mailbox().Waking().MustResubscribe() || c.PushNotes().HasLapsed() {
 		if err := s.update(replaceKey); err != nil {
 			s.cfg.Log.Warn("the key of the push subscription was not replaced", "err", err)
 		}
 	}
 	if s.cfg.Pusher == nil {
 		return
+	}
+	if c.Facts().IsKeeper() {
+		s.directory.update(c)
 	}
 	for _, wake := range senderOf(c).DrainWakes() {
 		id := c.Facts().ChatID()

@@ -648,6 +648,7 @@ schema = {
     [6] = { name = "relays", form = "size", encoding = 2, repeated = true },
     [7] = { name = "return_key", form = "size", encoding = 2 },
     [8] = { name = "invitee", form = "size", encoding = 2 },
+    [9] = { name = "server", form = "size", encoding = 2 },
   },
   ["admission"] = {
     [1] = { name = "body", form = "message", encoding = 2, inner = "admission_body" },
@@ -770,6 +771,7 @@ schema = {
     [6] = { name = "relays", form = "size", encoding = 2, repeated = true },
     [7] = { name = "votes", form = "bool", encoding = 0 },
     [8] = { name = "account", form = "id", encoding = 2 },
+    [9] = { name = "wakes_guests", form = "bool", encoding = 0 },
   },
   ["content"] = {
     [1] = { name = "device", form = "id", encoding = 2 },
@@ -967,6 +969,8 @@ schema = {
     [83] = { name = "account_sync", form = "message", encoding = 2, inner = "account_sync" },
     [84] = { name = "place", form = "message", encoding = 2, inner = "added_chat" },
     [85] = { name = "server", form = "message", encoding = 2, inner = "server_offer" },
+    [86] = { name = "prepared", form = "message", encoding = 2, inner = "prepared" },
+    [87] = { name = "prepared_join", form = "message", encoding = 2, inner = "prepared_join" },
     [90] = { name = "forward", form = "message", encoding = 2, inner = "forward" },
     [91] = { name = "forwarded", form = "message", encoding = 2, inner = "forwarded" },
     [92] = { name = "hint", form = "message", encoding = 2, inner = "hint" },
@@ -1243,6 +1247,13 @@ schema = {
   ["power_heard"] = {
     [1] = { name = "number", form = "uint", encoding = 0 },
   },
+  ["prepared"] = {
+    [1] = { name = "links", form = "message", encoding = 2, repeated = true, inner = "link" },
+  },
+  ["prepared_join"] = {
+    [1] = { name = "chat", form = "id", encoding = 2 },
+    [2] = { name = "letter", form = "size", encoding = 2 },
+  },
   ["prologue_grants"] = {
     [1] = { name = "invites", form = "size", encoding = 2, repeated = true },
     [2] = { name = "accounts", form = "size", encoding = 2, repeated = true },
@@ -1387,6 +1398,7 @@ schema = {
     [13] = { name = "room", form = "enum", encoding = 0, names = { [0] = "ENOUGH", [1] = "LOW", [2] = "FULL", } },
     [14] = { name = "certificate_ends_ms", form = "int", encoding = 0 },
     [15] = { name = "calls", form = "message", encoding = 2, inner = "call_relay" },
+    [16] = { name = "wakes_for_steps", form = "bool", encoding = 0 },
   },
   ["settings"] = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },

@@ -23,10 +23,12 @@ var valueOffers = storekey.NewProfile("offers", storekey.NotInBackup, storekey.K
 const (
 	// maxOffers limits the open offers: a chat cannot have more open invites either.
 	maxOffers = 256
-	// offerLifetime is how long an offer waits for a person who is offline. That of a private chat is then renewed.
-	offerLifetime = 90 * 24 * time.Hour
+	// OfferLifetime is how long an offer waits for a person who is offline. That of a private chat is then renewed.
+	OfferLifetime = 90 * 24 * time.Hour
 	// offerRetryInterval is the time until an offer is resent to a device that accepted it but has not joined yet.
 	offerRetryInterval = time.Minute
+	// admissionTimeout is how long a chat has to admit the requests for a prepared chat, in ms.
+	admissionTimeout = 30_000
 )
 
 // Status is the state of an invite.
@@ -44,6 +46,10 @@ type Chat struct {
 	IsOut      bool // this device has left it, was removed, or has no such chat
 	IsUntitled bool
 	People     map[demes.AccountID]Presence // the members' accounts
+
+	IsRead       bool // its mailbox is read to the end
+	HasNews      bool // somebody has written, and no server is about to be added
+	HasPostedAll bool // whoever is admitted finds the welcome and the messages
 }
 
 // Presence says how far a person has got into a chat.
@@ -54,16 +60,6 @@ const (
 	Absent   Presence = iota
 	Admitted          // a device is a member
 	Entered           // it has also given a sign of life
-)
-
-// Mailing says how far an invite link has got by mail.
-type Mailing int
-
-// The degrees of Mailing, in ascending order.
-const (
-	Unmailable Mailing = iota - 1 // no shared chat can post it where the person reads, until a member comes
-	Unposted
-	Posted
 )
 
 // Chats gives access to the chats that this device is in.
@@ -82,7 +78,12 @@ type Chats interface {
 	// devices are offline or busy.
 	Offer(ctx context.Context, to demes.AccountID, question []byte) *wire.JoinAnswer
 	// Mail sends an invite link to such a person through a mailbox, if there is one. Repeating it posts nothing new.
-	Mail(ctx context.Context, to demes.AccountID, link *wire.Link) Mailing
+	// With wakes, it also has that chat's server wake the person, once.
+	Mail(ctx context.Context, to demes.AccountID, link *wire.Link, wakes bool) Mailing
+	// Admit gives a chat join requests as if it had read them in the box of an invite link.
+	Admit(ctx context.Context, link *wire.Link, requests [][]byte)
+	// Dismiss removes a person who was admitted in advance.
+	Dismiss(ctx context.Context, id demes.ChatID, account demes.AccountID) error
 	// Withdraw stops mailing a person the invite link to a chat.
 	Withdraw(ctx context.Context, id demes.ChatID, to demes.AccountID)
 	// Show refreshes a chat in the UI after one of its offers was closed.
@@ -108,6 +109,17 @@ type offer struct {
 	History bool   `json:"history,omitempty"` // the link shares the history
 
 	IsRenewed bool `json:"renewed,omitempty"` // the link is not the first one
+
+	WasAnnounced bool `json:"announced,omitempty"`
+
+	// For a prepared chat.
+	IsPrepared bool     `json:"prepared,omitempty"` // the person is admitted without a visit
+	IsComplete bool     `json:"complete,omitempty"` // with all devices
+	Requests   [][]byte `json:"requests,omitempty"` // until then
+}
+
+func (one offer) isSameAs(other offer) bool {
+	return one.Chat == other.Chat && one.Account == other.Account && one.Link == other.Link
 }
 
 // Offers is the persisted queue of direct invitations, each of which is delivered once a device of its invitee is
@@ -117,6 +129,8 @@ type Offers struct {
 	sent   timing.Repeats // when each invite link was last delivered; only Send uses it
 	mailed timing.Repeats // when each was last confirmed to be at a relay; only Send uses it
 
+	admitting map[string]int64 // Mono ms since which each link's requests are submitted; only Send uses it
+
 	mu       sync.Mutex
 	open     []offer
 	mailings map[string]Mailing // by invite link
@@ -125,7 +139,7 @@ type Offers struct {
 // OpenOffers loads the persisted queue of chat invitations that are to be delivered when their invitees come
 // online.
 func OpenOffers(cfg Config) (*Offers, error) {
-	o := &Offers{cfg: cfg, mailings: map[string]Mailing{}}
+	o := &Offers{cfg: cfg, admitting: map[string]int64{}, mailings: map[string]Mailing{}}
 	raw, err := cfg.Values.Value(valueOffers)
 	if err == nil && len(raw) > 0 {
 		err = json.Unmarshal(raw, &o.open)
@@ -136,11 +150,20 @@ func OpenOffers(cfg Config) (*Offers, error) {
 // Add creates a single-use invite to a chat, and queues it for delivery to a person. Any invite already queued for
 // the same person and chat is replaced. If history is true, the invitee can read older messages.
 func (o *Offers) Add(ctx context.Context, id demes.ChatID, to demes.PersonView, history bool) error {
-	link, _, err := o.cfg.Chats.Invite(ctx, id, 1, offerLifetime, history)
+	link, _, err := o.cfg.Chats.Invite(ctx, id, 1, OfferLifetime, history)
 	if err != nil {
 		return err
 	}
-	one := offer{Chat: id.String(), Account: to.Account, Name: to.Name, Link: link, History: history}
+	return o.put(offer{Chat: id.String(), Account: to.Account, Name: to.Name, Link: link, History: history})
+}
+
+// AddPrepared is Add for a person who has answered for a prepared chat, with the invite link that the requests use.
+// isComplete means that all the person's devices have answered.
+func (o *Offers) AddPrepared(id demes.ChatID, to demes.PersonView, link string, requests [][]byte, isComplete bool) error {
+	return o.put(offer{Chat: id.String(), Account: to.Account, Name: to.Name, Link: link, History: true, IsPrepared: true, IsComplete: isComplete, Requests: requests})
+}
+
+func (o *Offers) put(one offer) error {
 	return o.update(func(all []offer) []offer {
 		return append(slices.DeleteFunc(all, func(old offer) bool { return old.Chat == one.Chat && old.Account == one.Account }), one)
 	})
@@ -216,6 +239,16 @@ func (o *Offers) drop(which func(offer) bool) error {
 	return o.update(func(all []offer) []offer { return slices.DeleteFunc(all, which) })
 }
 
+// edit changes a queued invitation, unless it was replaced.
+func (o *Offers) edit(one offer, change func(*offer)) error {
+	return o.update(func(all []offer) []offer {
+		if at := slices.IndexFunc(all, one.isSameAs); at >= 0 {
+			change(&all[at])
+		}
+		return all
+	})
+}
+
 // update applies change to a copy of the queued invitations, and persists the result. After an error, the queue is
 // unchanged.
 func (o *Offers) update(change func([]offer) []offer) error {
@@ -250,15 +283,18 @@ func (o *Offers) Send(ctx context.Context) error {
 			continue // the next call retries
 		}
 		_, isPrivate := o.PrivateInvitee(id, c)
-		hasJoined := c.hasJoined(account, isPrivate)
+		hasJoined := c.hasJoined(account, isPrivate || one.IsPrepared)
 		isOpen := !hasJoined && !c.IsOut
-		if isOpen && o.advance(ctx, id, one, isPrivate) {
+		if isOpen && o.advance(ctx, id, c, one, isPrivate) {
 			continue
 		}
-		if hasJoined && one.IsRenewed { // the person may have joined by an earlier link
+		if isOpen && one.IsPrepared && o.cfg.Chats.Dismiss(ctx, id, account) != nil {
+			continue // the next call retries
+		}
+		if hasJoined && one.IsRenewed || one.IsPrepared { // its link may have a use left
 			o.cfg.Chats.CancelUnused(ctx, id, one.Link)
 		}
-		if err := o.drop(func(other offer) bool { return other == one }); err != nil {
+		if err := o.drop(one.isSameAs); err != nil {
 			return err
 		}
 		o.sent.Forget(one.Link)
@@ -269,10 +305,10 @@ func (o *Offers) Send(ctx context.Context) error {
 	return nil
 }
 
-// hasJoined reports whether the invitee is in the chat. In a private chat that takes a sign of life: a person who was
-// admitted by mail may never get a welcome that they believe.
-func (c Chat) hasJoined(invitee demes.AccountID, isPrivate bool) bool {
-	if isPrivate {
+// hasJoined reports whether the invitee is in the chat. In a private or prepared chat that takes a sign of life: a person
+// who was admitted by mail may never get a welcome that they believe, or may not have the offer yet.
+func (c Chat) hasJoined(invitee demes.AccountID, needsSign bool) bool {
+	if needsSign {
 		return c.People[invitee] == Entered
 	}
 	return c.People[invitee] != Absent
@@ -280,10 +316,10 @@ func (c Chat) hasJoined(invitee demes.AccountID, isPrivate bool) bool {
 
 // advance tries to deliver a queued invitation, and reports whether it should stay queued. If the invitation's
 // link needs renewing, advance renews it and leaves the delivery to the next call.
-func (o *Offers) advance(ctx context.Context, id demes.ChatID, one offer, isPrivate bool) bool {
+func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer, isPrivate bool) bool {
 	account, _ := demes.ParseAccountID(one.Account) // this device wrote it
 	// A new link to a private chat has a whole lifetime. Any other ends when the first one would.
-	lifetime := offerLifetime
+	lifetime := OfferLifetime
 	if !isPrivate {
 		lifetime = min(lifetime, one.timeLeft(o.cfg.Now()))
 	}
@@ -294,8 +330,12 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, one offer, isPriv
 	switch {
 	case err != nil:
 		return true
+	case status == Valid && len(one.Requests) > 0:
+		o.admit(ctx, c, account, one)
+		return true
 	case status == Valid:
-		return one.isInherited() || !o.sendOffer(ctx, account, one, isPrivate)
+		wakes := c.HasNews && (c.HasPostedAll || !one.IsPrepared)
+		return one.isInherited() || !o.sendOffer(ctx, account, one, isPrivate, wakes)
 	case status == Renewable:
 		if err := o.renew(ctx, id, one, lifetime); err != nil {
 			o.cfg.Log.Warn("an offer has no new link yet", "err", err)
@@ -303,6 +343,24 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, one offer, isPriv
 		return true
 	}
 	return false
+}
+
+// admit submits the requests for a prepared chat, until their person is a member. If the chat does not take them, the
+// offer becomes an ordinary one.
+func (o *Offers) admit(ctx context.Context, c Chat, account demes.AccountID, one offer) {
+	now, isAdmitted := o.cfg.Now().Mono, c.People[account] != Absent
+	if _, hasBegun := o.admitting[one.Link]; !hasBegun || !c.IsRead {
+		o.admitting[one.Link] = now
+	}
+	if !isAdmitted && now-o.admitting[one.Link] < admissionTimeout {
+		link, _ := wire.GetLink(one.Link) // status has validated it
+		o.cfg.Chats.Admit(ctx, link, one.Requests)
+		return
+	}
+	delete(o.admitting, one.Link)
+	_ = o.edit(one, func(next *offer) { // the next call retries
+		next.Requests, next.IsComplete = nil, next.IsComplete && isAdmitted
+	})
 }
 
 // isInherited reports whether this device has no link of its own for an offer.
@@ -338,17 +396,12 @@ func (o *Offers) renew(ctx context.Context, id demes.ChatID, one offer, lifetime
 	}
 	o.sent.Forget(one.Link)
 	o.mailed.Forget(one.Link)
-	return o.update(func(all []offer) []offer {
-		if at := slices.Index(all, one); at >= 0 {
-			all[at].Link, all[at].IsRenewed = link, true
-		}
-		return all
-	})
+	return o.edit(one, func(next *offer) { next.Link, next.IsRenewed, next.Requests = link, true, nil })
 }
 
 // sendOffer sends an invitation to an online device of the invitee, unless it was delivered recently. It returns
 // true only if that device refuses it.
-func (o *Offers) sendOffer(ctx context.Context, to demes.AccountID, one offer, isPrivate bool) bool {
+func (o *Offers) sendOffer(ctx context.Context, to demes.AccountID, one offer, isPrivate, wakes bool) bool {
 	if !o.sent.IsDue(one.Link, o.cfg.Now().Mono, offerRetryInterval, o.cfg.Sleeps(to)) {
 		return false
 	}
@@ -356,50 +409,50 @@ func (o *Offers) sendOffer(ctx context.Context, to demes.AccountID, one offer, i
 	link.Private = isPrivate
 	answer := o.cfg.Chats.Offer(ctx, to, wire.Marshal(&wire.JoinAsk{Offer: link}))
 	if answer == nil { // the next Send retries
-		o.mail(ctx, to, one, link)
+		o.mail(ctx, to, one, link, wakes)
 		return false
 	}
 	if answer.GetState() == wire.JoinAnswer_REFUSED {
 		return true
 	}
 	o.sent.Sent(one.Link, o.cfg.Now().Mono)
+	if o.mailingOf(one) < Posted {
+		o.setMailing(ctx, one, Unneeded)
+	}
 	return false
 }
 
 // mail posts an invitation to a relay server, which stores it until the invitee comes online.
-func (o *Offers) mail(ctx context.Context, to demes.AccountID, one offer, link *wire.Link) {
+func (o *Offers) mail(ctx context.Context, to demes.AccountID, one offer, link *wire.Link, wakes bool) {
 	now := o.cfg.Now().Mono
-	if !o.mailed.IsDue(one.Link, now, offerRetryInterval, o.cfg.Sleeps(to)) {
+	hasNews := wakes && o.mailingOf(one) != Announced
+	if !hasNews && !o.mailed.IsDue(one.Link, now, offerRetryInterval, o.cfg.Sleeps(to)) {
 		return
 	}
-	mailing := o.cfg.Chats.Mail(ctx, to, link)
-	if mailing == Posted {
+	mailing := o.cfg.Chats.Mail(ctx, to, link, wakes || one.WasAnnounced)
+	if mailing >= Posted {
 		o.mailed.Sent(one.Link, now)
 	}
-	o.mu.Lock()
-	changed := o.mailings[one.Link] != mailing
-	o.mailings[one.Link] = mailing
-	o.mu.Unlock()
-	if changed {
-		// A relay has just accepted or lost the invitation, so refresh the chat in the UI.
-		o.cfg.Chats.Show(ctx, demes.ChatID(wire.HashOf(link.GetChat())))
+	if mailing == Announced && !one.WasAnnounced && o.edit(one, func(next *offer) { next.WasAnnounced = true }) != nil {
+		return // the next call retries
 	}
+	o.setMailing(ctx, one, mailing)
 }
 
-// AreMailed reports whether all of a chat's queued invitations are stored on a relay server for offline delivery.
-func (o *Offers) AreMailed(chat demes.ChatID) bool { return o.lowestMailing(chat) == Posted }
-
-// HasUnmailable reports whether no mailbox can carry one of a chat's queued invitations.
-func (o *Offers) HasUnmailable(chat demes.ChatID) bool { return o.lowestMailing(chat) == Unmailable }
-
-func (o *Offers) lowestMailing(chat demes.ChatID) Mailing {
+func (o *Offers) mailingOf(one offer) Mailing {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	lowest := Posted
-	for _, one := range o.open {
-		if one.Chat == chat.String() {
-			lowest = min(lowest, o.mailings[one.Link])
-		}
+	return o.mailings[one.Link]
+}
+
+// setMailing records how far an invitation has got, and refreshes its chat in the UI if that has changed.
+func (o *Offers) setMailing(ctx context.Context, one offer, mailing Mailing) {
+	if o.mailingOf(one) == mailing {
+		return
 	}
-	return lowest
+	o.mu.Lock()
+	o.mailings[one.Link] = mailing
+	o.mu.Unlock()
+	id, _ := demes.ParseChatID(one.Chat) // Send has found the chat
+	o.cfg.Chats.Show(ctx, id)
 }

@@ -43,6 +43,21 @@ func (j *join) setRelays(relays []string, isVouched bool) {
 	j.view.Mailbox, j.view.OwnMailbox = true, j.joins.cfg.Mail.HasServer(relays)
 }
 
+// setServer records who can wake this device, if it is a browser. Call it before the join starts.
+func (j *join) setServer(server demes.DeviceID) {
+	if j.joins.cfg.Browser && j.joins.cfg.GuestNote != nil && !server.IsZero() {
+		j.server, j.view.Notifies = server, true
+	}
+}
+
+// pushNote returns what the join's server should know of this browser.
+func (j *join) pushNote() *wire.PushNote {
+	if j.isBlockedOffer() {
+		return &wire.PushNote{}
+	}
+	return j.joins.cfg.GuestNote(j.server, j.offered)
+}
+
 // canMailTo reports whether requests can be posted to these relays, once the user agrees. A keeper never posts.
 func (s *Joins) canMailTo(relays []string) bool {
 	isEnabled := s.cfg.Mail != nil && !s.cfg.Keeper
@@ -71,8 +86,8 @@ func (j *join) requestByMail(ctx context.Context) {
 // exchangeByMail posts a join request and waits for the response. After a welcome it enters the chat. It returns a
 // refusal, and otherwise nil.
 func (j *join) exchangeByMail(ctx context.Context, route wire.MailRoute, request *wire.JoinAsk) *wire.JoinAnswer {
-	// The requests over direct connections run concurrently, and get a head start.
-	if !timing.Sleep(ctx, MailDelay) {
+	// The requests over direct connections run concurrently, and get a head start. A browser makes none.
+	if !j.joins.cfg.Browser && !timing.Sleep(ctx, MailDelay) {
 		return nil
 	}
 	onProgress := func(posted bool, waiting *wire.JoinAnswer) {
@@ -81,6 +96,7 @@ func (j *join) exchangeByMail(ctx context.Context, route wire.MailRoute, request
 		}
 		j.handleMailProgress(posted, waiting)
 	}
+	route.Server, route.PushNote = j.server, j.pushNote
 	answer, from, err := j.joins.cfg.Mail.Join(ctx, route, request, wire.JoinSeed(j.secrets), onProgress)
 	if err != nil || answer.GetState() != wire.JoinAnswer_WELCOME {
 		return answer

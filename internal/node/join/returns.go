@@ -77,6 +77,7 @@ func (s *Joins) newReturn(one profile.Return) (*join, error) {
 	setWaits(&j.view, j.contacts.names())
 	if s.canReturnByMail(one) {
 		j.setRelays(one.Relays, !one.Offered)
+		j.setServer(wire.Device(one.Server))
 	}
 	j.setVoters(j.contacts)
 	return j, nil

@@ -35,6 +35,7 @@ type Return struct {
 	// Relays and ReturnKey locate the chat's return box, if it has a mailbox (spec/members.md#returning-by-mail).
 	Relays    []string `json:"relays,omitempty"`
 	ReturnKey []byte   `json:"return_key,omitempty"`
+	Server    []byte   `json:"server,omitempty"` // the keeper that wakes a returning browser
 	// Invitee is the account that has not joined this private chat yet (spec/members.md#offers).
 	Invitee []byte `json:"invitee,omitempty"`
 }
@@ -53,7 +54,7 @@ type ReturnContact struct {
 // the chat.
 func NewReturn(one *wire.AddedChat) Return {
 	out := Return{Chat: demes.ChatID(wire.HashOf(one.GetChat())).String(), Suite: one.GetSuite(), Title: one.GetTitle(), Again: one.GetAgain()}
-	out.Relays, out.ReturnKey = one.GetRelays(), one.GetReturnKey()
+	out.Relays, out.ReturnKey, out.Server = one.GetRelays(), one.GetReturnKey(), one.GetServer()
 	out.Invitee = one.GetInvitee()
 	for _, c := range one.GetContacts() {
 		out.Contacts = append(out.Contacts, ReturnContact{Device: wire.Device(c.GetDevice()).String(), Name: c.GetName(), Addresses: c.GetAddresses(), Votes: c.GetVotes(), Account: c.GetAccount()})

@@ -21,6 +21,8 @@ const (
 	requestTTL = 30 * 24 * time.Hour
 	// offerTimeout is how long an attempt waits for the offer of a server that has joined.
 	offerTimeout = 10 * time.Second
+	// recentAge is for how long others wait for a request.
+	recentAge = 30 * time.Second
 	// maxAttempts limits the concurrent attempts in the background.
 	maxAttempts = 4
 )
@@ -236,6 +238,14 @@ func (rs *Requests) View(id demes.ChatID) *demes.ServerRequestView {
 		return &demes.ServerRequestView{Origin: r.Origin, Problem: r.Problem.WithCodes()}
 	}
 	return nil
+}
+
+// IsRecent reports whether a chat has a request that has just begun, and may succeed any moment.
+func (rs *Requests) IsRecent(id demes.ChatID) bool {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	r := rs.all[id.String()]
+	return r != nil && r.Problem == nil && rs.cfg.Now().Wall-r.Since < recentAge.Milliseconds()
 }
 
 // Review starts the attempts that are due. Call it every few seconds, from one goroutine.

@@ -3,7 +3,6 @@ package view
 import (
 	"bytes"
 	"cmp"
-	"slices"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -20,15 +19,12 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 		v.Problem = f.problem
 	}
 	v.EpochCode = f.code.of(c)
-	isMember := func(p demes.PersonView) bool {
-		return slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == p.Account })
-	}
-	v.Invited, v.Notes = slices.DeleteFunc(f.cfg.Invited(f.id), isMember), c.IsNotes()
+	f.addInvited(c, &v)
+	v.Notes = c.IsNotes()
 	v.ServerRequest = f.cfg.ServerRequest(f.id)
 	if v.ServerRequest != nil && v.ServerRequest.Problem == nil { // the user has answered already
 		v.ServerOffer = nil
 	}
-	v.InvitedByMail = len(v.Invited) > 0 && f.cfg.InvitedByMail(f.id)
 	if v.Title == "" { // the chat has no other members
 		v.Title = cmp.Or(demes.NamesTitle(v.Invited), c.FormerTitle(), demes.EmptyTitle)
 	}

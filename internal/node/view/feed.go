@@ -30,19 +30,20 @@ const (
 // Feed presents one chat to the UI: it builds the chat's view and publishes live events. Only the chat's goroutine
 // may use it, except for Last, Hide and Hidden.
 type Feed struct {
-	cfg      *Config
-	all      *Feeds
-	id       demes.ChatID
-	messages Messages
-	built    func(*chat.Chat) // called after each view
-	prefs    chatPrefs
-	problem  *demes.ProblemView // the current storage error, or nil
-	code     epochCode
-	pending  pendingUpdates
-	outgoing outgoing
-	held     held
-	shown    shown
-	hidden   atomic.Bool // the user has deleted the chat, so no events are published
+	cfg       *Config
+	all       *Feeds
+	id        demes.ChatID
+	messages  Messages
+	built     func(*chat.Chat) // called after each view
+	prefs     chatPrefs
+	problem   *demes.ProblemView // the current storage error, or nil
+	code      epochCode
+	pending   pendingUpdates
+	outgoing  outgoing
+	held      held
+	shown     shown
+	unarrived []string    // the accounts that the last view has left out; see offers.go
+	hidden    atomic.Bool // the user has deleted the chat, so no events are published
 
 	mu   sync.Mutex
 	last demes.ChatView // the most recently built view; all that remains of a stopped chat
@@ -253,6 +254,7 @@ func (f *Feed) publishChanges(c *chat.Chat, notices []session.Notice) {
 			fresh, all = append(fresh, c.Roster().MaskBlockedNames(n.Changes)...), all || n.Changes == nil
 		}
 	}
+	fresh = f.WithoutUnarrived(c, fresh)
 	// If a notice asks for a full reload or there are too many changes, an event without details makes the UI refetch
 	// them.
 	switch {

@@ -17,7 +17,8 @@ type situation struct {
 	backlog
 	settings         demes.NetworkSettings
 	hasPendingInvite bool
-	isUnmailable     bool // the user is the only member, and no mailbox can carry an invitation
+	hasMessage       bool
+	offers           Offers
 }
 
 // statusRule is a row of the table of statuses.
@@ -38,15 +39,16 @@ func (s situation) rules() []statusRule {
 	isStranded := s.isUnsent && isAlone
 	isUnasked := !s.settings.MailboxesAsked && !s.settings.MailboxesFixed
 	lacksUpdate := s.hasOther(func(m demes.MemberView) bool { return m.Council && m.Incompatible })
+	isInviting := usesMail && s.hasMessage && s.offers.IsPosting
 	return []statusRule{
 		{s.isBeingRemoved(), demes.StatusRemoved, none, true},
 		{s.isHostStalled(), demes.StatusStalled, goOn, true},
 		{s.Keys.State == demes.KeysLost && len(s.CanContinue) > 0, demes.StatusNoKeys, goOn, true},
-		{s.isUnsent && s.InvitedByMail && len(s.Members) == 1, demes.StatusInvited, none, false},
-		{s.isUnsent && s.isUnmailable, demes.StatusUnsent, delivery, false},
+		{s.awaitsOnlyInvited() && !isInviting, demes.StatusInvited, none, false},
+		{s.isUnsent && s.offers.HasUnmailable && len(s.Members) == 1, demes.StatusUnsent, delivery, false},
 		{usesMail && s.isUnsent && s.AwaitsMember, demes.StatusAwaitsMember, none, false},
-		{usesMail && (isStranded || s.files[demes.WaitsForPosting]), demes.StatusPosting, none, false},
-		{usesMail && (s.isUnsent || s.Unposted), demes.StatusPartlyPosted, none, false},
+		{usesMail && (isStranded || s.files[demes.WaitsForPosting]) || isInviting && s.isOnlyPerson(), demes.StatusPosting, none, false},
+		{usesMail && (s.isUnsent || s.Unposted) || isInviting, demes.StatusPartlyPosted, none, false},
 		{s.OffersContinue, demes.StatusOverdue, goOn, false},
 		{awaitsVoters && lacksUpdate, demes.StatusIncompatible, none, isStranded},
 		{s.isSomebodyCutOff(), demes.StatusUnreachable, delivery, isStranded},
@@ -80,6 +82,7 @@ func (s situation) status() *demes.StatusView {
 		if rule.cause == demes.StatusPartlyDelivered {
 			status.Lacking = s.lacking
 		}
+		status.ComeBack = rule.cause == demes.StatusInvited && s.offers.NeedsAuthor
 		status.Expires = rule.cause == demes.StatusUnsent && s.isExpiring
 		return status
 	}
@@ -95,12 +98,26 @@ func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
 	v.Status = situation{
 		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
 		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], isInvite),
-		isUnmailable:     len(v.Members) == 1 && f.cfg.IsUnmailable(f.id),
+		hasMessage:       len(v.Invited) > 0 && c.HasMessage(), offers: f.cfg.Offers(f.id),
 	}.status()
 	if !reflect.DeepEqual(v.Status, f.Last().Status) {
 		f.pending.members = true
 		f.scheduleUpdate()
 	}
+}
+
+// awaitsOnlyInvited reports whether the user's messages can get no further until somebody follows an invitation.
+func (s situation) awaitsOnlyInvited() bool {
+	waits := s.isUnsent || s.isMailed || s.isAtKeeper
+	isLeaving := s.isUploading || s.files[demes.WaitsForPosting]
+	hasReaders := len(s.offers.Prepared) > 0 || slices.ContainsFunc(s.Members, func(m demes.MemberView) bool { return m.Device != s.Me })
+	isPosting := hasReaders && (s.isUnsent || s.Unposted || isLeaving)
+	return s.InvitedByMail && s.isOnlyPerson() && waits && !isPosting
+}
+
+func (s situation) isOnlyPerson() bool {
+	own := s.self().Account
+	return !s.hasOther(func(m demes.MemberView) bool { return !m.Keeper && m.Account != own })
 }
 
 // lacksOnlyAFewOffline reports whether those who lack the last message are worth naming.

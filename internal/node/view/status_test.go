@@ -68,7 +68,7 @@ func TestAChatHasOneStatus(t *testing.T) {
 		"apart":                    {"", []fact{apart, unsent}},
 		"apart, with an invite":    {"invite", []fact{apart, invite}},
 		"no way to the invited": {"unsent delivery", []fact{mail, unsent, func(s *situation) {
-			s.Members, s.Invited, s.isUnmailable = s.Members[:1], make([]demes.PersonView, 1), true
+			s.Members, s.Invited, s.offers.HasUnmailable = s.Members[:1], make([]demes.PersonView, 1), true
 		}}},
 		"nobody has joined": {"invited", []fact{mail, unsent, func(s *situation) {
 			s.Members, s.Invited, s.InvitedByMail = s.Members[:1], make([]demes.PersonView, 1), true

@@ -43,9 +43,8 @@ type Config struct {
 	Invited func(demes.ChatID) []demes.PersonView
 	// ServerRequest returns the server that is being added to a chat, or nil.
 	ServerRequest func(demes.ChatID) *demes.ServerRequestView
-	// InvitedByMail reports whether a relay has the invitation of each person in Invited, and IsUnmailable whether no
-	// mailbox can carry one of them.
-	InvitedByMail, IsUnmailable func(demes.ChatID) bool
+	// Offers returns how far the invitations of the people in Invited have got.
+	Offers func(demes.ChatID) Offers
 	// MailSettings returns the network settings about mailboxes.
 	MailSettings func() demes.NetworkSettings
 	// IsKnown reports whether the user shares an accepted chat with an account.

@@ -34,6 +34,10 @@ type Dispatch struct {
 	Frame   *wire.Frame
 	Delay   int64 // ms that it waits for a letter that is posted anyway
 	TTL     int64 // ms from its first post until it expires
+
+	// Steps names what the frame asks a closed browser to do. The chat's server wakes it once for each. They may change
+	// without a new Version.
+	Steps []string
 }
 
 // Received is a frame that another member has mailed to this device.
@@ -52,6 +56,7 @@ type Queue struct {
 
 	queued   map[inventory.Key]queuedDispatch
 	received []Received
+	isHeld   bool // the caller has frames whose effects are not stored yet
 }
 
 // Owner has the callbacks of the mailbox that posts a Queue's frames.
@@ -94,6 +99,8 @@ func (q *Queue) lastPost(key inventory.Key) *inventory.Obligation {
 func (q *Queue) Send(d Dispatch) {
 	key := topicKey(d.To, d.Topic)
 	if old, queued := q.queued[key]; queued && old.Version == d.Version {
+		old.Steps = d.Steps
+		q.queued[key] = old
 		return
 	}
 	q.queued[key] = queuedDispatch{d, q.facts.Now().Mono + d.Delay}
@@ -131,8 +138,22 @@ func (q *Queue) IsPosted(to demes.DeviceID, topic string) bool {
 	return isHeld && !q.owner.IsCutOff(to)
 }
 
-// HasReceived reports whether DrainReceived would return a frame.
-func (q *Queue) HasReceived() bool { return len(q.received) > 0 }
+// Steps yields the steps of the frames that the relays hold, each with its receiver, in a fixed order.
+func (q *Queue) Steps(yield func(demes.DeviceID, string) bool) {
+	for _, key := range slices.SortedFunc(maps.Keys(q.queued), inventory.Key.Compare) {
+		for _, step := range q.queued[key].Steps {
+			if q.IsPosted(key.Reader, key.Topic) && !yield(key.Reader, step) {
+				return
+			}
+		}
+	}
+}
+
+// HasUnhandled reports whether a restart would lose a frame that has arrived.
+func (q *Queue) HasUnhandled() bool { return len(q.received) > 0 || q.isHeld }
+
+// SetHeld records whether the caller has yet to handle frames that it has drained.
+func (q *Queue) SetHeld(isHeld bool) { q.isHeld = isHeld }
 
 // DrainReceived returns the frames that were mailed to this device since the last call.
 func (q *Queue) DrainReceived() []Received {

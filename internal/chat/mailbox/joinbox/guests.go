@@ -1,6 +1,8 @@
 package joinbox
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/platform/timing"
@@ -46,6 +48,11 @@ func (b *Boxes) SetRead(isRead bool) { b.guests.isRead = isRead }
 // IsIdle reports whether the boxes are read, and all that their letters call for is done or stored.
 func (b *Boxes) IsIdle() bool {
 	return b.guests.isRead && b.guests.isCurrent && len(b.guests.open) == 0
+}
+
+// OwesWelcome reports whether a device that is admitted has a request that is still open.
+func (b *Boxes) OwesWelcome() bool {
+	return slices.ContainsFunc(b.guests.Open(), func(one *Guest) bool { return b.facts.State().IsMember(one.Device) })
 }
 
 // Pause stops answering until the next Answer, which submits all requests anew.

@@ -23,6 +23,9 @@ type Joiner struct {
 	hint    *wire.JoinAnswer // orphanedHint, once somebody has posted it
 	answer  *wire.JoinAnswer
 	from    demes.DeviceID
+
+	note   *wire.PushNote // the newest that the box has for the route's server
+	noteAt uint64         // the number of its letter
 }
 
 // NewJoiner returns the attempt of a device. seed determines the key that decrypts the response.
@@ -40,6 +43,19 @@ func (j *Joiner) Request(now timing.Wall) []byte {
 		letter.BelievesAccounts = append(letter.BelievesAccounts, account[:])
 	}
 	return wire.SealLetter(j.device, letter)
+}
+
+// NoteLetter returns the signed letter that gives the route's server a note, or nil if the box has that. Post it after
+// the request.
+func (j *Joiner) NoteLetter(note *wire.PushNote, now timing.Wall) []byte {
+	if bytes.Equal(wire.Marshal(note), wire.Marshal(j.note)) {
+		return nil
+	}
+	sealed, err := wire.SealGuestNote(j.device, j.route.Server, j.route.Scope, note)
+	if err != nil { // the link names no valid key
+		return nil
+	}
+	return wire.SealLetter(j.device, &wire.LetterBody{Chat: j.route.Scope[:], Number: max(uint64(now), j.noteAt+1), GuestNote: sealed})
 }
 
 // Step handles a letter. It reports whether that is the device's own request, with all its revocations.
@@ -68,6 +84,10 @@ func (j *Joiner) Step(raw []byte) (isRequest bool) {
 	}
 	isCurrent := len(body.GetJoin().GetRevocations()) == len(j.request.GetRevocations())
 	isOwn := from == demes.DeviceID(j.device.Public().(ed25519.PublicKey))
+	if isOwn && body.GetGuestNote() != nil && body.GetNumber() > j.noteAt {
+		j.note, _ = wire.OpenGuestNote(j.device, j.route.Server, j.route.Scope, body.GetGuestNote()) // nil: it is posted anew
+		j.noteAt = body.GetNumber()
+	}
 	return isOwn && isCurrent && bytes.Equal(body.GetAsk().GetKey(), key)
 }
 

@@ -40,9 +40,6 @@ func (w *Schedule) MustResubscribe() bool {
 // IsSubscribed reports whether this browser wants pushes for the chat.
 func (w *Schedule) IsSubscribed() bool { return w.own != nil }
 
-// Subscription returns this browser's encoded subscription, or nil.
-func (w *Schedule) Subscription() []byte { return w.own }
-
 // SetServed sets whether the chat's server sends the pushes. The members then get no subscription, and send none.
 func (w *Schedule) SetServed(isServed bool) {
 	if w.isServed != isServed {
@@ -54,8 +51,8 @@ func (w *Schedule) SetServed(isServed bool) {
 // IsServed reports whether the chat's server wakes this browser.
 func (w *Schedule) IsServed() bool { return w.isServed && w.own != nil }
 
-// HandleLapsed records whether this browser's subscription is among those that their services have ended.
-func (w *Schedule) HandleLapsed(hashes [][]byte) {
+// handleLapsed records whether this browser's subscription is among those that their services have ended.
+func (w *Schedule) handleLapsed(hashes [][]byte) {
 	for _, raw := range hashes {
 		if w.own != nil && wire.HashOf(raw) == demes.Sum(w.own) {
 			w.ownEnded = demes.Sum(w.own)

@@ -81,9 +81,20 @@ type Wake struct {
 	To           demes.DeviceID
 	Subscription *wire.Subscription
 	CallBeganMs  int64 // Unix ms; 0: the push is not for a call
+	Step         Step
 
 	hash demes.Hash // of the encoded subscription
 }
+
+// Step says why a server wakes a browser. It is empty for a message.
+type Step string
+
+// The steps.
+const (
+	StepAwaited  Step = "awaited"  // a join or removal waits for it
+	StepAdmitted Step = "admitted" // its own join is done
+	StepAnswered Step = "answered" // that has another answer
+)
 
 // Result is the outcome of a Wake. The zero value means that the service has refused it for good.
 type Result struct {
@@ -107,7 +118,7 @@ func (w *Schedule) SetWakes(on bool) { w.wakes = on }
 // nil if that does not count.
 func (w *Schedule) HandleLetter(from demes.DeviceID, l *wire.LetterBody) []byte {
 	delete(w.sentAt, from)
-	w.HandleLapsed(l.GetLapsed())
+	w.handleLapsed(l.GetLapsed())
 	if !w.facts.State().Members[from].IsBrowser() || len(l.GetSubscription()) > MaxSubscriptionBytes {
 		return nil
 	}

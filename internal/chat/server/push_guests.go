@@ -1,0 +1,106 @@
+package server
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// A server reads the boxes in which devices ask to join. It wakes the members who have to let one in, and then that
+// device (spec/server.md#guests).
+
+const (
+	// maxGuests bounds the requests that a server remembers for one chat. The oldest is evicted.
+	maxGuests = 256
+	// guestTTL is for how long a request is remembered, in ms. A device that still waits then posts it again.
+	guestTTL = 2 * session.LetterTTL
+)
+
+// Guest is a device that has asked to join by mail.
+type Guest struct {
+	Box       demes.Hash // the secret under which it has asked
+	AnswerKey demes.Hash // of the key to which its answer is encrypted
+	IsBrowser bool
+	NeedsOwn  bool // the chat waits for another device of its person, so its user may have to revoke that
+
+	AskedAt    int64 // Unix ms
+	IsAnswered bool  `json:",omitempty"` // by a welcome or a refusal
+}
+
+// AddGuest records a valid request, and wakes some members on behalf of a person.
+func (p *Pushes) AddGuest(d demes.DeviceID, g Guest, awaited []demes.DeviceID, by demes.AccountID) {
+	g.AskedAt = p.facts.Now().Wall
+	p.stored.Guests[d] = &g
+	p.version++
+	p.isDirty = true
+	if len(p.stored.Guests) > maxGuests {
+		byAge := func(a, b demes.DeviceID) int {
+			return cmp.Compare(p.stored.Guests[a].AskedAt, p.stored.Guests[b].AskedAt)
+		}
+		p.deleteGuest(slices.MinFunc(demes.SortedDevices(p.stored.Guests), byAge))
+	}
+	for _, member := range awaited {
+		if s := p.stored.Subscribers[member]; s != nil && !s.blocks(by) {
+			p.await(member, member) // by may have no device here that is not revoked
+		}
+	}
+}
+
+// StepGuestNote handles the encrypted note of a device that has asked to join.
+func (p *Pushes) StepGuestNote(d demes.DeviceID, sealed []byte) {
+	g := p.stored.Guests[d]
+	if g == nil {
+		return
+	}
+	if note, err := wire.OpenGuestNote(p.facts.Config().Key, d, p.facts.ChatID(), sealed); err == nil {
+		p.subscribe(d, &wire.PushNote{Subscription: note.GetSubscription(), Limited: note.GetLimited()}, g.IsBrowser)
+	}
+}
+
+// StepAnswer handles a member's answer to the request with a key. isFinal is false if it says to wait.
+func (p *Pushes) StepAnswer(from demes.DeviceID, key demes.Hash, isFinal bool) {
+	if p.roster.IsOut(from) {
+		return
+	}
+	p.RecordOpen(from)
+	for d, g := range p.stored.Guests {
+		if g.AnswerKey != key || g.IsAnswered || !isFinal && !g.NeedsOwn {
+			continue
+		}
+		g.IsAnswered, g.NeedsOwn, p.isDirty = isFinal, false, true
+		s := p.stored.Subscribers[d]
+		switch {
+		case s == nil:
+		case s.IsLimited && len(p.stored.Seen) == 0 && p.facts.State().Position == 0: // an offered chat that is still empty
+			s.AwaitsFirst = true
+		default:
+			s.IsAnswered, s.PausedUntil = true, 0
+			p.schedule(s, ackTimeout)
+		}
+	}
+}
+
+// awaitsWelcome reports whether a device has asked to join, and cannot enter yet.
+func (p *Pushes) awaitsWelcome(d demes.DeviceID) bool {
+	g := p.stored.Guests[d]
+	return g != nil && !g.IsAnswered && !p.peers.IsConnected(d)
+}
+
+func (p *Pushes) deleteGuest(d demes.DeviceID) {
+	if p.stored.Guests[d] != nil {
+		delete(p.stored.Guests, d)
+		p.version++
+		p.isDirty = true
+	}
+}
+
+func (p *Pushes) expireGuests() {
+	for d, g := range p.stored.Guests {
+		if p.facts.Now().Wall-g.AskedAt > guestTTL {
+			p.deleteGuest(d)
+		}
+	}
+}

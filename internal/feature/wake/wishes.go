@@ -1,0 +1,85 @@
+package wake
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/server"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Whoever has a browser's subscription can notify its user. So a chat that the user has not accepted gets it only if
+// its server has it already.
+
+// maxServers bounds state.Servers. The oldest is evicted.
+const maxServers = 64
+
+// subscription returns nil unless the browser has subscribed.
+func (now state) subscription() *wire.Subscription {
+	if now.Endpoint == "" {
+		return nil
+	}
+	return &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey, P256Dh: now.P256dh, Auth: now.Auth}
+}
+
+// Resubscribe gives a chat this browser's current subscription, and reports whether that has changed. The page may be
+// closed right after a mute, so the chat's goroutine also calls it before it rests.
+func (s *Service) Resubscribe(c *chat.Chat, isMuted func() bool) bool {
+	now, pusher := s.current(), c.PushNotes().Pusher()
+	own, isKnown := now.subscription(), slices.Contains(now.Servers, pusher)
+	var wish server.Wish
+	switch {
+	case own == nil:
+	case !c.Roster().IsSilent():
+		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: isMuted()}
+		if !isKnown && !pusher.IsZero() {
+			s.addServer(pusher)
+		}
+	case !isKnown:
+	case c.Roster().IsBlocked() || isMuted(): // the server must not take the subscription of another chat
+		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: true}
+	case !c.HasMessage():
+		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: true, AwaitsFirst: true}
+	}
+	if wish.Subscription == nil || wish.IsLimited {
+		own = nil // members know no limits
+	}
+	hasNewWish := c.PushNotes().SetWish(wish)
+	return c.Mailbox().Waking().SetSubscription(own) || hasNewWish
+}
+
+func (s *Service) addServer(d demes.DeviceID) {
+	_ = s.update(func(next *state) error { // the next call retries
+		if !slices.Contains(next.Servers, d) {
+			next.Servers = slices.Concat(next.Servers[max(0, len(next.Servers)+1-maxServers):], []demes.DeviceID{d})
+		}
+		return nil
+	})
+}
+
+// GuestNote returns what a joining browser tells the chat's server. isOffered means that somebody else has begun the join.
+func (s *Service) GuestNote(keeper demes.DeviceID, isOffered bool) *wire.PushNote {
+	now := s.current()
+	own := now.subscription()
+	if own == nil || isOffered && !slices.Contains(now.Servers, keeper) {
+		return &wire.PushNote{}
+	}
+	return &wire.PushNote{Subscription: wire.Marshal(own), Limited: isOffered}
+}
+
+// Changed returns a channel that the next Notify closes.
+func (s *Service) Changed() <-chan struct{} {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.changed
+}
+
+// Notify has all chats and joins ask for the user's choices again.
+func (s *Service) Notify() {
+	s.mu.Lock()
+	close(s.changed)
+	s.changed = make(chan struct{})
+	s.mu.Unlock()
+	s.cfg.OnChanged()
+}

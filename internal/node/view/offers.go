@@ -1,0 +1,58 @@
+package view
+
+import (
+	"slices"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/chat/session"
+)
+
+// Offers says how far a chat's invitations by name have got; see invites.Progress.
+type Offers struct {
+	AreMailed     bool
+	HasUnmailable bool
+	IsPosting     bool
+	NeedsAuthor   bool
+	Prepared      []string
+}
+
+// A prepared chat admits people who have not heard of it, and who may have blocked the user. They are shown as invited,
+// without a line about their join, until they give a sign of life.
+
+// addInvited sets the people who are invited by name, and takes those who are admitted in advance out of the members.
+func (f *Feed) addInvited(c *chat.Chat, v *demes.ChatView) {
+	offers, before := f.cfg.Offers(f.id), f.unarrived
+	f.unarrived = unarrivedOf(c, offers)
+	v.Members = slices.DeleteFunc(v.Members, func(m demes.MemberView) bool { return slices.Contains(f.unarrived, m.Account) })
+	v.Invited = slices.DeleteFunc(f.cfg.Invited(f.id), func(p demes.PersonView) bool {
+		return slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == p.Account })
+	})
+	v.InvitedByMail = len(v.Invited) > 0 && offers.AreMailed
+	if len(f.unarrived) < len(before) {
+		f.send(c, demes.LiveEvent{Type: string(session.NoticeChanges)})
+	}
+}
+
+// unarrivedOf returns the accounts of a prepared chat from which nothing has come.
+func unarrivedOf(c *chat.Chat, offers Offers) []string {
+	return slices.DeleteFunc(slices.Clone(offers.Prepared), func(account string) bool {
+		for d, m := range c.Facts().State().Members {
+			if m.Account.String() == account && c.HasHeardFrom(d) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+// WithoutUnarrived deletes the system messages about people who are only admitted in advance.
+func (f *Feed) WithoutUnarrived(c *chat.Chat, changes []demes.ChangeView) []demes.ChangeView {
+	if len(changes) == 0 {
+		return changes
+	}
+	unarrived := unarrivedOf(c, f.cfg.Offers(f.id))
+	return slices.DeleteFunc(changes, func(change demes.ChangeView) bool {
+		return change.Member != nil && slices.Contains(unarrived, change.Member.Account)
+	})
+}
