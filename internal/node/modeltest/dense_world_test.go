@@ -154,8 +154,10 @@ func (w *denseWorld) newPerson() *person {
 }
 
 // addVisitor starts a new device of a person.
-func (w *denseWorld) addVisitor(p *person) *visitor {
-	v := &visitor{device: w.addDeviceByWords(p), joinedAt: map[demes.ChatID]time.Time{}, gotAt: map[*item]time.Time{}, listed: map[string]bool{}, epochs: map[demes.ChatID]uint64{}}
+func (w *denseWorld) addVisitor(p *person) *visitor { return w.addVisitorOf(w.addDeviceByWords(p)) }
+
+func (w *denseWorld) addVisitorOf(d *device) *visitor {
+	v := &visitor{device: d, joinedAt: map[demes.ChatID]time.Time{}, gotAt: map[*item]time.Time{}, listed: map[string]bool{}, epochs: map[demes.ChatID]uint64{}}
 	w.visitors = append(w.visitors, v)
 	return v
 }

@@ -105,7 +105,7 @@ func (d *device) open() error {
 		Store: profile, Files: drive, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
 		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: d.world.partBytes, Server: d.server, Keeper: d.server != nil,
 		Pusher: d.world.newPusher(),
-		Mail:   mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits},
+		Mail:   d.mailOptions(),
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {
 				return *frozen
@@ -124,6 +124,10 @@ func (d *device) open() error {
 		return err
 	}
 	return n.ChangeNetworkSettings(ctx, demes.NetworkChange{Mailboxes: new(d.allowsPublicRelays())})
+}
+
+func (d *device) mailOptions() mailbox.Options {
+	return mailbox.Options{Possible: true, Client: nostr.Config{Dial: d.dialRelay}, Suggested: d.world.suggested, Files: d.world.fileLimits}
 }
 
 // firstName returns the name for the first start. Later ones keep the stored name.
@@ -154,6 +158,15 @@ func (t deviceTransport) Addresses() []string {
 		return append(addresses, "/dns/"+serverName+"/tcp/443/wss")
 	}
 	return addresses
+}
+
+func (t deviceTransport) Join(ctx context.Context, to wire.Target, raw []byte) ([]byte, demes.DeviceID, error) {
+	ask := &wire.JoinAsk{}
+	isForServer := wire.Unmarshal(raw, ask) == nil && ask.GetServe() != nil
+	if t.device.isBrowser() && t.device.world.mail.joinsByMail && !isForServer {
+		return nil, demes.DeviceID{}, errors.New("the browser app joins only by mail")
+	}
+	return t.slowStreams.Join(ctx, to, raw)
 }
 
 // slowStreams makes opening a stream take a round trip. Otherwise a node that retries without a pause would stop

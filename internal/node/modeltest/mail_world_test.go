@@ -48,6 +48,7 @@ type mailSetup struct {
 	hasServer     bool   // installed devices connect to it
 	linksBrowsers bool   // browsers connect too, as they do through a server
 	bySetupLink   bool   // that is how the group gets its server
+	joinsByMail   bool   // a browser sends no request over a link but to a server, like the real app
 }
 
 func (d *device) isBrowser() bool {

@@ -55,7 +55,7 @@ func (f *family) wantPushes(b *pushtest.Browser, within time.Duration, want int,
 }
 
 // hide cuts a browser's links, and leaves it the mailbox.
-func (r *resident) hide() { r.endpoint.Load().SetFaults([]wire.Fault{{Cut: true}}) }
+func (d *device) hide() { d.endpoint.Load().SetFaults([]wire.Fault{{Cut: true}}) }
 
 func TestServerPushesToClosedBrowsersAtItsRate(t *testing.T) {
 	withFamily(t, func(f *family) {

@@ -1,0 +1,214 @@
+package modeltest
+
+import (
+	"slices"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/store"
+)
+
+// The rules that only families have (docs/testing.md#families).
+const (
+	ruleFinish rule = "finish"
+	rulePush   rule = "push"
+)
+
+// An undertaking is something that somebody has begun. It returns a device that still waits, and for what, or nil.
+type undertaking func() (waiter *phone, what string)
+
+// present returns the phones that are in use, and in the group.
+func (f *familyWorld) present() []*phone {
+	return slices.DeleteFunc(slices.Clone(f.phones), func(p *phone) bool { return p.isLost || f.isOut(p.owner) || !p.hasJoined(f.chat) })
+}
+
+// othersThan returns the present phones of other people, one for each and in a drawn order. It omits those whom a phone has
+// yet to hear of.
+func (f *familyWorld) othersThan(p *phone) (others []*phone) {
+	for _, other := range f.present() {
+		isNew := !slices.ContainsFunc(others, func(one *phone) bool { return one.owner == other.owner })
+		if other.owner != p.owner && isNew && other.isListedIn(p.view()) {
+			others = append(others, other)
+		}
+	}
+	f.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
+	return others
+}
+
+// reaches is finished when some phones have shown a text. A nil text was refused, or is not written yet.
+func (f *familyWorld) reaches(text **item, readers ...*phone) undertaking {
+	return func() (*phone, string) {
+		for _, p := range readers {
+			if it := *text; it != nil && !p.has(it) && slices.Contains(f.present(), p) {
+				return p, f.describeItem(it)
+			}
+		}
+		return nil, ""
+	}
+}
+
+func allOf(parts ...undertaking) undertaking {
+	return func() (waiter *phone, what string) {
+		for _, part := range parts {
+			waiter, what = part()
+			if waiter != nil {
+				break
+			}
+		}
+		return waiter, what
+	}
+}
+
+func (f *familyWorld) beginMessage(author *phone) undertaking {
+	var text *item
+	f.visit(author, func() { text = f.write(author.visitor, f.chat, 20) })
+	return f.reaches(&text, slices.DeleteFunc(f.present(), func(p *phone) bool { return p.owner == author.owner })...)
+}
+
+func (f *familyWorld) beginPrivateChat(author *phone) undertaking {
+	return f.beginChat(author, "", func() []*phone { return f.othersThan(author)[:1] }).undertaking
+}
+
+func (f *familyWorld) beginGroup(author *phone) undertaking {
+	return f.beginChat(author, "Geese", func() []*phone { others := f.othersThan(author); return others[:min(2, len(others))] }).undertaking
+}
+
+// conversation is the first text of a chat, and its first reader's answer.
+type conversation struct {
+	undertaking
+	chat         demes.ChatID
+	text, answer *item
+}
+
+// beginChat has somebody write to chosen people, of whom the first answers as soon as it has read that.
+func (f *familyWorld) beginChat(author *phone, title string, choose func() []*phone) *conversation {
+	c := &conversation{}
+	var readers []*phone
+	f.visit(author, func() {
+		readers = choose()
+		var accounts []demes.AccountID
+		for _, p := range readers {
+			accounts = append(accounts, p.owner.account)
+		}
+		chat, err := author.Message(ctx, title, accounts)
+		if f.did(author.visitor, "opens a chat with "+readers[0].name, err) {
+			c.chat = f.chatID(chat, nil)
+			c.text = f.write(author.visitor, c.chat, 20)
+		}
+	})
+	isRequest := func(p *phone) bool { return p.lastChats[c.chat].Request != nil }
+	if len(readers) == 1 && isRequest(readers[0]) { // it has notified once
+		readers[0].ownAt = time.Now().Add(time.Hour)
+	}
+	readers[0].onOpen = append(readers[0].onOpen, func() bool {
+		if c.text != nil && readers[0].has(c.text) {
+			c.answer = f.write(readers[0].visitor, c.chat, 20)
+		}
+		return c.text == nil || c.answer != nil
+	})
+	c.undertaking = allOf(f.reaches(&c.text, readers...), f.reaches(&c.answer, author))
+	return c
+}
+
+// enters is finished when a phone is in the group.
+func (f *familyWorld) enters(p *phone) undertaking {
+	return func() (*phone, string) {
+		if p.hasJoined(f.chat) {
+			return nil, ""
+		}
+		return p, "its welcome"
+	}
+}
+
+// openLink has a member make a link, which a new phone of a person opens a little later.
+func (f *familyWorld) openLink(maker *phone, owner *person) *phone {
+	var link string
+	f.visit(maker, func() {
+		var err error
+		link, _, err = maker.Invite(ctx, f.chat, 1, 0, false)
+		f.must(err)
+	})
+	f.pass(time.Minute)
+	p := f.addPhone(f.addVisitor(owner), maker.manner)
+	p.link, p.invitedAt = link, time.Now()
+	f.visit(p, nil)
+	return p
+}
+
+func (f *familyWorld) beginJoin(maker *phone) undertaking {
+	return f.enters(f.openLink(maker, f.newPerson()))
+}
+
+// beginReturn has somebody lose their only phone, and come back with the 24 words and another's link.
+func (f *familyWorld) beginReturn(lost *phone) undertaking {
+	maker := pick(f.world, slices.DeleteFunc(f.present(), func(p *phone) bool { return p.owner == lost.owner }))
+	f.tracef("%s is lost", lost.name)
+	lost.isLost = true
+	p := f.openLink(maker, lost.owner)
+	p.onOpen = append(p.onOpen, func() bool {
+		return p.isMember() && (!lost.isListedIn(p.view()) || f.did(p.visitor, "revokes "+lost.name, p.RevokeDevice(ctx, lost.id)))
+	})
+	return f.enters(p)
+}
+
+// beginDevice links a second browser. Its user closes the first as soon as the codes are confirmed.
+func (f *familyWorld) beginDevice(first *phone) undertaking {
+	added := f.addDevice(first.owner)
+	f.visit(first, func() {
+		link, _, err := first.AddDevice(ctx)
+		f.must(err)
+		f.must(added.prepare(func(profile *store.Store) error {
+			confirm := func(string) { f.must(first.ConfirmDevice(ctx)) }
+			return node.Enrol(ctx, node.Enrolment{Store: profile, Link: link, OpenTransport: added.openTransport, Show: confirm, ByMail: true, Mail: added.mailOptions()})
+		}))
+	})
+	p := f.addPhone(f.addVisitorOf(added), first.manner)
+	f.visit(p, nil)
+	return f.enters(p)
+}
+
+// beginRemoval has an admin remove somebody. It is finished when a phone has shown the group without that person.
+func (f *familyWorld) beginRemoval(admin *phone) undertaking {
+	var target *phone
+	f.visit(admin, func() {
+		others := slices.DeleteFunc(f.othersThan(admin), func(p *phone) bool { return !f.mayGo(p.owner) })
+		if len(others) > 0 && len(f.othersThan(admin)) > 2 {
+			target = others[0]
+			f.remove(admin.visitor, target.visitor)
+		}
+	})
+	return func() (*phone, string) {
+		isGoneFor := func(p *phone) bool { return !target.isListedIn(p.lastChats[f.chat]) }
+		if target == nil || !f.isOut(target.owner) || slices.ContainsFunc(f.present(), isGoneFor) {
+			return nil, ""
+		}
+		return admin, "the removal of " + target.name
+	}
+}
+
+// beginAnything has a drawn phone begin something that it may.
+func (f *familyWorld) beginAnything() undertaking {
+	p := pick(f.world, f.present())
+	urn := []func(*phone) undertaking{f.beginMessage, f.beginMessage, f.beginPrivateChat, f.beginPrivateChat, f.beginPrivateChat, f.beginGroup}
+	if hasRoom := len(f.phones) <= maxDenseDevices; hasRoom {
+		urn = append(urn, f.beginJoin, f.beginJoin)
+	}
+	if len(p.owner.devices) == 1 && len(f.phones) <= maxDenseDevices {
+		urn = append(urn, f.beginReturn, f.beginDevice)
+	}
+	if f.isAdmin(p.owner) {
+		urn = append(urn, f.beginRemoval, f.beginRemoval)
+	}
+	return pick(f.world, urn)(p)
+}
+
+// finish has people answer their pushes, and then reports whether all that was begun is finished.
+func (f *familyWorld) finish(begun ...undertaking) bool {
+	f.followPushes()
+	waiter, what := allOf(begun...)()
+	if waiter != nil {
+		f.flag(ruleFinish, waiter.visitor, "waits for %s, and nobody gets a push", what)
+	}
+	return waiter == nil
+}
