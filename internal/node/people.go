@@ -189,9 +189,9 @@ func (cs *chats) addPeople(ctx context.Context, id demes.ChatID, people []demes.
 		}
 		person := demes.PersonView{Account: account.String(), Name: cs.nameOf(account.String())}
 		if guest, hasAsked := guests[account]; hasAsked {
-			err = cs.invitePrepared(ctx, id, person, guest)
+			err = cs.invitePrepared(ctx, id, person, len(cs.devicesOf(account)), guest)
 		} else {
-			err = cs.offers.Add(ctx, id, person, history)
+			err = cs.offers.Add(ctx, id, person, len(cs.devicesOf(account)), history)
 		}
 		if err != nil {
 			return err

@@ -200,10 +200,11 @@ func (rs *readers) acknowledgedIndex() uint64 {
 	return index
 }
 
-// isCutOff reports whether a device is a member that is not known to read the relays in use.
+// isCutOff reports whether a device is a member that is not known to read the relays in use. A server tells its
+// members of a change of those.
 func (rs *readers) isCutOff(d demes.DeviceID) bool {
 	r := rs.stored.Recipients[d]
-	return r != nil && (rs.stored.looksElsewhere(r) || r.OffAt != 0)
+	return r != nil && (rs.stored.looksElsewhere(r) && !rs.facts.State().LinksBrowsers() || r.OffAt != 0)
 }
 
 // isExpelled reports whether a device is out of the settled log, or revoked.

@@ -147,10 +147,10 @@ func OpenOffers(cfg Config) (*Offers, error) {
 	return o, err
 }
 
-// Add creates a single-use invite to a chat, and queues it for delivery to a person. Any invite already queued for
-// the same person and chat is replaced. If history is true, the invitee can read older messages.
-func (o *Offers) Add(ctx context.Context, id demes.ChatID, to demes.PersonView, history bool) error {
-	link, _, err := o.cfg.Chats.Invite(ctx, id, 1, OfferLifetime, history)
+// Add creates an invite to a chat with a use for each of a person's devices, and queues it for delivery. Any invite
+// already queued for the same person and chat is replaced. If history is true, the invitee can read older messages.
+func (o *Offers) Add(ctx context.Context, id demes.ChatID, to demes.PersonView, devices int, history bool) error {
+	link, _, err := o.cfg.Chats.Invite(ctx, id, max(devices, 1), OfferLifetime, history)
 	if err != nil {
 		return err
 	}
@@ -291,7 +291,7 @@ func (o *Offers) Send(ctx context.Context) error {
 		if isOpen && one.IsPrepared && o.cfg.Chats.Dismiss(ctx, id, account) != nil {
 			continue // the next call retries
 		}
-		if hasJoined && one.IsRenewed || one.IsPrepared { // its link may have a use left
+		if hasJoined && !one.isInherited() || one.IsPrepared { // its link may have a use left
 			o.cfg.Chats.CancelUnused(ctx, id, one.Link)
 		}
 		if err := o.drop(one.isSameAs); err != nil {

@@ -150,8 +150,11 @@ func (f *familyWorld) screenOf(p *phone) string {
 		lines = append(lines, fmt.Sprintf("[%s %s %q: %d members, %d invited, %d joining, %d removing, %d texts]",
 			id.Short(), chat.Phase, chat.Title, len(chat.Members), len(chat.Invited), len(chat.Joining), len(chat.Removing), readable))
 	}
-	for _, j := range slices.Concat(p.WaitingJoins(ctx), p.Returns(ctx), p.FailedJoins(ctx)) {
+	for _, j := range slices.Concat(p.WaitingJoins(ctx), p.FailedJoins(ctx)) {
 		lines = append(lines, fmt.Sprintf("[join of %.8s: %s]", j.Chat, j.State))
+	}
+	for _, j := range p.Returns(ctx) {
+		lines = append(lines, fmt.Sprintf("[return to %.8s]", j.Chat))
 	}
 	slices.Sort(lines)
 	return strings.Join(lines, " ")
