@@ -73,7 +73,7 @@ func (p *Pushes) StepAnswer(from demes.DeviceID, key demes.Hash, isFinal bool) {
 		g.IsAnswered, g.NeedsOwn, p.isDirty = isFinal, false, true
 		s := p.stored.Subscribers[d]
 		switch {
-		case s == nil || s.IsLimited && !p.facts.State().IsMember(d): // its user has not asked, and has nothing to read
+		case s == nil:
 		case s.IsLimited && len(p.stored.Seen) == 0 && p.facts.State().Position == 0: // an offered chat that is still empty
 			s.AwaitsFirst = true
 		default:

@@ -180,10 +180,10 @@ func (p *Pushes) advance(d demes.DeviceID, s *subscriber) {
 // stepOf returns what a push is for. An invitation has a message behind it.
 func (p *Pushes) stepOf(d demes.DeviceID, s *subscriber) waking.Step {
 	switch {
-	case s.IsAnswered && !p.facts.State().IsMember(d):
-		return waking.StepAnswered
-	case s.IsAnswered && !s.IsLimited:
+	case s.IsAnswered && !s.IsLimited && p.facts.State().IsMember(d):
 		return waking.StepAdmitted
+	case s.IsAnswered && !s.IsLimited:
+		return waking.StepAnswered
 	case len(s.AwaitedBy) > 0 && len(s.Owed)+len(s.InvitedBy) == 0:
 		return waking.StepAwaited
 	}
