@@ -125,7 +125,7 @@ func (h *Hosting) EndTerm() { h.term, h.sequencer.queue = 0, nil }
 func (h *Hosting) openTerm() bool {
 	term := h.hosts.Raft().Group().Term()
 	h.hostSince = h.facts.Now().Mono
-	if !h.proposeCouncil(h.hosts.Raft().Group().Voters()) {
+	if !h.proposeCouncil(h.voters.atTakeover()) {
 		return false
 	}
 	h.successor, h.lastHost = demes.DeviceID{}, h.facts.State().Host

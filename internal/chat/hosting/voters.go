@@ -22,6 +22,18 @@ type Voters struct {
 	swapAt      int64            // Mono ms when a device last got a vote for its place in the succession
 }
 
+// atTakeover returns the voters that the first record of a term names. During a joint change to the settled council,
+// that is this council. A proof for both configurations together would need more signers than Raft needs votes.
+func (vs *Voters) atTakeover() []demes.DeviceID {
+	g, state := vs.hosts.Raft().Group(), vs.facts.State()
+	quorums := g.Quorums()
+	isChangingToSettled := len(quorums) == 2 && slices.Equal(quorums[1], state.Council)
+	if isChangingToSettled && len(state.Council) > 1 && state.Votes(vs.facts.Self()) {
+		return quorums[1]
+	}
+	return g.Voters()
+}
+
 // adjustCouncil replaces absent members of the council (the Raft voters) and keeps it at its target size. It
 // reports whether a change is in progress.
 func (vs *Voters) adjustCouncil() (changing bool) {

@@ -174,3 +174,14 @@ func TestARemovedVoterSignsBeforeALetterExpelsIt(t *testing.T) {
 		w.report()
 	})
 }
+
+// On day 27 of this world, two voters elect a host over a link, in the middle of a change of the council by mail.
+func TestTwoVotersProveATakeoverDuringAChangeOfTheCouncil(t *testing.T) {
+	longtest.Only(t)
+	t.Setenv("DEMES_DAYS", "32")
+	synctest.Test(t, func(t *testing.T) {
+		w := drawHabitWorld(t, 9408, daily)
+		w.live()
+		w.report()
+	})
+}
