@@ -138,7 +138,16 @@ func (p *Proofs) Restore(values journal.Values) error {
 }
 
 // IsNeeded reports whether an order of this chat can come from a letter or a keeper.
-func (p *Proofs) IsNeeded() bool { return len(p.facts.State().Keepers) > 0 || p.hasMailbox() }
+func (p *Proofs) IsNeeded() bool {
+	return len(p.facts.State().Keepers) > 0 || p.hasMailbox() || p.hasOutlivedMailbox()
+}
+
+// hasOutlivedMailbox reports whether this device is on its way out of a chat that has proofs. It deletes its boxes
+// then, but its vote can still settle entries.
+func (p *Proofs) hasOutlivedMailbox() bool {
+	me := p.facts.State().Members[p.facts.Self()]
+	return len(p.acks) > 0 && (me == nil || me.Leaving)
+}
 
 // Version returns the current Version.
 func (p *Proofs) Version() Version {
