@@ -197,15 +197,16 @@ func (fr *Fetcher) eraseIfDue(entry *journal.Entry) bool {
 
 // Undecryptable returns the plaintexts of those among the given events for which the members may have no keys:
 //   - events that are encrypted for nobody (spec/members.md#removals), and have settled or are this device's;
-//   - this device's pending events from an ended epoch.
+//   - this device's events from an ended epoch that are pending, or whose sequence numbers are in outdated.
 //
 // oldest is the lowest log index among them, or the maximum uint64 if all are pending.
-func (fr *Fetcher) Undecryptable(events []*wire.Event) (out []*wire.Content, oldest uint64) {
+func (fr *Fetcher) Undecryptable(events []*wire.Event, outdated []uint64) (out []*wire.Content, oldest uint64) {
 	oldest = math.MaxUint64
 	for _, raw := range events {
 		id := wire.GuessID(raw.GetBody())
 		header, err := mls.Inspect(raw.GetPayload())
-		isOutdated := id.Device == fr.facts.Self() && header.Epoch < fr.facts.State().Epoch && fr.facts.Pending().Get(id) != nil
+		hasCrossed := fr.facts.Pending().Get(id) != nil || slices.Contains(outdated, id.Seq)
+		isOutdated := id.Device == fr.facts.Self() && header.Epoch < fr.facts.State().Epoch && hasCrossed
 		if err != nil || header.Epoch != 0 && !isOutdated {
 			continue
 		}

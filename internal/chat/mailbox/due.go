@@ -197,7 +197,7 @@ func (m *Mailbox) scan() {
 	case p.box == nil:
 	case p.isAhead && p.oldest == 0: // it yields
 		s.scheduleScan(m.now(), int64(s.yield.until)-m.now(), allEvents)
-	case hasOverdueEvent || m.stored.hasOpenRequests() || len(m.copyCheck.proofs) > 0:
+	case hasOverdueEvent || m.stored.hasOpenRequests() || m.owesOutdated() || len(m.copyCheck.proofs) > 0:
 		s.due, s.urgent = true, true
 	case m.stored.OwesLetter && len(m.stored.Recipients) > 0:
 		s.due, s.urgent = true, true

@@ -3,6 +3,7 @@ package mailbox
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -67,6 +68,20 @@ func (m *Mailbox) writtenUnawareOf(index uint64) (refs []*wire.EventRef) {
 	}
 	return refs
 }
+
+// reviewEpochEnd schedules the contents that a settled commit has outdated. Connected members ask for them instead.
+func (m *Mailbox) reviewEpochEnd(entry journal.Entry) {
+	endsEpoch := entry.Event != nil && entry.Event.Kind == demes.KindCommit && entry.Void == ""
+	if endsEpoch && m.IsOn() && m.hasOfflineReader() {
+		m.remaining.recordEpochEnd()
+	}
+	if endsEpoch && m.owesOutdated() {
+		m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
+	}
+}
+
+// owesOutdated reports whether a letter is needed to enclose outdated contents.
+func (m *Mailbox) owesOutdated() bool { return len(m.stored.Outdated) > 0 && m.IsOn() }
 
 // sealEnclosures builds and encrypts the responses to members' requests for message contents and chat history, as
 // many as fit into one post to the relays. An oversized response is attempted only once, so that an upload that

@@ -197,7 +197,7 @@ func (m *Mailbox) initParts() {
 	}
 	m.requester = &requester{localLog: m.localLog, peers: m.peers, contents: m.contents, history: m.history, stored: k, schedule: &m.schedule}
 	m.responder = &responder{localLog: m.localLog, roster: m.roster, contents: m.contents, history: m.history, stored: k}
-	m.remaining = &remaining{localLog: m.localLog, roster: m.roster, keys: m.keys, contents: m.contents}
+	m.remaining = &remaining{localLog: m.localLog, roster: m.roster, keys: m.keys, contents: m.contents, stored: k}
 	m.rejoins = &rejoins{facts: m.facts, roster: m.roster, peers: m.peers, keys: m.keys, membership: m.membership}
 }
 

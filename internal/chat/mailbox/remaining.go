@@ -22,6 +22,7 @@ type remaining struct {
 	roster   *session.Roster
 	keys     *keys.Keys
 	contents *contents.Contents
+	stored   *storedState
 
 	unasked []response // contents that are not stored yet
 	epoch   uint64     // at the last firstOutdated; 0 before the first
@@ -34,10 +35,10 @@ func seedContext(chat demes.ChatID, from demes.DeviceID) []byte {
 }
 
 // encloseForRemaining adds to a letter the plaintext of its events that the members may be unable to decrypt.
-// Only devices to which all of them may be revealed can decrypt that.
-func (rm *remaining) encloseForRemaining(body *wire.LetterBody) {
+// Only devices to which all of them may be revealed can decrypt that. others are events that the letter does not carry.
+func (rm *remaining) encloseForRemaining(body *wire.LetterBody, others []*wire.Event) {
 	state := rm.facts.State()
-	contents, oldest := rm.contents.Fetcher().Undecryptable(body.GetEvents())
+	contents, oldest := rm.contents.Fetcher().Undecryptable(slices.Concat(body.GetEvents(), others), rm.stored.Outdated)
 	if len(contents) == 0 {
 		return
 	}
@@ -55,6 +56,46 @@ func (rm *remaining) encloseForRemaining(body *wire.LetterBody) {
 	if one, err := wire.Enclose(wire.EnvelopeKey(seed).PublicKey().Bytes(), &wire.Enclosed{Contents: contents}); err == nil {
 		one.Seed, body.Enclosures = sealedSeed, append(body.Enclosures, one)
 	}
+}
+
+// recordEpochEnd records this device's pending contents of the epoch that a commit has just ended. They may settle
+// before its next letter, and the readers may have the events already.
+func (rm *remaining) recordEpochEnd() {
+	k := rm.stored
+	for _, e := range rm.facts.Pending().Logs[rm.facts.Self()] {
+		header, err := mls.Inspect(e.Payload)
+		hasEnded := err == nil && header.Epoch != 0 && header.Epoch+1 == rm.facts.State().Epoch
+		if hasEnded && e.Kind.HasContent() && len(k.Outdated) < maxRequested {
+			k.Outdated, k.changed = append(k.Outdated, e.ID.Seq), true
+		}
+	}
+}
+
+// outdatedFor returns the sequence numbers of the outdated events that a letter encloses, and those events among them
+// that it does not carry. These wait for the last letter of a series, and fill about one part.
+func (rm *remaining) outdatedFor(p parcel) (seqs []uint64, others []*wire.Event) {
+	size := p.size
+	for _, seq := range rm.stored.Outdated {
+		id := demes.EventID{Device: rm.facts.Self(), Seq: seq}
+		isCarried := slices.ContainsFunc(p.events, func(raw *wire.Event) bool { return wire.GuessID(raw.GetBody()) == id })
+		if !isCarried && (p.more || p.isClosed || size > rm.partBytes()) {
+			continue
+		}
+		seqs = append(seqs, seq)
+		if e := rm.ownEvent(id); e != nil && !isCarried {
+			others, size = append(others, wire.PutEvent(e)), size+e.Size()
+		}
+	}
+	return seqs, others
+}
+
+// ownEvent returns a pending or settled event, or nil.
+func (rm *remaining) ownEvent(id demes.EventID) *demes.Event {
+	if e := rm.facts.Pending().Get(id); e != nil {
+		return e
+	}
+	entry, _, _ := rm.facts.Store().Event(rm.facts.ChatID(), id) // an error ends the chat
+	return entry.Event
 }
 
 // firstOutdated returns the sequence number of this device's first pending content whose epoch has ended since the last
@@ -80,7 +121,7 @@ func (rm *remaining) needsAuthor(raw *wire.Event, isNew bool) bool {
 	if !isNew && rm.facts.Pending().Get(wire.GuessID(raw.GetBody())) == nil {
 		return false
 	}
-	contents, _ := rm.contents.Fetcher().Undecryptable([]*wire.Event{raw})
+	contents, _ := rm.contents.Fetcher().Undecryptable([]*wire.Event{raw}, nil)
 	return len(contents) > 0
 }
 

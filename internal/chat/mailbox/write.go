@@ -49,6 +49,7 @@ type Letter struct {
 
 	staleBefore int64 // as stored when it was composed
 	dispatched  []inventory.Obligation
+	outdated    []uint64 // those of storedState.Outdated that it encloses
 	side        sideNews
 	onSpares    bool // only a spare relay has taken it
 }
@@ -118,7 +119,9 @@ func (m *Mailbox) Compose() *Letter {
 		body.Dispatches, l.dispatched = m.dispatches.Seal(maxLetterBytes)
 		body.Ask, l.asked = m.requester.enclosureRequest()
 	}
-	m.remaining.encloseForRemaining(body)
+	outdated, others := m.remaining.outdatedFor(p)
+	m.remaining.encloseForRemaining(body, others)
+	l.outdated = outdated
 	l.Raw = wire.SealLetter(facts.Config().Key, body)
 	return l
 }
@@ -139,6 +142,7 @@ func (m *Mailbox) Posted(l *Letter) {
 		k.ListensUntil = m.wall() + letterTTL
 	}
 	k.recordRemovalPosted(l)
+	k.Outdated = slices.DeleteFunc(k.Outdated, func(seq uint64) bool { return slices.Contains(l.outdated, seq) })
 	m.updateOwesLetter(l)
 	if !l.parcel.more && l.staleBefore == k.StaleBefore {
 		m.endRefill()
@@ -156,7 +160,7 @@ func (m *Mailbox) Posted(l *Letter) {
 			m.notifyMailed(id)
 		}
 	}
-	if s.urgent && l.parcel.more || m.stored.hasOpenRequests() {
+	if s.urgent && l.parcel.more || m.stored.hasOpenRequests() || m.owesOutdated() {
 		s.scanAt, s.upTo = m.now(), allEvents
 	} else if s.urgent || s.scanAt == 0 {
 		s.scanAt, s.own = 0, min(s.own, k.Marked)

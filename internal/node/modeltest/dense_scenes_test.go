@@ -37,6 +37,45 @@ func TestDenseTextFromAnEndedEpochIsReadable(t *testing.T) {
 	})
 }
 
+// Cy writes under keys that the others have deleted. Ben settles the text before she learns of that, and Ana has not asked.
+func TestDenseSettledTextFromAnEndedEpochIsReadable(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, cy, di *visitor) {
+		w.goOut(after(day, ben), func(*visitor) { w.remove(ben, di) })
+		for range 7 {
+			w.goOut(after(week, ben), nil)
+			w.goOut(after(time.Hour, ana), nil)
+		}
+		w.goOut(after(day, cy), w.sendText)
+		for _, v := range []*visitor{ben, cy, ana} {
+			w.goOut(after(time.Hour, v), nil)
+		}
+		for _, it := range w.lacking(ana) {
+			w.flag(ruleFresh, ana, "lacks %s", w.describeItem(it))
+		}
+	})
+}
+
+// Cy has left, and is done with the mailbox when her vote settles a change of keys. Ben needs her signature to follow.
+func TestDenseVoterWhoHasLeftStillSigns(t *testing.T) {
+	denseScene(t, mailSetup{meets: true}, func(w *denseWorld, ben, ana, cy, di *visitor) {
+		w.goOut(after(time.Hour, ben), w.inviteGuest)
+		w.goOut(after(time.Hour, ben, ana, cy, w.visitors[4]), func(*visitor) { w.pass(time.Minute) })
+		w.goOut(after(time.Hour, ben, ana, cy), func(*visitor) { w.pass(time.Minute) }) // these three vote
+		w.goOut(after(day, cy, ana), func(v *visitor) {
+			w.pass(time.Minute)
+			if v == cy {
+				w.must(cy.LeaveChat(ctx, w.chat))
+				w.exits[cy.owner] = exit{time.Now(), false}
+			} else {
+				w.remove(ana, di)
+			}
+		})
+		w.goOut(after(time.Hour, ben), w.sendText)
+		w.goOut(after(time.Hour, ana), w.sendText)
+		w.goOut(after(time.Hour, ben), nil)
+	})
+}
+
 // Ana makes a link in her browser just before a removal changes the server's pass.
 func TestDenseGuestOfAServerIsAnsweredDuringARemoval(t *testing.T) {
 	denseScene(t, mailSetup{meets: true, hasServer: true, linksBrowsers: true, browser: "Ana1 Ed1"}, func(w *denseWorld, ben, ana, _, di *visitor) {
