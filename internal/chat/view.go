@@ -243,7 +243,9 @@ func memberViews(c *Chat) []demes.MemberView {
 // HasHeardFrom reports whether a member's device is online, writes letters, or has acknowledged a message.
 func (c *Chat) HasHeardFrom(d demes.DeviceID) bool {
 	writesLetters := c.mailbox.IsOn() && c.mailbox.WroteRecently(d)
-	return c.hosts.Online(d) || writesLetters || c.reads.HeldBy(d) > 0
+	_, hasChat := c.peers.VersionOf(d)
+	isOnline := c.hosts.Online(d) && (hasChat || !c.peers.IsConnected(d)) // its link may be that of another chat
+	return isOnline || writesLetters || c.reads.HeldBy(d) > 0
 }
 
 // membersChanging reports whether this device knows of an uncommitted member removal or role change.

@@ -57,6 +57,7 @@ type Keys struct {
 	group     *mls.Group      // in its newest epoch; nil: lost, and this device rejoins
 	suspended *mls.Group      // suspended by a rollback of the log; used again if the same commits settle
 	throwaway *mls.Group      // a group of this device alone, never stored, for what a removed device must not decrypt; nil: not needed yet
+	former    *mls.Group      // never stored: before this device's last commit, until the mailbox is read; nil: none
 	past      []PastKeys      // of earlier epochs, oldest first
 	own       *ownCommit      // this device's commit that is not settled; nil: none
 	rejoin    *ExternalCommit // this device's external commit that is not settled; nil: none
@@ -202,6 +203,9 @@ func (k *Keys) CommitSettled(e *demes.Event) {
 	if staged == nil {
 		k.Abandon()
 		return
+	}
+	if mail := k.facts.Mail(); e.ID.Device == k.facts.Self() && mail.On && !mail.Open && k.former == nil {
+		k.former, _ = mls.Load(k.group.Records(), k.facts.Policy()) // without it, their senders post the dispatches again
 	}
 	k.retainPast(k.group)
 	if err := k.group.Merge(staged); err != nil {
@@ -475,6 +479,13 @@ func (k *Keys) Authenticator() (epoch uint64, secret []byte) {
 
 // Group returns the MLS group in its newest epoch, or nil if the keys are lost.
 func (k *Keys) Group() *mls.Group { return k.group }
+
+// FormerGroup returns a group with the leaf key that this device has just replaced, or nil. A server can bring that commit
+// before the letters with dispatches to the old key.
+func (k *Keys) FormerGroup() *mls.Group { return k.former }
+
+// DropFormerGroup deletes that group. Call it when the mailbox is read.
+func (k *Keys) DropFormerGroup() { k.former = nil }
 
 // ThrowawayGroup returns a temporary MLS group whose only member is this device, or nil if none was created. It
 // replaces the chat's group for encryption while a removed device could still decrypt that group's messages.

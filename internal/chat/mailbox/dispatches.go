@@ -27,6 +27,9 @@ func (m *Mailbox) openDispatches(l *letter) {
 	// Try once per MLS epoch: the sender may have used a key that this device starts to use only with a later commit.
 	l.nextEpoch = group.Epoch() + 1
 	l.Dispatches = m.dispatches.Open(group, l.from, l.Dispatches)
+	if former := m.keys.FormerGroup(); former != nil {
+		l.Dispatches = m.dispatches.Open(former, l.from, l.Dispatches)
+	}
 }
 
 // MayDispatchSoon reports whether a queued frame may yet be posted without any news from a member.

@@ -60,6 +60,7 @@ func (r *recipient) hasUsedMail() bool { return r.Number != 0 || r.Welcomed }
 // checkLastLetter checks whether the relays still hold this device's last letter (mailbox message). If not, it
 // schedules all unacknowledged data for reposting. It runs once, after the relays have been read to the end.
 func (m *Mailbox) checkLastLetter() {
+	m.keys.DropFormerGroup()
 	if m.inbox.wasRead {
 		return
 	}

@@ -35,6 +35,7 @@ type device struct {
 	frozenAt     atomic.Pointer[demes.Now] // its clock while it is suspended
 	clock        func() demes.Now
 	skew         atomic.Int64 // how far its date is ahead, in ms
+	relayDelay   atomic.Int64 // of each dial, in ns
 	relayConns   sync.Map     // of net.Conn
 	refusesMail  atomic.Bool  // its user has turned mailboxes off
 	server       node.Server  // nil: it is a member
@@ -207,6 +208,7 @@ func (d *device) dialRelay(ctx context.Context, network, address string) (net.Co
 	if d.offline.Load() || d.disk.isKilled() {
 		return nil, errors.New("the network is down")
 	}
+	time.Sleep(time.Duration(d.relayDelay.Load()))
 	dial := d.world.relays.Dial
 	if address == serverName+":443" {
 		dial = d.world.mail.server.dial

@@ -121,23 +121,27 @@ func (f *familyWorld) enters(p *phone) undertaking {
 	}
 }
 
-// openLink has a member make a link, which a new phone of a person opens a little later.
-func (f *familyWorld) openLink(maker *phone, owner *person) *phone {
-	var link string
+// makeLink has a member make a link with one use.
+func (f *familyWorld) makeLink(maker *phone) (link string) {
 	f.visit(maker, func() {
 		var err error
 		link, _, err = maker.Invite(ctx, f.chat, 1, 0, false)
 		f.must(err)
 	})
 	f.pass(time.Minute)
-	p := f.addPhone(f.addVisitor(owner), maker.manner)
+	return link
+}
+
+// openLink has a person open a link on a new phone.
+func (f *familyWorld) openLink(link string, owner *person, habit manner) *phone {
+	p := f.addPhone(f.addVisitor(owner), habit)
 	p.link, p.invitedAt = link, time.Now()
 	f.visit(p, nil)
 	return p
 }
 
 func (f *familyWorld) beginJoin(maker *phone) undertaking {
-	return f.enters(f.openLink(maker, f.newPerson()))
+	return f.enters(f.openLink(f.makeLink(maker), f.newPerson(), maker.manner))
 }
 
 // beginReturn has somebody lose their only phone, and come back with the 24 words and another's link.
@@ -145,7 +149,7 @@ func (f *familyWorld) beginReturn(lost *phone) undertaking {
 	maker := pick(f.world, slices.DeleteFunc(f.present(), func(p *phone) bool { return p.owner == lost.owner }))
 	f.tracef("%s is lost", lost.name)
 	lost.isLost = true
-	p := f.openLink(maker, lost.owner)
+	p := f.openLink(f.makeLink(maker), lost.owner, lost.manner)
 	p.onOpen = append(p.onOpen, func() bool {
 		return p.isMember() && (!lost.isListedIn(p.view()) || f.did(p.visitor, "revokes "+lost.name, p.RevokeDevice(ctx, lost.id)))
 	})
@@ -159,7 +163,7 @@ func (f *familyWorld) beginDevice(first *phone) undertaking {
 		link, _, err := first.AddDevice(ctx)
 		f.must(err)
 		f.must(added.prepare(func(profile *store.Store) error {
-			confirm := func(string) { f.must(first.ConfirmDevice(ctx)) }
+			confirm := func(string) { f.await(time.Minute, func() bool { return first.ConfirmDevice(ctx) == nil }) }
 			return node.Enrol(ctx, node.Enrolment{Store: profile, Link: link, OpenTransport: added.openTransport, Show: confirm, ByMail: true, Mail: added.mailOptions()})
 		}))
 	})

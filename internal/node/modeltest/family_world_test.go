@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"strings"
@@ -41,6 +42,7 @@ var byPushOnly = manner{answers: 1}
 type phone struct {
 	*visitor
 	manner
+	choices         *rand.Rand
 	subscription    *pushtest.Browser
 	pushes          int       // since its last visit
 	ownAt, answerAt time.Time // of its next visits; zero: none is planned
@@ -77,7 +79,7 @@ func newFamilyWorld(t *testing.T, seed uint64, habit manner, bugs planted.Bugs) 
 }
 
 func (f *familyWorld) addPhone(v *visitor, habit manner) *phone {
-	p := &phone{visitor: v, manner: habit}
+	p := &phone{visitor: v, manner: habit, choices: rand.New(rand.NewPCG(f.Uint64(), 0))}
 	f.phones = append(f.phones, p)
 	return p
 }
@@ -100,6 +102,7 @@ func (f *familyWorld) visit(p *phone, act func()) {
 		f.pass(phoneVisit / 2)
 	}
 	f.judgeKeepOpen(p.visitor)
+	f.subscribe(p) // a removal replaces the key
 	f.observe(p.visitor)
 	f.tracef("    it shows %s", f.screenOf(p))
 	if screen := f.screenOf(p); p.pushes > 0 && act == nil && screen == p.lastScreen {
@@ -170,10 +173,21 @@ func (f *familyWorld) shut(p *phone) {
 	<-limit.Done()
 	p.kill()
 	f.takePushes()
+	p.planVisit()
+}
+
+// planVisit forgets the pushes, and draws the next visit that needs none.
+func (p *phone) planVisit() {
 	p.pushes, p.answerAt, p.ownAt = 0, time.Time{}, time.Time{}
 	if p.perDay > 0 {
-		p.ownAt = afterWakingHours(time.Duration(f.ExpFloat64() / p.perDay * float64(16*time.Hour)))
+		p.ownAt = afterWakingHours(time.Duration(p.choices.ExpFloat64() / p.perDay * float64(16*time.Hour)))
 	}
+}
+
+// reseed makes a user's further choices follow from a seed.
+func (p *phone) reseed(seed uint64) {
+	p.choices = rand.New(rand.NewPCG(seed, 0))
+	p.planVisit()
 }
 
 // afterWakingHours returns the time at which a span of the hours from 7 to 23 has passed.
@@ -204,8 +218,8 @@ func (f *familyWorld) takePush(p *phone) {
 	case p.isLost || !p.answerAt.IsZero():
 	case p.after == 0:
 		p.answerAt = time.Now().Add(time.Minute)
-	case f.Float64() < p.answers:
-		p.answerAt = afterWakingHours(time.Minute + time.Duration(float64(p.after)*math.Exp(f.NormFloat64())))
+	case p.choices.Float64() < p.answers:
+		p.answerAt = afterWakingHours(time.Minute + time.Duration(float64(p.after)*math.Exp(p.choices.NormFloat64())))
 	}
 }
 

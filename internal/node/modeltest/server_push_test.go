@@ -80,14 +80,16 @@ func TestServerPushesToClosedBrowsersAtItsRate(t *testing.T) {
 	})
 }
 
-func TestServerPushesNothingForMutesRequestsAndBlocks(t *testing.T) {
+func TestServerPushesOnceForARequestAndNothingForMutesAndBlocks(t *testing.T) {
 	withFamily(t, func(f *family) {
 		request := f.agreeAndMessage(f.ben, f.cy)
 		f.requireUse(request, f.ben, f.cy)
 		f.must(f.cy.SetBlocked(ctx, f.ana.owner.account, true))
 		cy := f.subscribeAndClose(f.cy)
 		f.sayIn(f.ben.device, request)
-		f.wantPushes(cy, 2*pushAim, 0, "a chat request")
+		f.wantPushes(cy, 2*pushAim, 1, "the first message of a chat request")
+		f.sayIn(f.ben.device, request)
+		f.wantPushes(cy, pushHorizon, 0, "its second")
 		f.write(f.ana, 1, 10)
 		f.wantPushes(cy, 2*pushAim, 0, "a blocked person")
 		f.come(f.cy)

@@ -1,0 +1,229 @@
+package modeltest
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
+)
+
+// familyScene plays a story in a new family. Ben has the only vote, and Ana is an admin.
+func familyScene(t *testing.T, story func(f *familyWorld, ben, ana, cy, di *phone)) {
+	reportDense(t, playFamily(t, 0, byPushOnly, func(f *familyWorld) { story(f, f.phones[0], f.phones[1], f.phones[2], f.phones[3]) }))
+}
+
+func (f *familyWorld) writeTo(author *phone, title string, readers ...*phone) *conversation {
+	return f.beginChat(author, title, func() []*phone { return readers })
+}
+
+// requireVisits finishes something, and checks how many visits follow the one that has begun it.
+func (f *familyWorld) requireVisits(want int, begun undertaking) {
+	f.t.Helper()
+	before := f.visits
+	if f.finish(begun) && f.visits-before != want {
+		f.fatalf("it takes %d further visits, want %d", f.visits-before, want)
+	}
+}
+
+// requireSilence checks that nobody gets a push.
+func (f *familyWorld) requireSilence(why string) {
+	f.t.Helper()
+	if p := f.awaitVisit(); p != nil {
+		f.fatalf("%s is woken by %s", p.name, why)
+	}
+}
+
+// requireInvited checks what the author of a first message was told.
+func (f *familyWorld) requireInvited(author *phone, c *conversation, comeBack bool) {
+	f.t.Helper()
+	chat := author.lastChats[c.chat]
+	people := slices.DeleteFunc(slices.Clone(chat.Members), func(m demes.MemberView) bool { return m.Keeper })
+	if chat.StatusCause() != demes.StatusInvited || chat.Status.ComeBack != comeBack || len(people) != 1 || len(chat.Invited) == 0 {
+		f.fatalf("%s is told %+v, with %d members and %d invited", author.name, chat.Status, len(people), len(chat.Invited))
+	}
+}
+
+func TestAFirstMessageIsReadAndAnsweredAtOneVisit(t *testing.T) {
+	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+		if len(cy.lastChats) != 1 || len(di.lastChats) != 1 {
+			f.fatalf("a prepared chat is listed")
+		}
+		c := f.writeTo(cy, "", di)
+		f.requireInvited(cy, c, false)
+		f.requireVisits(2, c.undertaking)
+	})
+}
+
+func TestAPreparedGroupHasItsTitleAndItsAdmin(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, ana, cy, di *phone) {
+		c := f.writeTo(cy, "Geese", di, ana)
+		f.requireInvited(cy, c, false)
+		f.requireVisits(3, c.undertaking)
+		f.visit(di, func() {
+			if title := di.chats()[c.chat].Title; title != "Geese" || di.Retitle(ctx, c.chat, "Swans") == nil {
+				f.fatalf("Di sees the title %q, or may change it", title)
+			}
+		})
+	})
+}
+
+func TestAThirdNewChatInARowTakesTheOrdinaryHandshake(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		first, second, third := f.writeTo(cy, "", ana), f.writeTo(cy, "", ben), f.writeTo(cy, "", di)
+		f.requireInvited(cy, second, false)
+		f.requireInvited(cy, third, true)
+		f.finish(first.undertaking, second.undertaking, third.undertaking)
+	})
+}
+
+func TestARequestNotifiesOnceAndOnlyOfAMessage(t *testing.T) {
+	longtest.Only(t)
+	for name, looksFirst := range map[string]bool{"an unseen chat": false, "a chat that was seen empty": true} {
+		t.Run(name, func(t *testing.T) {
+			familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+				var chat demes.ChatID
+				var text *item
+				f.visit(cy, func() { chat = f.chatID(cy.Message(ctx, "", []demes.AccountID{di.owner.account})); f.pass(phoneVisit) })
+				f.requireSilence("an empty chat")
+				if looksFirst {
+					f.visit(di, nil)
+				}
+				f.visit(cy, func() { text = f.write(cy.visitor, chat, 20) })
+				f.requireVisits(1, f.reaches(&text, di))
+				f.visit(cy, func() { f.write(cy.visitor, chat, 20) })
+				f.requireSilence("the second message of a request")
+				f.visit(di, func() { f.must(di.AcceptChat(ctx, chat)) })
+				f.visit(cy, func() { text = f.write(cy.visitor, chat, 20) })
+				f.requireVisits(1, f.reaches(&text, di))
+			})
+		})
+	}
+}
+
+func TestAMutedHomeChatStillCarriesAnInvitation(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+		f.visit(di, func() {
+			_, err := di.SetDesk(ctx, f.chat, demes.DeskChange{Notify: new(demes.NotifyNone)})
+			f.must(err)
+		})
+		c := f.writeTo(cy, "", di)
+		f.requireInvited(cy, c, false)
+		f.requireVisits(2, c.undertaking)
+	})
+}
+
+func TestABlockedAuthorWakesNobodyAndSeesTheUsualSign(t *testing.T) {
+	longtest.Only(t)
+	for name, pause := range map[string]time.Duration{"blocked after the answer": 0, "blocked before it": 100 * day} {
+		t.Run(name, func(t *testing.T) {
+			familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+				f.visit(di, func() { f.must(di.SetBlocked(ctx, cy.owner.account, true)) })
+				f.pass(pause)
+				f.visit(cy, nil)
+				f.visit(di, nil)
+				c := f.writeTo(cy, "", di)
+				f.requireInvited(cy, c, false)
+				f.requireSilence("a blocked person")
+				f.visit(di, nil)
+				f.visit(cy, func() {
+					changes, err := cy.Changes(ctx, c.chat)
+					f.must(err)
+					if slices.ContainsFunc(changes, func(c demes.ChangeView) bool { return c.Kind == demes.ChangeJoined }) {
+						f.fatalf("Cy reads that Di has joined")
+					}
+				})
+				f.requireInvited(cy, c, false)
+				if len(di.lastChats) != 1 {
+					f.fatalf("Di has the chat of a blocked person")
+				}
+			})
+		})
+	}
+}
+
+func TestACancelledInvitationRemovesWhoWasAdmittedInAdvance(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, ana, cy, di *phone) {
+		c := f.writeTo(cy, "Geese", ana, di)
+		f.visit(cy, func() {
+			open, err := cy.Invites(ctx, c.chat)
+			f.must(err)
+			for _, invite := range open {
+				if invite.For == di.owner.name {
+					f.must(cy.CancelInvite(ctx, c.chat, invite.ID))
+				}
+			}
+			f.pass(phoneVisit)
+		})
+		f.visit(ana, nil)
+		if group := ana.lastChats[c.chat]; !ana.isListedIn(group) || di.isListedIn(group) {
+			f.fatalf("the group has the members %+v", group.Members)
+		}
+	})
+}
+
+func TestBothDevicesOfAReaderEnterAPreparedChat(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+		f.finish(f.beginDevice(di))
+		tablet := f.phones[len(f.phones)-1]
+		f.visit(cy, nil)
+		f.visit(tablet, nil)
+		c := f.writeTo(cy, "", di)
+		f.requireInvited(cy, c, false)
+		tablet.isLost = true // it lies in a drawer while Di answers
+		f.finish(c.undertaking)
+		tablet.isLost, tablet.pushes = false, 0
+		var text *item
+		f.visit(cy, func() { text = f.write(cy.visitor, c.chat, 20) })
+		f.requireVisits(2, allOf(f.reaches(&c.text, tablet), f.reaches(&text, di, tablet)))
+	})
+}
+
+func TestCrossedInvitationsGiveTwoChatsThatBothWork(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+		there := f.writeTo(cy, "", di)
+		di.offline.Store(true)
+		di.start()
+		f.pass(time.Second)
+		back := f.chatID(di.Message(ctx, "", []demes.AccountID{cy.owner.account}))
+		text := f.write(di.visitor, back, 20)
+		f.finish(there.undertaking, f.reaches(&text, cy))
+	})
+}
+
+func TestAGuestIsToldOfARefusal(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, _ *phone) {
+		link := f.makeLink(cy)
+		first, second := f.openLink(link, f.newPerson(), byPushOnly), f.openLink(link, f.newPerson(), byPushOnly)
+		f.finish(f.enters(first))
+		second.start()
+		if len(second.FailedJoins(ctx)) != 1 {
+			f.fatalf("the second guest of a link with one use has not read a refusal")
+		}
+	})
+}
+
+// The invitation is encrypted to Di's old key. The server tells her of the new one before she has read the mailbox.
+func TestAnInvitationCrossesItsReadersKeyRenewal(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, _, cy, di *phone) {
+		epoch := di.lastChats[f.chat].Epoch
+		f.pass(week + day)
+		f.visit(di, func() { f.pass(15 * time.Minute) })
+		c := f.writeTo(cy, "", di)
+		f.visit(ben, func() { f.pass(phoneVisit) })
+		if ben.lastChats[f.chat].Epoch == epoch {
+			f.fatalf("Di's keys are not renewed")
+		}
+		di.relayDelay.Store(int64(time.Second))
+		f.finish(c.undertaking)
+	})
+}
