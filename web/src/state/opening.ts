@@ -13,13 +13,37 @@ export function forgetInvite(store: Store): void {
   store.dispatch({ type: 'lasting', change: { invitedBy: null } })
 }
 
-/** Opens the wanted chat once the chats are there. One that the node does not have changes nothing. */
-export function openWantedChat(store: Store, select: (chat: string) => void): void {
+/**
+ * Opens a chat when it arrives, unless the user has opened another. While its join waits or has failed, it closes the open chat:
+ * on a narrow screen that hides the list, which shows the join. Returns the function that cancels this.
+ */
+function openOnArrival(store: Store, chat: string, select: (chat: string | null) => void): () => void {
+  let isJoinShown = false
+  const check = () => {
+    const { rooms, joins, returning, selected } = store.get()
+    if (isJoinShown && selected !== null) return void cancel()
+    if (Object.hasOwn(rooms, chat)) {
+      cancel()
+      select(chat)
+    } else if (!isJoinShown && [...joins, ...returning].some((join) => join.chat === chat)) {
+      if (selected !== null) select(null)
+      isJoinShown = true
+    }
+  }
+  const cancel = store.subscribe(check)
+  check()
+  return cancel
+}
+
+/** Opens the wanted chat once it is there. A push can announce a chat before the node has read its welcome. */
+export function openWantedChat(store: Store, select: (chat: string | null) => void): void {
+  let cancel: (() => void) | undefined
   store.subscribe(() => {
-    const { gate, rooms, wantedChat } = store.get()
+    const { gate, wantedChat } = store.get()
     if (wantedChat === null || gate.kind !== 'ready') return
     store.dispatch({ type: 'lasting', change: { wantedChat: null } })
-    if (Object.hasOwn(rooms, wantedChat)) select(wantedChat)
+    cancel?.()
+    cancel = openOnArrival(store, wantedChat, select)
   })
 }
 
