@@ -104,7 +104,7 @@ test('mailbox', async ({ browser, nodes, watch, step }) => {
     await alice.call('POST', '/chats', { title: '', with: [bob.account] })
     await chatIn(page, /^.?bob/u).click()
     await say(page, 'Just between us')
-    await page.getByRole('status').getByText(/^Waiting for .?bob.? to join\. You can close DeMes\./u).waitFor()
+    await page.getByRole('status').getByText(/^Waiting for .?bob.? to open DeMes\. You can close it now, but have to open it again after that\.$/u).waitFor()
   })
 
   step('mailbox: a refusal stays, also after a restart, until the guest dismisses it')

@@ -30,9 +30,12 @@ type Mail = string | false | null
 export function useMail(message: Message | undefined): Mail {
   return useStore((state) => {
     const chat = state.rooms[message?.chat ?? '']?.chat
-    if (message === undefined || chat === undefined || !isOnlyHere(chat, message)) return null
+    if (message === undefined || chat === undefined) return null
+    const hasLeft = message.mailed === true || !isOnlyHere(chat, message)
+    if (chat.status?.cause === 'invited') return hasLeft ? invitedSign(chat) : null
+    if (!isOnlyHere(chat, message)) return null
     if (message.mailed === true) return mailedSign(chat)
-    return usesMailbox(state, chat) && invitedSign(chat) === null ? false : null
+    return usesMailbox(state, chat) ? false : null
   })
 }
 

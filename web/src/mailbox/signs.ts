@@ -60,9 +60,10 @@ export function mailedJoinSign({ mailed, state, problem }: Join): string | null 
   return fromNode(harmlessLine(detail), coded)
 }
 
-/** The sign of a chat in which the user is alone while a relay has the invitations of the others; null for any other. */
-export function invitedSign({ invited_by_mail: mailed, invited = [], members }: Chat, names: ReadonlyMap<string, string> = new Map()): string | null {
-  if (mailed !== true || members.length > 1) return null
-  const who = formatList(invited.map((person) => displayName(names, person)))
-  return t('Waiting for {who} to join. You can close DeMes. Your messages follow when you open it again after that.', { who })
+/** The sign of a chat whose status is `invited`: the user's messages get no further until the invited open DeMes. */
+export function invitedSign({ invited = [], status, woken }: Chat, names: ReadonlyMap<string, string> = new Map()): string {
+  const waiting = t('Waiting for {who} to open DeMes.', { who: formatList(invited.map((person) => displayName(names, person))) })
+  if (status?.come_back !== true) return `${waiting} ${t('You can close DeMes.')}`
+  const sign = `${waiting} ${t('You can close it now, but have to open it again after that.')}`
+  return woken === 'server' ? `${sign} ${t('A notification will tell you when.')}` : sign
 }

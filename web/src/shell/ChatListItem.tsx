@@ -27,7 +27,10 @@ import { useNames, useSession, useStore, useChatTitle } from '../state/context'
 import { useHasLinks, useIsConnected } from '../state/presence'
 
 /** The statuses in which the user's last message has yet to leave this device. */
-const UNSENT: ReadonlySet<string | undefined> = new Set(['unsent', 'posting', 'awaits_member', 'invited'])
+const UNSENT: ReadonlySet<string | undefined> = new Set(['unsent', 'posting', 'awaits_member'])
+
+/** Whether the user's last message needs this device again. The invited can otherwise read it at their first visit. */
+const hasUnsent = ({ status }: Chat) => UNSENT.has(status?.cause) || status?.come_back === true
 
 function usePresence(chat: Chat, me: string): string {
   const isConnected = useIsConnected()
@@ -115,7 +118,7 @@ export const ChatListItem = memo(function ChatListItem({ room, selected }: ChatL
   const pinned = chat.desk.pinned === true
   const muted = isMuted(chat.desk)
   const hasCall = useCalls(({ views }) => views.goingOn(chat.id) !== undefined)
-  const isUnsent = UNSENT.has(chat.status?.cause)
+  const isUnsent = hasUnsent(chat)
   const [held, setHeld] = useState<Held | null>(null)
   const wasHeld = useLastValue(held) !== null
   const openMenu = (event: MouseEvent<HTMLElement>) => {

@@ -14,7 +14,6 @@ it.each<[Status['cause'], Partial<Chat>, string]>([
   ['mailed', { own_mailbox: true }, 'Sent to the server. Waiting for bob and cy. You can close DeMes.'],
   ['files_tomorrow', {}, 'A file goes out tomorrow'],
   ['awaits_member', {}, 'when another member has opened DeMes'],
-  ['invited', { members: [member('alice')], invited: di, invited_by_mail: true }, 'Waiting for di to join. You can close DeMes.'],
   ['change', { joining: di }, 'di is joining. Waiting for bob and cy. The change of members takes effect when one of them is back.'],
   ['change', { mailbox: true, removing: di }, 'di is being removed. The change of members takes effect when 2 of bob, cy and you are online together.'],
   ['change', { mailbox: true, decides_by_mail: true }, 'have opened DeMes a few times, in turns.'],
