@@ -1,4 +1,4 @@
-import { type ReactNode, useEffect, useState, useSyncExternalStore } from 'react'
+import { type ReactNode, useSyncExternalStore } from 'react'
 import { useRequest } from '../account/useRequest'
 import { useSession, useStore } from '../state/context'
 import type { State } from '../state/state'
@@ -8,6 +8,7 @@ import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { NobodyWakes, unwokenChats } from './NobodyWakes'
 import { SaveWords } from './SaveWords'
+import { useWakeState } from './useWakeState'
 import { turnWakeOn } from './wake'
 
 /** After so many messages, an offer that the user ignores gives way to the 24 words. */
@@ -50,10 +51,7 @@ function Offer({ onAnswer }: { onAnswer: () => void }) {
 
 /** Offers a browser's user notifications once, and then warns once of each chat in which nobody sends them. Otherwise it shows its children. */
 export function WakeHint({ children }: { children?: ReactNode }) {
-  const { api } = useSession()
-  const [canTurnOn, setCanTurnOn] = useState(false)
-  // Reading the permission blocks on another process, which is too slow for every render.
-  useEffect(() => void api.wake().then(({ on }) => setCanTurnOn(!on && Notification.permission !== 'denied')).catch(() => undefined), [api]) // the settings show a failure
+  const canTurnOn = useWakeState() === 'off'
   const [isOffered, answerOffer] = useUnanswered('wake')
   const [isWarned, answerWarning] = useUnanswered(`unwoken ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
   const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]

@@ -1,9 +1,13 @@
 import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest'
+import type { Join } from '../api/types'
 import { show, withdraw } from '../notifications/notify'
 import { NotifyHint, WakingHint } from '../notifications/NotifyHint'
 import { chat, member, node } from '../testing/samples'
 import { withApi } from '../testing/withApi'
+import { JoinProgress } from '../welcome/JoinProgress'
+import { Returning } from '../welcome/Returning'
+import { WaitingJoins } from '../welcome/WaitingJoins'
 
 afterEach(() => {
   cleanup()
@@ -70,4 +74,59 @@ it('takes an answer in a narrow chat for the hint in the list too', async () => 
   await waitFor(() => expect(screen.getAllByRole('button', { name: 'Not now' })).toHaveLength(2))
   fireEvent.click(screen.getAllByRole('button', { name: 'Not now' })[1] as HTMLElement)
   expect(screen.queryByRole('button', { name: 'Not now' })).toBeNull()
+})
+
+const waiting: Join = { join: 'j1', chat: 'c2', state: 'connecting', tried: [], notifies: true }
+
+/** The routes of a node that remembers its subscription. */
+function wakeRoutes(on = false) {
+  const wake = { on, key: 'AQID' }
+  return { wake: async () => wake, subscribeToWake: vi.fn(async () => void (wake.on = true)) }
+}
+
+it.each([
+  ['its progress', <JoinProgress key="" join={waiting} />],
+  ['the waiting joins', <WaitingJoins key="" />],
+  ['the returning chats', <Returning key="" />],
+])('offers notifications to a device without a chat, in %s', async (_, part) => {
+  onPhone()
+  const api = wakeRoutes()
+  const { session } = withApi(api, part, [])
+  act(() => session.store.dispatch({ type: 'joins', joins: [waiting, { ...waiting, join: 'j2' }] }))
+  act(() => session.store.dispatch({ type: 'returning', joins: [waiting] }))
+  await screen.findByText(/Your browser’s maker sees when/)
+  fireEvent.click(screen.getByRole('button', { name: 'Notify me' }))
+  await screen.findByText('You will be notified when you’re in.')
+  expect(api.subscribeToWake).toHaveBeenCalledOnce()
+})
+
+it('withdraws the offer in the list when a waiting guest subscribes', async () => {
+  onPhone()
+  withApi(wakeRoutes(), <>{hint}<JoinProgress join={waiting} /></>, [family()])
+  await screen.findByRole('button', { name: 'Turn on' })
+  fireEvent.click(await screen.findByRole('button', { name: 'Notify me' }))
+  await screen.findByText('another hint')
+})
+
+it.each<Partial<Join>>([{ notifies: undefined }, { state: 'refused' }, { state: 'joined' }])('offers nothing for a join with %o', async (more) => {
+  onPhone()
+  withApi(wakeRoutes(), <><JoinProgress join={{ ...waiting, ...more }} /><JoinProgress join={waiting} /></>, [])
+  expect(await screen.findAllByRole('button', { name: 'Notify me' })).toHaveLength(1)
+})
+
+it('promises no notification that the browser blocks', async () => {
+  onPhone()
+  vi.stubGlobal('Notification', { permission: 'denied', requestPermission: async () => 'denied' })
+  withApi(wakeRoutes(true), <JoinProgress join={waiting} />, [])
+  await screen.findByText(/This browser blocks notifications/)
+  fireEvent.click(screen.getByRole('button', { name: 'Notify me' }))
+  await screen.findByText(/Notifications aren’t allowed/)
+  expect(screen.queryByText(/You will be notified/)).toBeNull()
+})
+
+it.each([['iPhone', /only DeMes on the Home Screen/], ['A phone', /has no push notifications/]])('asks a guest without push to look again (%s)', async (userAgent, reason) => {
+  vi.stubGlobal('navigator', { userAgent })
+  withApi({}, <JoinProgress join={waiting} />, [])
+  expect((await screen.findByText(reason)).textContent).toContain('Open DeMes again later')
+  expect(screen.queryByRole('button', { name: 'Notify me' })).toBeNull()
 })

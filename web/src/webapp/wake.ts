@@ -8,10 +8,14 @@ import { subscribeWith } from '../installed/subscription'
 import { closeByTag } from '../notifications/notify'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
+import { shared } from '../ui/shared'
 import { t } from '../words/words'
 
 /** The service worker may still be caching the site, and a browser that cannot reach its push service may never respond. */
 const SUBSCRIBE_TIMEOUT_MS = 60_000
+
+/** Counts how often the user has turned the subscription on or off. Several parts of the page show its state. */
+export const wakeChanges = shared(0)
 
 const refusal = (title: string, detail: string) => new ApiError({ code: 'push', title, detail })
 
@@ -32,11 +36,13 @@ export async function turnWakeOn(api: Api): Promise<void> {
   const permission = await Notification.requestPermission()
   if (permission !== 'granted') throw refusal(t('Notifications aren’t allowed'), t('Allow them for DeMes in the settings of your browser or phone.'))
   await subscribe(api, await api.wake())
+  wakeChanges.set(wakeChanges.get() + 1)
 }
 
 /** Also ends the subscription at the push service, because members keep its endpoint until they hear of this. */
 export async function turnWakeOff(api: Api): Promise<void> {
   await api.unsubscribeFromWake()
+  wakeChanges.set(wakeChanges.get() + 1)
   const registration = await navigator.serviceWorker.getRegistration()
   const subscription = await registration?.pushManager.getSubscription()
   await subscription?.unsubscribe()
@@ -52,8 +58,8 @@ export async function renewWake(api: Api): Promise<void> {
 /** Changes whenever the node may have replaced its key. */
 const occasionIn = ({ rooms }: State) => Object.values(rooms).map(({ chat }) => `${chat.woken} ${chat.members.map(({ device }) => device).join()}`).join()
 
-/** The tags of the pushes' notifications: of a message, and of a call. */
-const PUSH_TAGS = ['demes', 'demes-call']
+/** The tags of the pushes' notifications: of a message, a call, and a step of a join or removal. */
+const PUSH_TAGS = ['demes', 'demes-call', 'demes-step']
 
 /** Renews the subscription when the node needs that, and whenever the page comes into view. Then it also closes the last push. */
 export function keepWakeCurrent({ api, store }: Session): void {

@@ -10,6 +10,7 @@ import { Icon } from '../ui/Icon'
 import { later } from '../ui/later'
 import { awaitedBy, detailOf, fromNode, titleOf } from '../words/fromNode'
 import { t, type Text } from '../words/words'
+import { JoinNotice } from './JoinNotice'
 
 const LostDevices = later(async () => (await import('./LostDevices')).LostDevices)
 
@@ -87,6 +88,7 @@ export function JoinProgress({ join }: { join: Join }) {
       {asks && <Question takesFocus onAnswer={() => leaveButton.current?.focus()} />}
       {join.state === 'knocking' && join.code !== undefined && join.code !== '' && <Code code={join.code} />}
       {join.awaited_devices !== undefined && <LostDevices awaited={join.awaited_devices} />}
+      <JoinNotice joins={[join]} />
       <Addresses join={join} />
       <div className="join-buttons">
         <Button ref={leaveButton} onClick={leave}>{over ? t('Back') : t('Continue in the background')}</Button>

@@ -6,6 +6,7 @@ import { Button } from '../ui/Button'
 import { awaitedBy, problemText } from '../words/fromNode'
 import { t } from '../words/words'
 import { useSession, useStore } from '../state/context'
+import { JoinNotice } from './JoinNotice'
 import { LostDevices } from './LostDevices'
 
 function ReturningChat({ join }: { join: Join }) {
@@ -38,6 +39,7 @@ export function Returning() {
       <h2 className="small-title">{t('Rejoining your chats')}</h2>
       {unasked && missing.some(needsConsent) && <Question />}
       <ul>{missing.map((join) => <ReturningChat key={join.join} join={join} />)}</ul>
+      <JoinNotice joins={missing} />
     </section>
   )
 }

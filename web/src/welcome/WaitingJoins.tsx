@@ -10,6 +10,7 @@ import { Button } from '../ui/Button'
 import { awaitedBy, problemText } from '../words/fromNode'
 import { t, tRich } from '../words/words'
 import { useSession, useStore } from '../state/context'
+import { canNotifyOf, JoinNotice } from './JoinNotice'
 import { LostDevices } from './LostDevices'
 
 export function progressOf(join: Join): string {
@@ -58,6 +59,7 @@ export function WaitingJoins({ beside }: { beside?: string }) {
   const waiting = joins.filter((join) => !hasFailed(join) && !isOffered(join))
   const unasked = useUnasked()
   const followed = useStore((state) => needsConsent(state.join)) // its progress asks already
+  const isFollowedNotified = useStore(({ join }) => join !== null && canNotifyOf(join)) // its progress has the notice
   return (
     <>
       {failed.length > 0 && (
@@ -71,6 +73,7 @@ export function WaitingJoins({ beside }: { beside?: string }) {
           <h2 className="small-title">{t('Waiting to join')}</h2>
           {unasked && !followed && waiting.some(needsConsent) && <Question />}
           <ul>{waiting.map((join) => <WaitingJoin key={join.join} join={join} />)}</ul>
+          {!isFollowedNotified && <JoinNotice joins={waiting} />}
         </section>
       )}
     </>
