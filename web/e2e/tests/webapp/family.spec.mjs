@@ -1,23 +1,16 @@
 // A server behind nginx, and four phones. No member has DeMes installed. hosting.mjs has the setting.
 import assert from 'node:assert/strict'
-import { chatIn, composer, inviteLink, memberIn, row, say } from '../../fixtures/page.mjs'
+import { composer, inviteLink, memberIn, row, say } from '../../fixtures/page.mjs'
 import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
 import { playAndSave, writeVideo } from '../../fixtures/webapp/video.mjs'
-import { button, chatMenu, choose, closeDialog, eventually, join, look, newVisitor, reach, setHidden } from '../../fixtures/webapp/visitor.mjs'
+import { button, chatMenu, choose, closeDialog, eventually, join, look, newVisitor, openChat, reach, setHidden } from '../../fixtures/webapp/visitor.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 
 const PHONE = { viewport: { width: 390, height: 780 } }
 
 const chatsOf = async (server) => (await server.call('GET', '/chats')).chats
 const seesOnline = (page, count) => page.getByText(`${count} of ${count} online`).first().waitFor({ state: 'attached' })
-
-async function openChat(page, name) {
-  const back = button(page, 'All chats')
-  await back.or(chatIn(page, name)).first().waitFor()
-  if (await back.isVisible()) await back.click()
-  await chatIn(page, name).first().click()
-}
 
 async function openPerson(page, name) {
   await chatMenu(page, 'Chat details')

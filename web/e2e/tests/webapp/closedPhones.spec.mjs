@@ -1,0 +1,163 @@
+// Phones around a server, whose people open DeMes only after a push. hosting.mjs has the setting.
+import { expect } from '@playwright/test'
+import { composer, inviteLink, memberIn, row, say } from '../../fixtures/page.mjs'
+import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
+import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
+import { button, chatMenu, choose, eventually, join, look, newVisitor, openChat, reach } from '../../fixtures/webapp/visitor.mjs'
+import { test } from '../../fixtures/webapp/test.ts'
+
+const PHONE = { viewport: { width: 390, height: 780 } }
+
+const close = (page) => page.goto('about:blank')
+
+/** Returns the bodies of the pushes to a phone so far. */
+function pushesTo(pushes, name) {
+  const bodies = pushes.opened()
+  return pushes.received().flatMap(({ path }, at) => (path === `/${name}` && at < bodies.length ? [bodies[at]] : []))
+}
+
+/** Returns a function that waits for the first push to a phone from now on, and returns its body. */
+function nextPush(pushes, name) {
+  const before = pushesTo(pushes, name).length
+  return async () => {
+    await eventually(`${name} gets a push`, async () => pushesTo(pushes, name).length > before)
+    return pushesTo(pushes, name)[before]
+  }
+}
+
+/** Hands a push to a phone's service worker, and returns the text of the notification that it shows. */
+async function notificationOf(page, body) {
+  const worker = page.context().serviceWorkers().at(-1)
+  return worker.evaluate((data) => new Promise((resolve) => {
+    globalThis.registration.showNotification = async (_, options) => resolve(options.body)
+    globalThis.dispatchEvent(new PushEvent('push', { data }))
+  }), JSON.stringify(body))
+}
+
+/** Counts the events of a page's node that its relay has confirmed. */
+function countPosts(page) {
+  let count = 0
+  page.on('websocket', (socket) => socket.on('framereceived', ({ payload }) => {
+    if (String(payload).startsWith('["OK"')) count += 1
+  }))
+  return () => count
+}
+
+async function turnNotificationsOn(page) {
+  const offer = page.getByRole('region', { name: 'Notifications' })
+  await button(offer, 'Turn on').click()
+  await offer.waitFor({ state: 'detached' })
+}
+
+/** Ana starts the server's chat. Returns an invite link. */
+async function found(server, ana) {
+  await ana.goto(await server.command('node', 'setup-link'))
+  await reach(ana, 'Agree and start')
+  await ana.getByLabel('Your name').fill('Ana')
+  await button(ana, 'Agree and start').click()
+  await button(ana, 'Create invite link').click()
+  return inviteLink(ana)
+}
+
+/** Starts a server, and a phone for each name that subscribes at the push mock. */
+async function startScene({ adoptBrowser, nodes, watch }, ...names) {
+  const browser = adoptBrowser(await nodes.startBrowser())
+  const phones = await Promise.all(names.map((name) => newVisitor(browser, name, watch, PHONE)))
+  await Promise.all(phones.map((phone, at) => nodes.pushes.install(phone, `/${names[at]}`)))
+  const server = await nodes.startServer('box')
+  await nodes.awaitCertificate()
+  return { server, phones }
+}
+
+/** Lets both write in turns. Their nodes meanwhile prepare private chats, which the API does not show. */
+async function talk(ana, ben) {
+  for (const [author, reader, text] of [[ana, ben, 'Hello Ben'], [ben, ana, 'Hello Ana'], [ana, ben, 'See you'], [ben, ana, 'Bye']]) {
+    await say(author, text)
+    await row(reader, text).waitFor()
+  }
+}
+
+test.use({
+  missing: WEBAPP_TEST.missing ?? missingForHosting(),
+  async nodes({ program }, use) {
+    const hosting = await newHosting(program)
+    await use(hosting)
+    hosting.close()
+  },
+})
+
+test('a closed phone is woken by a first private message, and answers it at one visit', { tag: '@chromium' }, async ({ adoptBrowser, nodes, step, watch }) => {
+  const { server, phones: [ana, ben] } = await startScene({ adoptBrowser, nodes, watch }, 'Ana', 'Ben')
+  step('closed phones: Ana and Ben share the server’s chat, with notifications')
+  await join(ben, await found(server, ana), 'Ben')
+  await Promise.all([turnNotificationsOn(ana), turnNotificationsOn(ben)])
+  await talk(ana, ben)
+  await close(ben)
+
+  step('closed phones: Ana writes to Ben in private, and closes her page')
+  await chatMenu(ana, 'Chat details')
+  await memberIn(ana, /Ben/u).click()
+  await button(ana, /^Message .?Ben/u).click()
+  await button(ana, 'Use this server').click()
+  await row(ana, 'Hello Ben').waitFor({ state: 'detached' })
+  const pushToBen = nextPush(nodes.pushes, 'Ben')
+  await say(ana, 'Just for you')
+  await expect(ana.getByRole('status').getByText(/^Waiting for .?Ben.? to open DeMes\./u)).toHaveText(/You can close DeMes\.$/u)
+  await look(ana, 'invited')
+  await close(ana)
+
+  step('closed phones: Ben is woken, reads and answers')
+  expect(await notificationOf(ben, await pushToBen())).toBe('New message')
+  const pushToAna = nextPush(nodes.pushes, 'Ana')
+  await ben.goto(ORIGIN)
+  await openChat(ben, /Just for you/u)
+  await row(ben, 'Just for you').waitFor()
+  await say(ben, 'Thank you')
+  await ben.getByRole('status').getByText(/You can close DeMes\./u).waitFor()
+  await close(ben)
+
+  step('closed phones: Ana is woken, and reads the answer')
+  expect(await notificationOf(ana, await pushToAna())).toBe('New message')
+  await ana.goto(ORIGIN)
+  await openChat(ana, /Thank you/u)
+  await row(ana, 'Thank you').waitFor()
+})
+
+test('a waiting guest turns notifications on, and is told that she is in', { tag: '@chromium' }, async ({ adoptBrowser, nodes, step, watch }) => {
+  const { server, phones: [ana, cleo] } = await startScene({ adoptBrowser, nodes, watch }, 'Ana', 'Cleo')
+  step('closed phones: Ana makes a link, and closes her page')
+  const link = await found(server, ana)
+  await turnNotificationsOn(ana)
+  await say(ana, 'Welcome')
+  await row(ana, 'Welcome').waitFor()
+  await ana.getByRole('status').getByText(/You can close DeMes\./u).waitFor()
+  await close(ana)
+
+  step('closed phones: Cleo asks to join, turns notifications on, and closes her page')
+  const [pushToAna, pushToCleo, posts] = [nextPush(nodes.pushes, 'Ana'), nextPush(nodes.pushes, 'Cleo'), countPosts(cleo)]
+  await cleo.goto(link)
+  await choose(cleo, 'Join in this browser')
+  await cleo.getByLabel('Your name').fill('Cleo')
+  await button(cleo, 'Agree and join').click()
+  await cleo.getByText('Your request is in the mailbox', { exact: true }).waitFor()
+  await button(cleo, 'Notify me').waitFor()
+  await look(cleo, 'guest is offered notifications')
+  const before = posts()
+  await button(cleo, 'Notify me').click()
+  await cleo.getByText('You will be notified when you’re in.').waitFor()
+  await eventually('the server has Cleo’s subscription', async () => posts() > before)
+  await look(cleo, 'guest will be notified')
+  await close(cleo)
+
+  step('closed phones: Ana is woken, and her visit lets Cleo in')
+  expect(await notificationOf(ana, await pushToAna())).toBe('Somebody is waiting for you to open DeMes.')
+  await ana.goto(ORIGIN)
+  const admitted = await pushToCleo()
+  await close(ana)
+
+  step('closed phones: Cleo is told, and her tap opens the chat')
+  expect(await notificationOf(cleo, admitted)).toBe('You’re in. Open DeMes to see the chat.')
+  await cleo.goto(`${ORIGIN}/#chat=${admitted.chat}`)
+  await composer(cleo).waitFor()
+  await row(cleo, 'Welcome').waitFor()
+})
