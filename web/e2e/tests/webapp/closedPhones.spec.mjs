@@ -8,6 +8,9 @@ import { test } from '../../fixtures/webapp/test.ts'
 
 const PHONE = { viewport: { width: 390, height: 780 } }
 
+/** Three times announceInterval in internal/node. A node answers a step of the preparation in its next round. */
+const QUIET_MS = 6_000
+
 const close = (page) => page.goto('about:blank')
 
 /** Returns the bodies of the pushes to a phone so far. */
@@ -69,12 +72,17 @@ async function startScene({ adoptBrowser, nodes, watch }, ...names) {
   return { server, phones }
 }
 
-/** Lets both write in turns. Their nodes meanwhile prepare private chats, which the API does not show. */
-async function talk(ana, ben) {
-  for (const [author, reader, text] of [[ana, ben, 'Hello Ben'], [ben, ana, 'Hello Ana'], [ana, ben, 'See you'], [ben, ana, 'Bye']]) {
-    await say(author, text)
-    await row(reader, text).waitFor()
-  }
+/**
+ * Waits until the nodes have prepared their private chats. Nothing shows that, so it waits until they have stopped posting.
+ * `counts` are results of countPosts.
+ */
+async function awaitPrepared(...counts) {
+  let [last, since] = ['', Date.now()]
+  await eventually('the phones stop posting', async () => {
+    const now = counts.map((count) => count()).join()
+    if (now !== last) [last, since] = [now, Date.now()]
+    return Date.now() - since >= QUIET_MS
+  })
 }
 
 test.use({
@@ -89,9 +97,12 @@ test.use({
 test('a closed phone is woken by a first private message, and answers it at one visit', { tag: '@chromium' }, async ({ adoptBrowser, nodes, step, watch }) => {
   const { server, phones: [ana, ben] } = await startScene({ adoptBrowser, nodes, watch }, 'Ana', 'Ben')
   step('closed phones: Ana and Ben share the server’s chat, with notifications')
+  const counts = [ana, ben].map(countPosts)
   await join(ben, await found(server, ana), 'Ben')
   await Promise.all([turnNotificationsOn(ana), turnNotificationsOn(ben)])
-  await talk(ana, ben)
+  await say(ana, 'Hello Ben')
+  await row(ben, 'Hello Ben').waitFor()
+  await awaitPrepared(...counts)
   await close(ben)
 
   step('closed phones: Ana writes to Ben in private, and closes her page')
