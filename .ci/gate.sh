@@ -37,7 +37,7 @@ step_seeds() { # the seeds that are kept because they have found a fault
   export DEMES_LONG=1 GOGC=400
   DEMES_SEEDS=1 go_test seeds -timeout 60m -count=1 -vet=off ./internal/sim -run '^TestSeeds$'
   go_test seeds-mail -timeout 60m -count=1 -vet=off ./internal/node/modeltest -run '^TestMailSeedsThatHaveFoundAFault$'
-  go_test seeds-dense -timeout 60m -count=1 -vet=off ./internal/node/modeltest -run '^TestDense'
+  go_test seeds-dense -timeout 60m -count=1 -vet=off ./internal/node/modeltest -run '^Test(Dense|AFamily|Families)'
 }
 
 step_racenode() { race_test racenode -cpu 1 ./internal/node; } # step_race says why it has one thread

@@ -76,6 +76,12 @@ func (cs *chats) sharesAcceptedChat(account string) bool {
 	})
 }
 
+// isFromStranger reports whether a chat is a request by somebody with whom the user shares no accepted chat.
+func (cs *chats) isFromStranger(id demes.ChatID) bool {
+	by := cs.consent.RequestedBy(id)
+	return by != nil && !cs.sharesAcceptedChat(by.Account)
+}
+
 // Join starts joining a chat, and returns an id for tracking the attempt. It uses the invite link if one is given.
 // Otherwise it asks the node at the given address for admission.
 func (n *Node) Join(ctx context.Context, link, address, name string) (string, error) {

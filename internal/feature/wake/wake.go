@@ -46,7 +46,9 @@ type Config struct {
 	Browser   bool   // this node runs in a browser: it can be woken, and wakes nobody
 	Pusher    Pusher // nil: no push is sent
 	OnChanged func() // makes every chat call Prepare
-	Log       *slog.Logger
+	// IsFromStranger reports whether a chat is a request by somebody with whom the user shares no accepted chat.
+	IsFromStranger func(demes.ChatID) bool
+	Log            *slog.Logger
 }
 
 // state is what survives a restart.

@@ -10,7 +10,7 @@ import (
 )
 
 // Whoever has a browser's subscription can notify its user. So a chat that the user has not accepted gets it only if
-// its server has it already.
+// its server has it already, and the user knows who has added them.
 
 // maxServers bounds state.Servers. The oldest is evicted.
 const maxServers = 64
@@ -36,7 +36,7 @@ func (s *Service) Resubscribe(c *chat.Chat, isMuted func() bool) bool {
 		if !isKnown && !pusher.IsZero() {
 			s.addServer(pusher)
 		}
-	case !isKnown:
+	case !isKnown || s.cfg.IsFromStranger(c.Facts().ChatID()):
 	case c.Roster().IsBlocked() || isMuted(): // the server must not take the subscription of another chat
 		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: true}
 	case !c.HasMessage():
@@ -59,10 +59,10 @@ func (s *Service) addServer(d demes.DeviceID) {
 }
 
 // GuestNote returns what a joining browser tells the chat's server. isOffered means that somebody else has begun the join.
-func (s *Service) GuestNote(keeper demes.DeviceID, isOffered bool) *wire.PushNote {
+func (s *Service) GuestNote(id demes.ChatID, keeper demes.DeviceID, isOffered bool) *wire.PushNote {
 	now := s.current()
 	own := now.subscription()
-	if own == nil || isOffered && !slices.Contains(now.Servers, keeper) {
+	if own == nil || isOffered && (!slices.Contains(now.Servers, keeper) || s.cfg.IsFromStranger(id)) {
 		return &wire.PushNote{}
 	}
 	return &wire.PushNote{Subscription: wire.Marshal(own), Limited: isOffered}

@@ -55,7 +55,7 @@ func (j *join) pushNote() *wire.PushNote {
 	if j.isBlockedOffer() {
 		return &wire.PushNote{}
 	}
-	return j.joins.cfg.GuestNote(j.server, j.offered)
+	return j.joins.cfg.GuestNote(j.chat, j.server, j.offered)
 }
 
 // canMailTo reports whether requests can be posted to these relays, once the user agrees. A keeper never posts.
