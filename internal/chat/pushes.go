@@ -129,11 +129,13 @@ func awaitedVoters(c *Chat) []demes.DeviceID {
 
 // HasMessage reports whether somebody has written in the chat, as far as this device knows.
 func (c *Chat) HasMessage() bool {
-	isMessage := func(e *demes.Event) bool { return e.Kind == demes.KindMessage }
+	if c.facts.State().Position > 0 {
+		return true
+	}
 	for _, log := range c.facts.Pending().Logs {
-		if slices.ContainsFunc(log, isMessage) {
+		if slices.ContainsFunc(log, func(e *demes.Event) bool { return e.Kind == demes.KindMessage }) {
 			return true
 		}
 	}
-	return c.facts.State().Position > 0
+	return false
 }

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -67,7 +68,7 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 		s = newSubscriber(raw)
 		p.stored.Subscribers[d] = s
 	}
-	p.version++
+	before := *s
 	p.isDirty = true
 	s.IsLimited, s.AwaitsFirst = note.GetLimited(), note.GetAwaitsFirst()
 	s.Blocked, s.ReturnKey, s.LastingSince = nil, nil, 0
@@ -75,7 +76,7 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 		clear(s.Owed)
 	}
 	if note.GetLasting() {
-		s.LastingSince = p.facts.Now().Wall
+		s.LastingSince = cmp.Or(before.LastingSince, p.facts.Now().Wall)
 	}
 	if len(note.GetReturnKey()) == len(demes.Hash{}) {
 		s.ReturnKey = note.GetReturnKey()
@@ -84,6 +85,9 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 		if m := state.Members[wire.Device(blocked)]; m != nil && !s.blocks(m.Account) {
 			s.Blocked = append(s.Blocked, m.Account)
 		}
+	}
+	if s.LastingSince != before.LastingSince || !slices.Equal(s.ReturnKey, before.ReturnKey) || !slices.Equal(s.Blocked, before.Blocked) {
+		p.version++ // most notes only acknowledge a message
 	}
 	for _, mark := range note.GetHeld() {
 		if author := wire.Device(mark.GetDevice()); state.IsMember(author) {
@@ -107,7 +111,7 @@ func (p *Pushes) unsubscribe(d demes.DeviceID) {
 type Lasting struct {
 	Subscription []byte // nil: there is none
 	Blocked      []demes.AccountID
-	Since        int64 // Unix ms of the last note that had it
+	Since        int64 // Unix ms at which the chat got it
 }
 
 // Lasting returns the lasting subscriptions of this chat.

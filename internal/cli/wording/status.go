@@ -61,8 +61,11 @@ func invitedSign(chat demes.ChatView) string {
 
 // HasUnsent reports whether a chat's status is that something has yet to leave this device.
 func HasUnsent(chat demes.ChatView) bool {
+	if chat.StatusCause() == demes.StatusInvited {
+		return chat.Status.ComeBack
+	}
 	return slices.Contains([]demes.StatusCause{
-		demes.StatusInvited, demes.StatusAwaitsMember, demes.StatusPosting, demes.StatusPartlyPosted, demes.StatusUnsent,
+		demes.StatusAwaitsMember, demes.StatusPosting, demes.StatusPartlyPosted, demes.StatusUnsent,
 		demes.StatusFilesLater, demes.StatusFilesTomorrow,
 	}, chat.StatusCause())
 }
