@@ -190,14 +190,16 @@ var frameKinds = map[reflect.Type]frameKind{
 	}},
 
 	// The node handles these frames, and never passes them to a chat.
-	reflect.TypeFor[*wire.Frame_Realtime]():    {},
-	reflect.TypeFor[*wire.Frame_Hint]():        {},
-	reflect.TypeFor[*wire.Frame_Desk]():        {},
-	reflect.TypeFor[*wire.Frame_Offer]():       {},
-	reflect.TypeFor[*wire.Frame_Place]():       {},
-	reflect.TypeFor[*wire.Frame_Ways]():        {},
-	reflect.TypeFor[*wire.Frame_AccountSync](): {},
-	reflect.TypeFor[*wire.Frame_Call]():        {},
+	reflect.TypeFor[*wire.Frame_Realtime]():     {},
+	reflect.TypeFor[*wire.Frame_Hint]():         {},
+	reflect.TypeFor[*wire.Frame_Desk]():         {},
+	reflect.TypeFor[*wire.Frame_Offer]():        {},
+	reflect.TypeFor[*wire.Frame_Place]():        {},
+	reflect.TypeFor[*wire.Frame_Prepared]():     {},
+	reflect.TypeFor[*wire.Frame_PreparedJoin](): {},
+	reflect.TypeFor[*wire.Frame_Ways]():         {},
+	reflect.TypeFor[*wire.Frame_AccountSync]():  {},
+	reflect.TypeFor[*wire.Frame_Call]():         {},
 }
 
 // kindOf returns the handler and the send and receive rules for frame f. The handler is nil for an unknown frame

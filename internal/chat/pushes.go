@@ -19,7 +19,7 @@ func (c *Chat) PushNotes() *server.PushNotes { return c.pushNotes }
 // PushBoxes returns the secrets of the boxes that a server reads. An invite's box counts before the invite has settled,
 // which takes a voter, and after it is used up, because its guest may ask again.
 func (c *Chat) PushBoxes() []demes.Hash {
-	invites, state := c.membership.PendingInvites(), c.facts.State()
+	invites, state := c.membership.UnsettledInvites(), c.facts.State()
 	maps.Copy(invites, state.Invites)
 	maps.DeleteFunc(invites, func(_ [32]byte, i *ledger.Invite) bool { return i.Keeper || i.NotAfter < state.LogMs })
 	return c.pushes.Boxes(maps.Keys(invites))

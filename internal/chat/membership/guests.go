@@ -37,7 +37,7 @@ func (m *Membership) SponsorOf(d demes.DeviceID, body *wire.JoinBody) (sponsor d
 		return sponsor, false
 	}
 	key, _ := wire.Bytes32(body.GetInviteKey())
-	invite := cmp.Or(state.Invites[key], m.PendingInvites()[key])
+	invite := cmp.Or(state.Invites[key], m.UnsettledInvites()[key])
 	if invite != nil && invite.UsesLeft > 0 && invite.NotAfter >= m.facts.Now().Wall && !m.closedInvites()[key] {
 		return state.AccountOf(invite.Author), true
 	}

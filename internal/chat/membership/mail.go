@@ -28,26 +28,33 @@ func (m *Membership) stateForJoins() *ledger.State {
 // PendingInvites returns, by public key, the pending invites of all members that a new commit of this device would
 // follow. It omits those that a removal or their author is about to cancel.
 func (m *Membership) PendingInvites() map[[32]byte]*ledger.Invite {
-	out := map[[32]byte]*ledger.Invite{}
 	if len(m.roster.PendingRemovals()) > 0 {
-		return out
+		return map[[32]byte]*ledger.Invite{}
 	}
+	return m.unsettledInvites(false)
+}
+
+// UnsettledInvites is PendingInvites with those that work only once they have settled, or that a removal will cancel.
+func (m *Membership) UnsettledInvites() map[[32]byte]*ledger.Invite { return m.unsettledInvites(true) }
+
+func (m *Membership) unsettledInvites(evenAfterCommit bool) map[[32]byte]*ledger.Invite {
+	out := map[[32]byte]*ledger.Invite{}
 	for author, log := range m.facts.Pending().Logs {
 		if m.facts.State().MayInvite(author) && !m.roster.IsOut(author) {
-			maps.Copy(out, m.invitesIn(log))
+			maps.Copy(out, m.invitesIn(log, evenAfterCommit))
 		}
 	}
 	return out
 }
 
-// invitesIn returns the invites that the pending events of one author create and do not revoke. It skips those after
-// a commit, on which no event may depend, and those whose author had missed a removal.
-func (m *Membership) invitesIn(log []*demes.Event) map[[32]byte]*ledger.Invite {
+// invitesIn returns the invites that the pending events of one author create and do not revoke. It skips those whose
+// author had missed a removal. Without evenAfterCommit, it also skips those after a commit, on which no event may depend.
+func (m *Membership) invitesIn(log []*demes.Event, evenAfterCommit bool) map[[32]byte]*ledger.Invite {
 	out, afterCommit := map[[32]byte]*ledger.Invite{}, false
 	for _, e := range log {
 		switch e.Kind {
 		case demes.KindCommit:
-			afterCommit = true
+			afterCommit = !evenAfterCommit
 		case demes.KindRevoke:
 			key, _, _ := m.parseRevoke(e)
 			delete(out, key)

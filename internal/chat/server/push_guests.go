@@ -17,6 +17,8 @@ const (
 	maxGuests = 256
 	// guestTTL is for how long a request is remembered, in ms. A device that still waits then posts it again.
 	guestTTL = 2 * session.LetterTTL
+	// remindDelay is how long after a member's visit a guest whom it has not answered wakes it again, in ms.
+	remindDelay = 2 * 60_000
 )
 
 // Guest is a device that has asked to join by mail.
@@ -28,6 +30,10 @@ type Guest struct {
 
 	AskedAt    int64 // Unix ms
 	IsAnswered bool  `json:",omitempty"` // by a welcome or a refusal
+
+	// A member who alone has the next step may close its page too soon. It is woken once more.
+	Awaited  demes.DeviceID `json:",omitzero"`  // zero: there is none, or it was reminded
+	RemindAt int64          `json:",omitempty"` // Unix ms; 0: it has not been open
 }
 
 // AddGuest records a valid request, and wakes some members on behalf of a person.
@@ -45,6 +51,9 @@ func (p *Pushes) AddGuest(d demes.DeviceID, g Guest, awaited []demes.DeviceID, b
 	for _, member := range awaited {
 		if s := p.stored.Subscribers[member]; s != nil && !s.blocks(by) {
 			p.await(member, member) // by may have no device here that is not revoked
+			if len(awaited) == 1 {
+				g.Awaited = member
+			}
 		}
 	}
 }
@@ -97,9 +106,26 @@ func (p *Pushes) deleteGuest(d demes.DeviceID) {
 	}
 }
 
-func (p *Pushes) expireGuests() {
+// planReminders records that a member is open, which may have to answer guests.
+func (p *Pushes) planReminders(member demes.DeviceID) {
+	for _, g := range p.stored.Guests {
+		if g.Awaited == member && !g.IsAnswered && g.RemindAt == 0 {
+			g.RemindAt, p.isDirty = p.facts.Now().Wall+remindDelay, true
+		}
+	}
+}
+
+// reviewGuests deletes the requests that have expired, and schedules the reminders that are due.
+func (p *Pushes) reviewGuests() {
+	now := p.facts.Now().Wall
 	for d, g := range p.stored.Guests {
-		if p.facts.Now().Wall-g.AskedAt > guestTTL {
+		if g.RemindAt != 0 && g.RemindAt <= now {
+			if !g.IsAnswered {
+				p.await(g.Awaited, g.Awaited)
+			}
+			g.Awaited, g.RemindAt, p.isDirty = demes.DeviceID{}, 0, true
+		}
+		if now-g.AskedAt > guestTTL {
 			p.deleteGuest(d)
 		}
 	}

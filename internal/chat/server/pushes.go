@@ -93,6 +93,7 @@ func (p *Pushes) await(d, by demes.DeviceID) {
 
 // RecordOpen ends the rate limit of a browser that is running, and the pushes for its steps.
 func (p *Pushes) RecordOpen(d demes.DeviceID) {
+	p.planReminders(d)
 	s := p.stored.Subscribers[d]
 	if s == nil || s.PausedUntil == 0 && !s.hasStep() {
 		return
@@ -130,7 +131,7 @@ func (p *Pushes) schedule(s *subscriber, timeout int64) {
 
 // Review drops former members, starts the pushes that are due, and persists what has changed.
 func (p *Pushes) Review() {
-	p.expireGuests()
+	p.reviewGuests()
 	for _, d := range demes.SortedDevices(p.stored.Subscribers) {
 		s := p.stored.Subscribers[d]
 		switch {
@@ -196,6 +197,11 @@ func (p *Pushes) Deadline() (at int64) {
 	for _, s := range p.stored.Subscribers {
 		if s.DueAt != 0 && !s.isUnderWay {
 			at = session.Earlier(at, max(1, now.Mono+s.nextAt()-now.Wall))
+		}
+	}
+	for _, g := range p.stored.Guests {
+		if g.RemindAt != 0 {
+			at = session.Earlier(at, max(1, now.Mono+g.RemindAt-now.Wall))
 		}
 	}
 	return at

@@ -227,3 +227,24 @@ func TestAnInvitationCrossesItsReadersKeyRenewal(t *testing.T) {
 		f.finish(c.undertaking)
 	})
 }
+
+func TestALinkAfterItsMakersPendingCommitWakesTheVoter(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, _ *phone) {
+		f.pass(week + day)
+		f.visit(cy, func() { f.pass(15 * time.Minute) }) // it renews its keys
+		f.finish(f.beginJoin(cy))
+	})
+}
+
+func TestAVoterWhoLeavesTooSoonIsWokenOnceMore(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, _, cy, _ *phone) {
+		join := f.beginJoin(cy)
+		f.takePushes()
+		ben.relayDelay.Store(int64(time.Minute))
+		f.visit(ben, func() {})
+		ben.relayDelay.Store(0)
+		f.finish(join)
+	})
+}

@@ -150,8 +150,13 @@ func (f *familyWorld) screenOf(p *phone) string {
 	for id, chat := range p.chats() {
 		all, _ := p.messages(id) // none if it is out
 		readable := len(slices.DeleteFunc(all, func(m demes.MessageView) bool { return !isReadable(m) }))
-		lines = append(lines, fmt.Sprintf("[%s %s %q: %d members, %d invited, %d joining, %d removing, %d texts]",
-			id.Short(), chat.Phase, chat.Title, len(chat.Members), len(chat.Invited), len(chat.Joining), len(chat.Removing), readable))
+		var members []string
+		for _, m := range chat.Members {
+			members = append(members, m.Device[:2])
+		}
+		slices.Sort(members)
+		lines = append(lines, fmt.Sprintf("[%s %s %q: %s, %d invited, %d joining, %d removing, %d texts]",
+			id.Short(), chat.Phase, chat.Title, strings.Join(members, " "), len(chat.Invited), len(chat.Joining), len(chat.Removing), readable))
 	}
 	for _, j := range slices.Concat(p.WaitingJoins(ctx), p.FailedJoins(ctx)) {
 		lines = append(lines, fmt.Sprintf("[join of %.8s: %s]", j.Chat, j.State))
