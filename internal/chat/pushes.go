@@ -118,7 +118,7 @@ func awaitedVoters(c *Chat) []demes.DeviceID {
 	if c.facts.Mode() != demes.ModeProvisional || c.hosts.WaitsFor().Needed == 0 {
 		return nil
 	}
-	if len(removedPeople(c))+len(joiningPeople(c)) == 0 && !membersChanging(c) {
+	if len(removedPeople(c))+len(joiningPeople(c))+len(c.roster.PendingRemovals()) == 0 && !membersChanging(c) {
 		return nil
 	}
 	voters := slices.SortedFunc(slices.Values(slices.Concat(c.hosts.Quorums()...)), demes.DeviceID.Compare) // two, during a move

@@ -248,3 +248,13 @@ func TestAVoterWhoLeavesTooSoonIsWokenOnceMore(t *testing.T) {
 		f.finish(join)
 	})
 }
+
+func TestARevocationWakesTheVoter(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, _, _, di *phone) {
+		f.finish(f.beginReturn(di))
+		if di.isListedIn(ben.lastChats[f.chat]) {
+			f.fatalf("the lost phone is still a member")
+		}
+	})
+}
