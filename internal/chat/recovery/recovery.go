@@ -59,6 +59,7 @@ type Recovery struct {
 
 	goal          uint64              // the line to move to; valid while Moving
 	moveStartedAt int64               // Mono ms when the goal was chosen
+	triedLine     uint64              // the last keeper's line to which a move has begun
 	starting      *lines.Continuation // the line that this device is about to start, unknown to others yet; nil: none
 	noLog         []demes.DeviceID    // devices towards which a move has failed since this device last joined others
 

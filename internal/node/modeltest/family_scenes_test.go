@@ -258,3 +258,15 @@ func TestARevocationWakesTheVoter(t *testing.T) {
 		}
 	})
 }
+
+// The letters about the new line have expired, so only the server can tell of it.
+func TestWhoMissedTheVotersReturnFollowsTheServer(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, _, cy, di *phone) {
+		cy.isLost, di.isLost = true, true // so that Ana makes the link
+		f.finish(f.beginReturn(ben))
+		cy.isLost, di.isLost = false, false
+		f.pass(noteLife + 2*day)
+		f.finish(f.beginMessage(cy))
+	})
+}
