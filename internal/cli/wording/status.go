@@ -54,7 +54,7 @@ func Status(chat demes.ChatView, messages ...demes.MessageView) string {
 func invitedSign(chat demes.ChatView) string {
 	sign := "Waiting for " + demes.NamesTitle(chat.Invited)
 	if chat.Status.ComeBack {
-		return sign + " to join. After that, you have to open DeMes again. You can close DeMes"
+		return sign + " to join. You can close DeMes, but have to come back"
 	}
 	return sign + " to open DeMes. You can close DeMes"
 }

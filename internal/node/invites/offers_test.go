@@ -33,6 +33,8 @@ type inviter struct {
 
 	inherited invites.Status // of the links that other devices have made
 
+	submitted int // how often the requests for a prepared chat were
+
 	blocked bool             // Bo
 	answer  *wire.JoinAnswer // of Bo; nil: offline
 	got     []*wire.Link     // by Bo
@@ -41,7 +43,7 @@ type inviter struct {
 func newInviter(t *testing.T) *inviter {
 	i := &inviter{t: t, store: journaltest.NewMemoryStore(), status: map[[32]byte]invites.Status{}}
 	i.restart()
-	if err := i.offers.Add(t.Context(), ducks, bo, false); err != nil {
+	if err := i.offers.Add(t.Context(), ducks, bo, 1, false); err != nil {
 		t.Fatal(err)
 	}
 	return i
@@ -81,8 +83,12 @@ func (i *inviter) State(context.Context, demes.ChatID) (invites.Chat, error) {
 	return i.chat, nil
 }
 
-func (i *inviter) Mail(context.Context, demes.AccountID, *wire.Link) invites.Mailing {
+func (i *inviter) Mail(context.Context, demes.AccountID, *wire.Link, bool) invites.Mailing {
 	return invites.Unposted
+}
+func (i *inviter) Admit(context.Context, *wire.Link, [][]byte) { i.submitted++ }
+func (i *inviter) Dismiss(context.Context, demes.ChatID, demes.AccountID) error {
+	return nil
 }
 func (i *inviter) Withdraw(context.Context, demes.ChatID, demes.AccountID) {}
 func (i *inviter) CancelUnused(context.Context, demes.ChatID, string)      {}
@@ -215,7 +221,28 @@ func TestAnOfferChangesOnlyOnceThatIsStored(t *testing.T) {
 		t.Errorf("forgetting on a full disk: %v, and %v are invited; want the error, and Bo", err, i.offers.Of(ducks))
 	}
 	i.store.Fail(nil)
-	if err := i.offers.Add(t.Context(), ducks, bo, true); err != nil || len(i.offers.Of(ducks)) != 1 {
+	if err := i.offers.Add(t.Context(), ducks, bo, 1, true); err != nil || len(i.offers.Of(ducks)) != 1 {
 		t.Errorf("inviting Bo again: %v, and %v are invited; want Bo once", err, i.offers.Of(ducks))
+	}
+}
+
+func TestRequestsThatAChatDoesNotAdmitLeaveAnOrdinaryOffer(t *testing.T) {
+	i := newInviter(t)
+	link, _, _ := i.Invite(t.Context(), ducks, 1, time.Hour, true)
+	if err := i.offers.AddPrepared(ducks, bo, link, [][]byte{{1}}, true); err != nil {
+		t.Fatal(err)
+	}
+	i.answer = &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
+	i.after(time.Minute)
+	i.restart()
+	i.after(time.Minute)
+	if i.submitted != 2 || len(i.got) > 0 || i.offers.ProgressOf(ducks).NeedsAuthor {
+		t.Fatalf("while the mailbox is unread, %d submissions and %d offers", i.submitted, len(i.got))
+	}
+	i.chat.IsRead = true
+	i.after(time.Minute)
+	i.after(time.Second)
+	if len(i.got) != 1 || !i.offers.ProgressOf(ducks).NeedsAuthor {
+		t.Errorf("then %d offers, and the progress %+v", len(i.got), i.offers.ProgressOf(ducks))
 	}
 }
