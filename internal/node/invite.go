@@ -172,15 +172,19 @@ func (s *services) buildLink(c *chat.Chat, secret []byte, notAfter int64) *wire.
 	if relays := mailbox.Chosen(c); s.mail.MayUse(relays) {
 		contacts[0].Relays = relays
 	}
-	// A keeper in a link vouches for every relay that is spelled like a server's (spec/server.md#consent).
-	isForeign := func(relay string) bool { return demes.IsServerRelay(relay) && !c.Servers().Endpoints().Has(relay) }
-	if slices.ContainsFunc(contacts[0].GetRelays(), isForeign) {
+	if hasForeignServer(c, contacts[0].GetRelays()) {
 		contacts = slices.DeleteFunc(contacts, (*wire.Contact).GetKeeper)
 	}
 	return &wire.Link{
 		Chat: c.Facts().RawChatID(), Account: s.me.Account[:], Secret: secret, NotAfterMs: notAfter, Contacts: contacts,
 		Suite: uint32(c.Facts().State().Suite),
 	}
+}
+
+// hasForeignServer reports whether a relay is spelled like a server's, but is at none of a chat. A keeper in a link
+// would vouch for it (spec/server.md#consent).
+func hasForeignServer(c *chat.Chat, relays []string) bool {
+	return slices.ContainsFunc(relays, func(relay string) bool { return demes.IsServerRelay(relay) && !c.Servers().Endpoints().Has(relay) })
 }
 
 // linkContacts returns up to limit members to which an invitee can send a join request. This device comes first,

@@ -23,10 +23,11 @@ func (o offerer) State(ctx context.Context, id demes.ChatID) (invites.Chat, erro
 	if r == nil {
 		return invites.Chat{IsOut: true}, nil
 	}
-	awaitsServer := o.serverRequests.IsRecent(id) // an answer would wake nobody
+	awaitsServer := o.serverRequests.IsRecent(id)
 	return submitToRunner(ctx, r, nil, func(c *chat.Chat) (invites.Chat, error) {
 		state := offeredChat(c)
-		state.IsRead, state.HasNews, state.HasPostedAll = c.Mailbox().IsRead(), c.HasMessage() && !awaitsServer, c.Mailbox().HasPostedAll()
+		state.AwaitsServer, state.HasMessage = awaitsServer, c.HasMessage()
+		state.IsRead, state.HasPostedAll = c.Mailbox().IsRead(), c.Mailbox().HasPostedAll()
 		return state, nil
 	})
 }

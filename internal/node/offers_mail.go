@@ -76,6 +76,7 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link, 
 		return invites.Unposted
 	}
 	link.Contacts[0].Relays = relays
+	o.addLaterServer(ctx, link)
 	var posted, isComing, owesPush atomic.Bool // the chats' goroutines write them
 	// The link itself travels through the mailboxes of chats that the user already shares with the account.
 	for device, carrier := range carriers {
@@ -105,6 +106,22 @@ func (o offerer) Mail(ctx context.Context, to demes.AccountID, link *wire.Link, 
 		return invites.Unposted
 	}
 	return invites.Unmailable
+}
+
+// addLaterServer names a chat's server in a link that was made before that was added. Its guest can then be woken.
+func (o offerer) addLaterServer(ctx context.Context, link *wire.Link) {
+	if slices.ContainsFunc(link.GetContacts(), (*wire.Contact).GetKeeper) {
+		return
+	}
+	server, _ := readChat(ctx, o.chats, demes.ChatID(wire.HashOf(link.GetChat())), func(_ *runner, c *chat.Chat) (demes.DeviceID, error) {
+		if hasForeignServer(c, link.GetContacts()[0].GetRelays()) {
+			return demes.DeviceID{}, nil
+		}
+		return c.PushNotes().StepWaker(), nil
+	})
+	if !server.IsZero() {
+		link.Contacts = append(link.Contacts, &wire.Contact{Device: server[:], Keeper: true, WakesGuests: true})
+	}
 }
 
 // Withdraw stops sending a chat invitation to the given account through store-and-forward relay servers.

@@ -76,11 +76,25 @@ func (p *Pushes) Step(from demes.DeviceID, raw []byte) {
 		}
 	}
 	for _, invited := range note.GetInvited() {
-		if s := p.stored.Subscribers[wire.Device(invited)]; s != nil && wire.Device(invited) != from {
-			s.InvitedBy = append(slices.DeleteFunc(s.InvitedBy, func(d demes.DeviceID) bool { return d == from }), from)
-			p.schedule(s, ackTimeout)
+		if wire.Device(invited) != from {
+			p.invite(wire.Device(invited), from)
 		}
 	}
+}
+
+// invite schedules a push to a member for whom another waits in another chat. That has a rate limit of its own.
+func (p *Pushes) invite(d, by demes.DeviceID) {
+	s, now := p.stored.Subscribers[d], p.facts.Now().Wall
+	if s == nil || s.blocks(p.facts.State().AccountOf(by)) {
+		return
+	}
+	if now-s.InvitedAt >= waking.Interval {
+		s.InvitedAt, s.PausedUntil = now, 0
+	}
+	if !slices.Contains(s.InvitedBy, by) {
+		s.InvitedBy = append(s.InvitedBy, by)
+	}
+	p.schedule(s, ackTimeout)
 }
 
 // await schedules a push to a member, on behalf of another whose change waits for it.

@@ -28,6 +28,7 @@ type subscriber struct {
 	OwedAt      int64 // of the newest reason
 	DueAt       int64 // 0: no push is owed
 	PausedUntil int64 // by the rate limit
+	InvitedAt   int64 `json:",omitempty"` // when an invitation last ended that pause
 	RetryAt     int64
 
 	isUnderWay bool

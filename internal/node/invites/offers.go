@@ -48,7 +48,8 @@ type Chat struct {
 	People     map[demes.AccountID]Presence // the members' accounts
 
 	IsRead       bool // its mailbox is read to the end
-	HasNews      bool // somebody has written, and no server is about to be added
+	AwaitsServer bool // one is about to be added, which moves the mailbox
+	HasMessage   bool
 	HasPostedAll bool // whoever is admitted finds the welcome and the messages
 }
 
@@ -328,13 +329,13 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer
 	}
 	status, err := o.status(ctx, id, one, account)
 	switch {
-	case err != nil:
+	case err != nil || status == Valid && c.AwaitsServer:
 		return true
 	case status == Valid && len(one.Requests) > 0:
 		o.admit(ctx, c, account, one)
 		return true
 	case status == Valid:
-		wakes := c.HasNews && (c.HasPostedAll || !one.IsPrepared)
+		wakes := c.HasMessage && (c.HasPostedAll || !one.IsPrepared)
 		return one.isInherited() || !o.sendOffer(ctx, account, one, isPrivate, wakes)
 	case status == Renewable:
 		if err := o.renew(ctx, id, one, lifetime); err != nil {

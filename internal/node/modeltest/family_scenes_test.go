@@ -270,3 +270,39 @@ func TestWhoMissedTheVotersReturnFollowsTheServer(t *testing.T) {
 		f.finish(f.beginMessage(cy))
 	})
 }
+
+// Until its server is in, a new chat uses the mailbox of the home chat.
+func TestAChatThatIsBegunBeforeTheServerIsLinked(t *testing.T) {
+	longtest.Only(t)
+	for name, visits := range map[string]int{"prepared": 2, "ordinary": 4} {
+		t.Run(name, func(t *testing.T) {
+			familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+				if name == "ordinary" {
+					ben.isLost, ana.isLost = true, true
+					f.writeTo(cy, "", ana)
+					f.writeTo(cy, "", ben)
+				}
+				c := f.beginChat(cy, "", func() []*phone {
+					cy.hide()
+					f.pass(time.Minute)
+					time.AfterFunc(3*time.Second, func() { cy.setOffline(false) })
+					return []*phone{di}
+				})
+				f.requireVisits(visits, c.undertaking)
+			})
+		})
+	}
+}
+
+func TestAFirstMessageDoesNotWaitForTheHomeChatsRateLimit(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+		f.beginMessage(cy)
+		f.writeTo(cy, "", di)
+		f.pass(pushAim)
+		f.takePushes()
+		if di.pushes != 2 {
+			f.fatalf("Di has %d pushes for two chats", di.pushes)
+		}
+	})
+}
