@@ -271,27 +271,32 @@ func TestWhoMissedTheVotersReturnFollowsTheServer(t *testing.T) {
 	})
 }
 
-// Until its server is in, a new chat uses the mailbox of the home chat.
-func TestAChatThatIsBegunBeforeTheServerIsLinked(t *testing.T) {
+// Until its server is in, a new chat uses the mailbox of the home chat. A welcome that is posted there is not found.
+func TestAPreparedChatThatIsBegunRightAtTheStart(t *testing.T) {
 	longtest.Only(t)
-	for name, visits := range map[string]int{"prepared": 2, "ordinary": 4} {
-		t.Run(name, func(t *testing.T) {
-			familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
-				if name == "ordinary" {
-					ben.isLost, ana.isLost = true, true
-					f.writeTo(cy, "", ana)
-					f.writeTo(cy, "", ben)
-				}
-				c := f.beginChat(cy, "", func() []*phone {
-					cy.hide()
-					f.pass(time.Minute)
-					time.AfterFunc(3*time.Second, func() { cy.setOffline(false) })
-					return []*phone{di}
-				})
-				f.requireVisits(visits, c.undertaking)
-			})
+	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
+		f.open(cy.visitor)
+		f.pass(6 * delayMs * time.Millisecond)
+		text := f.write(cy.visitor, f.chatID(cy.Message(ctx, "", []demes.AccountID{di.owner.account})), 20)
+		f.visit(cy, nil)
+		f.requireVisits(1, f.reaches(&text, di))
+	})
+}
+
+func TestAnOfferNamesAServerThatIsAddedAfterIt(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		ben.isLost, ana.isLost = true, true // their chats only use up the prepared ones
+		f.writeTo(cy, "", ana)
+		f.writeTo(cy, "", ben)
+		c := f.beginChat(cy, "", func() []*phone {
+			cy.hide()
+			f.pass(time.Minute)
+			time.AfterFunc(3*time.Second, func() { cy.setOffline(false) })
+			return []*phone{di}
 		})
-	}
+		f.requireVisits(4, c.undertaking)
+	})
 }
 
 func TestAFirstMessageDoesNotWaitForTheHomeChatsRateLimit(t *testing.T) {
