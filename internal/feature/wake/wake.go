@@ -111,9 +111,16 @@ func (s *Service) current() state {
 	return s.state
 }
 
-// update persists an edit of the state, and then applies it.
+// update persists an edit of the state, and then applies it. A failure notifies nobody, or the chats would retry in a loop.
 func (s *Service) update(edit func(*state) error) error {
-	defer s.Notify()
+	err := s.persist(edit)
+	if err == nil {
+		s.Notify()
+	}
+	return err
+}
+
+func (s *Service) persist(edit func(*state) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	next := s.state

@@ -12,7 +12,7 @@ import (
 // Whoever has a browser's subscription can notify its user. So a chat that the user has not accepted gets it only if
 // its server has it already, and the user knows who has added them.
 
-// maxServers bounds state.Servers. The oldest is evicted.
+// maxServers bounds state.Servers. A further server stays unknown.
 const maxServers = 64
 
 // subscription returns nil unless the browser has subscribed.
@@ -50,9 +50,12 @@ func (s *Service) Resubscribe(c *chat.Chat, isMuted func() bool) bool {
 }
 
 func (s *Service) addServer(d demes.DeviceID) {
+	if len(s.current().Servers) >= maxServers {
+		return
+	}
 	_ = s.update(func(next *state) error { // the next call retries
 		if !slices.Contains(next.Servers, d) {
-			next.Servers = slices.Concat(next.Servers[max(0, len(next.Servers)+1-maxServers):], []demes.DeviceID{d})
+			next.Servers = append(slices.Clip(next.Servers), d)
 		}
 		return nil
 	})
