@@ -245,7 +245,11 @@ func (rs *Requests) IsRecent(id demes.ChatID) bool {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	r := rs.all[id.String()]
-	return r != nil && r.Problem == nil && rs.cfg.Now().Wall-r.Since < recentAge.Milliseconds()
+	if r == nil || r.Problem != nil {
+		return false
+	}
+	age := time.Duration(rs.cfg.Now().Wall-r.Since) * time.Millisecond
+	return age.Abs() < recentAge // the clock may have been set back
 }
 
 // Review starts the attempts that are due. Call it every few seconds, from one goroutine.
