@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/prepared"
+	"github.com/demes-chat/demes/internal/node/servers"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -25,10 +26,9 @@ func (n *Node) openPrepared() (err error) {
 
 // Homes omits a chat with a problem, such as that this device is an old copy.
 func (p preparer) Homes() (homes []prepared.Home) {
-	isHomeServer := func(m demes.MemberView) bool { return m.Server != nil && m.Server.InUse && m.Server.TakesChats }
 	for _, r := range p.runners() {
 		v := r.feed.Last()
-		if v.Request != nil || v.Problem != nil || !slices.ContainsFunc(v.Members, isHomeServer) {
+		if v.Request != nil || v.Problem != nil || !slices.ContainsFunc(v.Members, servers.IsHomeServer) {
 			continue
 		}
 		readers := r.mailReaders()

@@ -35,11 +35,16 @@ func (h *home) request() *request {
 	return &request{Keeper: parseDevice(h.Keeper), Origin: h.Origin, TakesApp: h.takesApp}
 }
 
+// IsHomeServer reports whether a member is the chat's server, and takes further chats of its members.
+func IsHomeServer(m demes.MemberView) bool {
+	return m.Server != nil && m.Server.InUse && m.Server.TakesChats
+}
+
 // homesIn returns the servers of the home chats among some chats, without the user's answers.
 func homesIn(views []demes.ChatView) (all []*home) {
 	for _, v := range views {
 		for _, m := range v.Members {
-			if m.Server != nil && m.Server.InUse && m.Server.TakesChats {
+			if IsHomeServer(m) {
 				one := demes.HomeServerView{ServerView: *m.Server, Chat: v.ID, Title: v.Title}
 				all = append(all, &home{one, m.Online, v.WebApp == one.Origin+"/"})
 			}
