@@ -42,19 +42,24 @@ func (a *announcer) mailSyncs(ctx context.Context) {
 		}
 		missing := cs.mailedChatsWithout(device)
 		var ids []byte
-		var steps []string
+		steps := 0
 		for _, id := range missing {
 			ids = append(ids, id[:]...)
-			if r := cs.runner(id); r != nil && r.hasMessage.Load() {
-				steps = append(steps, joinStep(id))
+			if cs.hasMessage(id) {
+				steps++
 			}
 		}
-		state := syncState{carrier, cs.consent.Version(), demes.Sum(ids), len(steps)}
+		state := syncState{carrier, cs.consent.Version(), demes.Sum(ids), steps}
 		if a.syncStates[device] != state {
 			a.syncStates[device] = state
-			cs.mailSync(ctx, device, carrier, missing, steps)
+			cs.mailSync(ctx, device, carrier, missing)
 		}
 	}
+}
+
+func (cs *chats) hasMessage(id demes.ChatID) bool {
+	r := cs.runner(id)
+	return r != nil && r.hasMessage.Load()
 }
 
 // mailedChatsWithout returns the live chats that have a mailbox, and do not have the device as a member.
@@ -69,15 +74,20 @@ func (cs *chats) mailedChatsWithout(device demes.DeviceID) (ids []demes.ChatID) 
 }
 
 // mailSync builds the sync for a device, and queues it in the mailbox of the carrier chat.
-func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier demes.ChatID, missing []demes.ChatID, steps []string) {
+func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier demes.ChatID, missing []demes.ChatID) {
 	out := &wire.AccountSync{Consent: cs.consent.Parts()}
 	version := slices.Clone(out.Consent) // without titles and contacts, which change often
+	var steps []string
 	for _, id := range missing {
 		one := cs.joinInfoFor(ctx, id, device)
 		canReturnByMail := one != nil && !one.GetAgain()
-		if canReturnByMail && len(out.Chats) < maxSyncedChats {
-			out.Chats = append(out.Chats, one)
-			version = append(version, slices.Concat(one.GetChat(), one.GetInvitee()))
+		if !canReturnByMail || len(out.Chats) == maxSyncedChats {
+			continue
+		}
+		out.Chats = append(out.Chats, one)
+		version = append(version, slices.Concat(one.GetChat(), one.GetInvitee()))
+		if cs.hasMessage(id) {
+			steps = append(steps, joinStep(id))
 		}
 	}
 	cs.inMailbox(ctx, carrier, func(m *dispatch.Queue) {
@@ -85,9 +95,6 @@ func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier de
 			m.Withdraw(device, syncTopic)
 			return
 		}
-		steps = slices.DeleteFunc(steps, func(step string) bool {
-			return !slices.ContainsFunc(out.Chats, func(one *wire.AddedChat) bool { return joinStep(demes.ChatID(wire.HashOf(one.GetChat()))) == step })
-		})
 		frame := &wire.Frame{Kind: &wire.Frame_AccountSync{AccountSync: out}}
 		m.Send(dispatch.Dispatch{To: device, Topic: syncTopic, Version: demes.Sum(version...), Frame: frame, TTL: syncTTL.Milliseconds(), Steps: steps})
 	})

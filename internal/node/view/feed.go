@@ -42,7 +42,7 @@ type Feed struct {
 	outgoing  outgoing
 	held      held
 	shown     shown
-	unarrived []string    // the accounts that the last view has left out; see offers.go
+	unarrived int         // how many accounts the last view has left out; see offers.go
 	hidden    atomic.Bool // the user has deleted the chat, so no events are published
 
 	mu   sync.Mutex

@@ -22,16 +22,17 @@ type Offers struct {
 
 // addInvited sets the people who are invited by name, and takes those who are admitted in advance out of the members.
 func (f *Feed) addInvited(c *chat.Chat, v *demes.ChatView) {
-	offers, before := f.cfg.Offers(f.id), f.unarrived
-	f.unarrived = unarrivedOf(c, offers)
-	v.Members = slices.DeleteFunc(v.Members, func(m demes.MemberView) bool { return slices.Contains(f.unarrived, m.Account) })
+	offers := f.cfg.Offers(f.id)
+	unarrived := unarrivedOf(c, offers)
+	v.Members = slices.DeleteFunc(v.Members, func(m demes.MemberView) bool { return slices.Contains(unarrived, m.Account) })
 	v.Invited = slices.DeleteFunc(f.cfg.Invited(f.id), func(p demes.PersonView) bool {
 		return slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == p.Account })
 	})
 	v.InvitedByMail = len(v.Invited) > 0 && offers.AreMailed
-	if len(f.unarrived) < len(before) {
+	if len(unarrived) < f.unarrived {
 		f.send(c, demes.LiveEvent{Type: string(session.NoticeChanges)})
 	}
+	f.unarrived = len(unarrived)
 }
 
 // unarrivedOf returns the accounts of a prepared chat from which nothing has come.
