@@ -204,7 +204,8 @@ func (k *Keys) CommitSettled(e *demes.Event) {
 		k.Abandon()
 		return
 	}
-	if mail := k.facts.Mail(); e.ID.Device == k.facts.Self() && mail.On && !mail.Open && k.former == nil {
+	isMailUnread := k.facts.Mail().On && !k.facts.Mail().Open
+	if e.ID.Device == k.facts.Self() && isMailUnread && k.former == nil {
 		k.former, _ = mls.Load(k.group.Records(), k.facts.Policy()) // without it, their senders post the dispatches again
 	}
 	k.retainPast(k.group)

@@ -35,11 +35,13 @@ func (m *Mailbox) openDispatches(l *letter) {
 // MayDispatchSoon reports whether a queued frame may yet be posted without any news from a member.
 func (m *Mailbox) MayDispatchSoon() bool {
 	s := &m.schedule
-	return !m.read || s.due || s.dispatchAt != 0 || s.scanAt != 0
+	isScheduled := s.due || s.dispatchAt != 0 || s.scanAt != 0
+	return !m.read || isScheduled
 }
 
 // HasPostedAll reports whether the relays hold all that this device has for its readers, welcomes and histories too.
 func (m *Mailbox) HasPostedAll() bool {
 	hasSlips := !m.slips[Responses].isEmpty() || !m.slips[Bulk].isEmpty()
-	return !m.MayDispatchSoon() && !m.HasUnposted() && !hasSlips && !m.joinBoxes.OwesWelcome()
+	owesLetter := m.HasUnposted() || hasSlips || m.joinBoxes.OwesWelcome()
+	return !m.MayDispatchSoon() && !owesLetter
 }

@@ -193,11 +193,12 @@ func (m *Mailbox) scan() {
 	p := m.gather()
 	// An event triggers a post only after a delay, during which it may still be delivered directly.
 	hasOverdueEvent := p.oldest != 0 && p.oldest <= s.upTo
+	owesAnswer := m.stored.hasOpenRequests() || m.owesOutdated() || len(m.copyCheck.proofs) > 0
 	switch {
 	case p.box == nil:
 	case p.isAhead && p.oldest == 0: // it yields
 		s.scheduleScan(m.now(), int64(s.yield.until)-m.now(), allEvents)
-	case hasOverdueEvent || m.stored.hasOpenRequests() || m.owesOutdated() || len(m.copyCheck.proofs) > 0:
+	case hasOverdueEvent || owesAnswer:
 		s.due, s.urgent = true, true
 	case m.stored.OwesLetter && len(m.stored.Recipients) > 0:
 		s.due, s.urgent = true, true

@@ -275,7 +275,8 @@ func (m *Mailbox) lacksBox() bool {
 	head := m.facts.State().Head
 	for d, r := range m.stored.Recipients {
 		isOfLine := r.Side == nil || r.Side.Line == head.Line
-		if r.Box > head.Index && isOfLine && m.WroteRecently(d) && !m.roster.IsOut(d) {
+		isAhead := isOfLine && r.Box > head.Index
+		if isAhead && m.WroteRecently(d) && !m.roster.IsOut(d) {
 			return true
 		}
 	}

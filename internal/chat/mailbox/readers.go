@@ -204,7 +204,11 @@ func (rs *readers) acknowledgedIndex() uint64 {
 // members of a change of those.
 func (rs *readers) isCutOff(d demes.DeviceID) bool {
 	r := rs.stored.Recipients[d]
-	return r != nil && (rs.stored.looksElsewhere(r) && !rs.facts.State().LinksBrowsers() || r.OffAt != 0)
+	if r == nil {
+		return false
+	}
+	hasMissedMove := rs.stored.looksElsewhere(r) && !rs.facts.State().LinksBrowsers()
+	return hasMissedMove || r.OffAt != 0
 }
 
 // isExpelled reports whether a device is out of the settled log, or revoked.

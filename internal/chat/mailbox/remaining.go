@@ -78,7 +78,8 @@ func (rm *remaining) outdatedFor(p parcel) (seqs []uint64, others []*wire.Event)
 	for _, seq := range rm.stored.Outdated {
 		id := demes.EventID{Device: rm.facts.Self(), Seq: seq}
 		isCarried := slices.ContainsFunc(p.events, func(raw *wire.Event) bool { return wire.GuessID(raw.GetBody()) == id })
-		if !isCarried && (p.more || p.isClosed || size > rm.partBytes()) {
+		mustWait := p.more || p.isClosed || size > rm.partBytes()
+		if !isCarried && mustWait {
 			continue
 		}
 		seqs = append(seqs, seq)

@@ -105,7 +105,7 @@ func (ms *Mailboxes) awaitResponse(ctx context.Context, route wire.MailRoute, j 
 
 // postNote gives the server of a join a note, unless the box has that.
 func postNote(ctx context.Context, box *nostr.Box, secret nostr.Secret, j *joinbox.Joiner, note *wire.PushNote) error {
-	raw := j.NoteLetter(note, wallNow())
+	raw := j.SealGuestNote(note, wallNow())
 	if raw == nil {
 		return nil
 	}

@@ -45,9 +45,9 @@ func (j *Joiner) Request(now timing.Wall) []byte {
 	return wire.SealLetter(j.device, letter)
 }
 
-// NoteLetter returns the signed letter that gives the route's server a note, or nil if the box has that. Post it after
+// SealGuestNote returns the signed letter that gives the route's server a note, or nil if the box has that. Post it after
 // the request.
-func (j *Joiner) NoteLetter(note *wire.PushNote, now timing.Wall) []byte {
+func (j *Joiner) SealGuestNote(note *wire.PushNote, now timing.Wall) []byte {
 	if bytes.Equal(wire.Marshal(note), wire.Marshal(j.note)) {
 		return nil
 	}
