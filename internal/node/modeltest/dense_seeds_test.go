@@ -73,11 +73,9 @@ func chosenSeeds(t *testing.T) (seeds []uint64) {
 	return seeds
 }
 
-// denseSeeds are played unless others are chosen.
-var denseSeeds = []uint64{1, 12, 16}
-
-func TestDenseWorldsOweEverything(t *testing.T) {
-	seeds := denseSeeds
+// playSeeds plays the chosen seeds, or in the long run the usual ones.
+func playSeeds(t *testing.T, usual []uint64, play func(*testing.T, uint64) (findings []string)) {
+	seeds := usual
 	if os.Getenv("DEMES_SEED")+os.Getenv("DEMES_SEEDS") == "" {
 		longtest.Only(t)
 	} else {
@@ -86,9 +84,13 @@ func TestDenseWorldsOweEverything(t *testing.T) {
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			skipIfKnown(t)
-			reportDense(t, playDenseSeed(t, seed, planted.Bugs{}))
+			reportDense(t, play(t, seed))
 		})
 	}
+}
+
+func TestDenseWorldsOweEverything(t *testing.T) {
+	playSeeds(t, []uint64{1, 12, 16}, func(t *testing.T, seed uint64) []string { return playDenseSeed(t, seed, planted.Bugs{}) })
 }
 
 func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {

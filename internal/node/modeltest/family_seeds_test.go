@@ -1,7 +1,6 @@
 package modeltest
 
 import (
-	"fmt"
 	"os"
 	"testing"
 	"testing/cryptotest"
@@ -44,22 +43,10 @@ func (f *familyWorld) liveByPushes() {
 	}
 }
 
-// familySeeds are played unless others are chosen.
-var familySeeds = []uint64{1, 2, 3}
-
 func TestFamiliesFinishEverythingByPushes(t *testing.T) {
-	seeds := familySeeds
-	if os.Getenv("DEMES_SEED")+os.Getenv("DEMES_SEEDS") == "" {
-		longtest.Only(t)
-	} else {
-		seeds = chosenSeeds(t)
-	}
-	for _, seed := range seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			skipIfKnown(t)
-			reportDense(t, playFamily(t, seed, byPushOnly, (*familyWorld).liveByPushes))
-		})
-	}
+	playSeeds(t, []uint64{1, 2, 3}, func(t *testing.T, seed uint64) []string {
+		return playFamily(t, seed, byPushOnly, (*familyWorld).liveByPushes)
+	})
 }
 
 // Ben has the only vote, and Ana is an admin.
