@@ -13,6 +13,8 @@ import (
 type pushBoxes struct {
 	mu    sync.Mutex
 	chats map[string]chatBoxes
+
+	fragments nostr.Fragments // a welcome may take several notes
 }
 
 // chatBoxes are the push boxes of one chat. It is immutable.
@@ -44,14 +46,14 @@ func (s *Server) SetPushBoxes(chat demes.ChatID, secrets []demes.Hash, handle fu
 	p.chats[chat.String()] = next
 }
 
-// deliver passes a note to its chat if it is in a push box.
+// deliver passes a letter to its chat if a note in a push box completes it.
 func (p *pushBoxes) deliver(ctx context.Context, chat string, e *nip01.Event) error {
 	p.mu.Lock()
 	boxes := p.chats[chat]
 	p.mu.Unlock()
 	for secret, opener := range boxes.openers {
-		if note, ok := opener.Open(e); ok {
-			return boxes.handle(ctx, secret, note)
+		if letter, ok := opener.Open(e, &p.fragments); ok {
+			return boxes.handle(ctx, secret, letter)
 		}
 	}
 	return nil

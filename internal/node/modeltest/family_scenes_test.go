@@ -198,6 +198,18 @@ func TestCrossedInvitationsGiveTwoChatsThatBothWork(t *testing.T) {
 	})
 }
 
+// From about 15 devices on, a welcome is cut into several notes.
+func TestEachGuestOfALargeFamilyIsWoken(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, _, _, _ *phone) {
+		for len(f.phones) < len(residentNames) {
+			if !f.finish(f.beginJoin(ben)) {
+				return
+			}
+		}
+	})
+}
+
 func TestAGuestIsToldOfARefusal(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, _ *phone) {
