@@ -100,3 +100,9 @@ const (
 	Nostalgic                      // B8: a council that has been replaced outranks its successors
 	Docile                         // S13: a keeper follows one person, whatever that undoes
 )
+
+// The bugs of a server's pushes. Each comment begins with the rule of the families that finds it.
+const (
+	Tacit   = Docile + 1 + iota // finish: a guest is not woken for its answer
+	Nagging                     // push: a member is reminded of a guest whom it has answered
+)

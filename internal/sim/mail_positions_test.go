@@ -73,6 +73,21 @@ func TestAPositionPassesADispatchOnceItIsApplied(t *testing.T) {
 	}
 }
 
+func TestAPositionDoesNotPassADispatchThatTheNodeHolds(t *testing.T) {
+	p := partedChat(t, 1, 2, lan.Planted)
+	ann, bo := p.Nodes[0], p.Nodes[1]
+	p.visit(ann, func() { ann.dispatch(bo) })
+	p.visit(bo, func() {
+		bo.input(func() {
+			queue := bo.chat.Mailbox().Dispatches()
+			queue.SetHeld(len(queue.DrainReceived()) > 0)
+		})
+	})
+	if again := p.received(bo); again != 1 {
+		t.Errorf("the next run gets %d frames, want 1", again)
+	}
+}
+
 func TestAPositionDoesNotPassALetterThatWaits(t *testing.T) {
 	longtest.Only(t)
 	b := withBacklog(t)

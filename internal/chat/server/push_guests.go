@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -82,7 +83,7 @@ func (p *Pushes) StepAnswer(from demes.DeviceID, key demes.Hash, isFinal bool) {
 		g.IsAnswered, g.NeedsOwn, p.isDirty = isFinal, false, true
 		s := p.stored.Subscribers[d]
 		switch {
-		case s == nil:
+		case s == nil || p.facts.Config().Planted.Has(planted.Tacit):
 		case s.IsLimited && len(p.stored.Seen) == 0 && p.facts.State().Position == 0: // an offered chat that is still empty
 			s.AwaitsFirst = true
 		default:
@@ -120,7 +121,7 @@ func (p *Pushes) reviewGuests() {
 	now := p.facts.Now().Wall
 	for d, g := range p.stored.Guests {
 		if g.RemindAt != 0 && g.RemindAt <= now {
-			if !g.IsAnswered {
+			if !g.IsAnswered || p.facts.Config().Planted.Has(planted.Nagging) {
 				p.await(g.Awaited, g.Awaited)
 			}
 			g.Awaited, g.RemindAt, p.isDirty = demes.DeviceID{}, 0, true

@@ -104,6 +104,20 @@ func TestARequestNotifiesOnceAndOnlyOfAMessage(t *testing.T) {
 	}
 }
 
+func TestARequestNotifiesNobodyOnceItsAuthorIsAStranger(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, ana, cy, di *phone) {
+		var chat demes.ChatID
+		f.visit(cy, func() { chat = f.chatID(cy.Message(ctx, "", []demes.AccountID{di.owner.account})); f.pass(phoneVisit) })
+		f.visit(di, nil)
+		f.visit(ana, func() { f.remove(ana.visitor, cy.visitor) })
+		f.followPushes()
+		f.visit(di, nil)
+		f.visit(cy, func() { f.write(cy.visitor, chat, 20) })
+		f.requireSilence("a stranger")
+	})
+}
+
 func TestAMutedHomeChatStillCarriesAnInvitation(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {

@@ -15,10 +15,14 @@ import (
 const familyRounds = 7
 
 // playFamily plays a story with the keys of a seed, and returns the broken rules. t must not be parallel.
-func playFamily(t *testing.T, seed uint64, habit manner, story func(*familyWorld)) (findings []string) {
+func playFamily(t *testing.T, seed uint64, habit manner, story func(*familyWorld)) []string {
+	return playFamilyWith(t, seed, habit, planted.Bugs{}, story)
+}
+
+func playFamilyWith(t *testing.T, seed uint64, habit manner, bugs planted.Bugs, story func(*familyWorld)) (findings []string) {
 	cryptotest.SetGlobalRandom(t, seed)
 	synctest.Test(t, func(t *testing.T) {
-		f := newFamilyWorld(t, seed, habit, planted.Bugs{})
+		f := newFamilyWorld(t, seed, habit, bugs)
 		story(f)
 		findings = f.findings
 		if os.Getenv("DEMES_TRACE") != "" {

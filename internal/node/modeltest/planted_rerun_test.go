@@ -11,3 +11,5 @@ import (
 func TestPlantedBugsOfNodesAreCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
 
 func TestPlantedBugsOfDenseWorldsAreCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
+
+func TestPlantedBugsOfFamiliesAreCaught(t *testing.T) { longtest.RerunWithPlantedBugs(t) }
