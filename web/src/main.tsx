@@ -5,6 +5,7 @@ import { startPage } from './shell/start'
 import { applyTheme } from './state/theme'
 import { followViewport } from './shell/viewport'
 import { storedLanguage, storedTheme } from './state/storage'
+import { unlockSoundOnGesture } from './ui/sound'
 import { isWebapp } from './webapp/site'
 import { switchLanguage } from './words/switch'
 import { preferredLanguage } from './words/words'
@@ -16,6 +17,7 @@ const keepsFragment = isKeptForHomeScreen() || isWebapp()
 if (fragment !== '' && !keepsFragment) history.replaceState(null, '', location.pathname)
 addManifest(location.hash !== '')
 
+unlockSoundOnGesture()
 applyTheme(storedTheme.get())
 await switchLanguage(storedLanguage.get() ?? preferredLanguage(navigator.languages))
 followViewport()

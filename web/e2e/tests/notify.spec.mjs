@@ -17,9 +17,9 @@ const unasked = () => {
     return (Notification.permission = 'granted')
   }
   window.sounds = 0
-  window.AudioContext = class extends AudioContext {
-    constructor() {
-      super()
+  window.AudioBufferSourceNode = class extends AudioBufferSourceNode {
+    start() {
+      super.start()
       window.sounds += 1
     }
   }

@@ -6,6 +6,7 @@ import { notificationIn } from '../notifications/notify'
 import { rightsFor } from '../state/rights'
 import { caller, FakeBrowser, FakeNode } from '../testing/calling'
 import { draw } from '../testing/draw'
+import { listen } from '../testing/sound'
 import { after, chat, loaded, member, node as alice, settled } from '../testing/samples'
 import { preloadParts } from '../ui/later'
 import { setLanguage } from '../words/words'
@@ -156,37 +157,16 @@ it('rings in another chat without taking the focus, and is declined or answered 
 })
 
 it.each([[true, 'all', 1], [false, 'all', 0], [true, 'none', 0]] as const)('with sound %s and notifications of %s, plays %d tones', async (sound, notify, tones) => {
-  const opened = vi.fn(() => { throw new Error('no sound card') })
-  vi.stubGlobal('AudioContext', function () { opened() })
-  Object.defineProperty(navigator, 'userActivation', { configurable: true, value: { hasBeenActive: true } })
+  const { played } = listen()
   const { session, set } = await show({ desk: { unread: 0, read_position: 0, notify } })
   session.api.notifications = async () => ({ sound, show: 'text' })
   set({ people: [caller('bob')], ringing: true })
   await act(async () => undefined)
-  expect([opened.mock.calls.length, button('Answer') === null]).toEqual([tones, false])
+  expect([played.length, button('Answer') === null]).toEqual([tones, false])
 })
 
-/** Returns the list of the tones that the page plays from now on, by their length in seconds. */
-function listen(): number[] {
-  const played: number[] = []
-  vi.stubGlobal('AudioContext', class {
-    sampleRate = 100
-    close = async () => undefined
-    createBuffer(_: number, length: number) {
-      played.push(length / this.sampleRate)
-      return { getChannelData: () => new Float32Array(length) }
-    }
-  })
-  vi.stubGlobal('AudioBufferSourceNode', class extends EventTarget {
-    connect = () => undefined
-    start = () => undefined
-  })
-  Object.defineProperty(navigator, 'userActivation', { configurable: true, value: { hasBeenActive: true } })
-  return played
-}
-
 it('has tones for who joins, who leaves, and a call that waits', async () => {
-  const played = listen()
+  const { played } = listen()
   const { node, set } = await show()
   await click('Start a call')
   await screen.findByText('Waiting for others to join')
@@ -194,12 +174,13 @@ it('has tones for who joins, who leaves, and a call that waits', async () => {
   set({ people: [...alone, caller('bob')] })
   set({ people: [...alone, caller('bob', { speaking: true })] })
   set({ people: alone })
+  await act(async () => undefined)
   set({ people: [caller('carol')], ringing: true }, 'c2')
   await waitFor(() => expect(played).toEqual([JOINED, LEFT, WAITING].map(({ lastsS }) => lastsS)))
 })
 
 it('rings back only once the other is reached, and counts from the answer', async () => {
-  const played = listen()
+  const { played } = listen()
   const { node, set } = await show()
   set({ waiting: true, unreachable: true })
   await click('Start a call')

@@ -1,29 +1,24 @@
-/** The sound of a notification: two soft notes, made without a file. */
+/** The sound of a notification, and whether the page or the system makes it. */
+import { isAudible, play, type Tone } from '../ui/sound'
+import { isTouchScreen } from '../ui/touchScreen'
 
-const NOTES_HZ = [784, 1175]
-const NOTE_APART_S = 0.11
-const NOTE_LASTS_S = 0.45
+export const CHIME: Tone = { name: 'chime', notes: [[0, 784], [0.11, 1175]], fadeS: 0.085, lastsS: 0.6, volume: 0.15 }
 /** Messages that come faster than this share one sound. */
 const PAUSE_MS = 2_000
 
-let playedAt = -PAUSE_MS
+let last = { at: -PAUSE_MS, sounds: Promise.resolve(false) }
 
-/** Browsers let a page make sounds only after the user has clicked or typed in it. */
-export const canChime = () => 'AudioContext' in globalThis && navigator.userActivation?.hasBeenActive === true
+/** Plays two soft notes, and returns whether they sound. */
+export function chime(): Promise<boolean> {
+  if (performance.now() - last.at >= PAUSE_MS) last = { at: performance.now(), sounds: play(CHIME) }
+  return last.sounds
+}
 
-export function chime(): void {
-  if (!canChime() || performance.now() - playedAt < PAUSE_MS) return
-  playedAt = performance.now()
-  const audio = new AudioContext()
-  const notes = NOTES_HZ.map((frequency, index) => {
-    const at = audio.currentTime + index * NOTE_APART_S
-    const [note, volume] = [new OscillatorNode(audio, { frequency }), new GainNode(audio, { gain: 0 })]
-    volume.gain.setTargetAtTime(0.15, at, 0.004)
-    volume.gain.setTargetAtTime(0, at + 0.02, NOTE_LASTS_S / 6)
-    note.connect(volume).connect(audio.destination)
-    note.start(at)
-    note.stop(at + NOTE_LASTS_S)
-    return note
-  })
-  notes.at(-1)?.addEventListener('ended', () => void audio.close()) // an open one keeps the speakers awake
+/**
+ * Makes the page's sound for a notification that the system is about to show. It returns false if the system has to make one instead.
+ * A phone always does for a message: it may freeze a hidden page at any moment, and a silent notification does not vibrate.
+ */
+export async function soundForNotification(isRinging: boolean): Promise<boolean> {
+  if (isRinging) return isAudible() // a call has a tone of its own
+  return !isTouchScreen() && chime()
 }

@@ -6,7 +6,7 @@ import { keptKey } from '../state/browserKey'
 import { isRemote } from '../state/desktop'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
-import { canChime, chime } from './chime'
+import { chime, soundForNotification } from './chime'
 import { useSession } from '../state/context'
 import { mayNotify, notificationIn, show, withdraw } from './notify'
 
@@ -26,12 +26,17 @@ async function offer(session: Session, state: State, event: Extract<LiveEvent, {
   const pushed = isRemote() && isPushWorking()
   const can = isSeen() ? 'seen' : mayNotify() && !pushed ? 'allowed' : 'unable'
   const { chosen } = await session.api.offerToNotify({ chat, run, seq, can, screen: await screen() })
-  const now = session.store.get()
-  if (!chosen || news === null || latest.get(chat)?.type !== 'notify' || now.gate.kind !== 'ready') return
-  const sound = event.detail?.silent !== true
-  if (can === 'allowed') show(news, !sound || canChime(), () => session.select(chat))
-  const rings = session.calls.ringing()?.chat === chat // it has a tone of its own
-  if (sound && !rings && (can === 'seen' ? now.selected !== chat : !pushed)) chime()
+  const isCurrent = () => latest.get(chat)?.type === 'notify' && session.store.get().gate.kind === 'ready'
+  if (!chosen || news === null || !isCurrent()) return
+  const wantsSound = event.detail?.silent !== true
+  const rings = session.calls.ringing()?.chat === chat
+  if (can === 'allowed') {
+    const isSilent = !wantsSound || (await soundForNotification(rings))
+    if (isCurrent()) show(news, isSilent, () => session.select(chat))
+    return
+  }
+  const isNoticed = can === 'seen' ? session.store.get().selected === chat : pushed
+  if (wantsSound && !rings && !isNoticed) await chime()
 }
 
 export function useNotifications(): void {

@@ -27,7 +27,7 @@ function Settings() {
   useEffect(() => void run(async () => setSettings(await api.notifications())), [api, run])
   const change = (next: Partial<NotifySettings>) => void run(async () => {
     setSettings(await api.changeNotifications(next))
-    if (next.sound === true) chime()
+    if (next.sound === true) void chime()
   })
   return (
     <div className="account-part">
