@@ -20,11 +20,12 @@ import (
 type fakeServer struct {
 	node.Server
 	origin string
+	calls  session.CallRelay
 	tags   sync.Map
 }
 
 func (s *fakeServer) configure(cfg *node.Config)          { cfg.Keeper, cfg.Server = true, s }
-func (s *fakeServer) Offer() session.Server               { return session.Server{Origin: s.origin} }
+func (s *fakeServer) Offer() session.Server               { return session.Server{Origin: s.origin, Calls: s.calls} }
 func (*fakeServer) SetAccess(demes.ChatID, server.Access) {}
 
 func (*fakeServer) SetCallers(demes.ChatID, map[demes.DeviceID]string) {}

@@ -7778,7 +7778,8 @@ type CallRelay struct {
 	Port          uint32                 `protobuf:"varint,1,opt,name=port,proto3" json:"port,omitempty"` // for UDP and TCP, at the host of its origin
 	Username      string                 `protobuf:"bytes,2,opt,name=username,proto3" json:"username,omitempty"`
 	Password      string                 `protobuf:"bytes,3,opt,name=password,proto3" json:"password,omitempty"`
-	Closed        bool                   `protobuf:"varint,4,opt,name=closed,proto3" json:"closed,omitempty"` // the server could not open the port
+	Closed        bool                   `protobuf:"varint,4,opt,name=closed,proto3" json:"closed,omitempty"`                  // the server could not open the port
+	OverTls       bool                   `protobuf:"varint,5,opt,name=over_tls,json=overTls,proto3" json:"over_tls,omitempty"` // it also relays over TLS at the port of its origin, even if `closed`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7837,6 +7838,13 @@ func (x *CallRelay) GetPassword() string {
 func (x *CallRelay) GetClosed() bool {
 	if x != nil {
 		return x.Closed
+	}
+	return false
+}
+
+func (x *CallRelay) GetOverTls() bool {
+	if x != nil {
+		return x.OverTls
 	}
 	return false
 }
@@ -16340,12 +16348,13 @@ const file_demes_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12\x14\n" +
 	"\x05round\x18\x03 \x01(\tR\x05round\x12\x10\n" +
-	"\x03sdp\x18\x04 \x01(\tR\x03sdp\"o\n" +
+	"\x03sdp\x18\x04 \x01(\tR\x03sdp\"\x8a\x01\n" +
 	"\tCallRelay\x12\x12\n" +
 	"\x04port\x18\x01 \x01(\rR\x04port\x12\x1a\n" +
 	"\busername\x18\x02 \x01(\tR\busername\x12\x1a\n" +
 	"\bpassword\x18\x03 \x01(\tR\bpassword\x12\x16\n" +
-	"\x06closed\x18\x04 \x01(\bR\x06closed\"\xb1\x02\n" +
+	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x19\n" +
+	"\bover_tls\x18\x05 \x01(\bR\aoverTls\"\xb1\x02\n" +
 	"\bCallBeat\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x14\n" +

@@ -3099,7 +3099,7 @@ export interface components {
         HomeServer: {
             /**
              * Format: int64
-             * @description The port on which it relays calls with browsers, over UDP and TCP. Missing in earlier releases.
+             * @description The port on which it relays calls with browsers, over UDP and TCP. If it relays only over TLS, the port of its origin. Missing in earlier releases.
              */
             call_port?: number;
             /** @description It could not open that port. */
@@ -4518,7 +4518,7 @@ export interface components {
         Server: {
             /**
              * Format: int64
-             * @description The port on which it relays calls with browsers, over UDP and TCP. Missing in earlier releases.
+             * @description The port on which it relays calls with browsers, over UDP and TCP. If it relays only over TLS, the port of its origin. Missing in earlier releases.
              */
             call_port?: number;
             /** @description It could not open that port. */

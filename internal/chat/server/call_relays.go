@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"math"
 	"net"
 	"net/url"
@@ -17,6 +18,7 @@ const maxCredential = 256
 type callRelay struct {
 	Port     int  `json:",omitempty"`
 	IsClosed bool `json:",omitempty"` // the server could not open the port
+	OverTLS  bool `json:",omitempty"` // it also relays at the port of its origin
 
 	username, password string // not persisted: a call needs a link to the server, which brings its offer
 }
@@ -26,7 +28,41 @@ func callRelayOf(m *wire.CallRelay) callRelay {
 	if !hasValidPort || max(len(m.GetUsername()), len(m.GetPassword())) > maxCredential {
 		return callRelay{}
 	}
-	return callRelay{Port: int(m.GetPort()), IsClosed: m.GetClosed(), username: m.GetUsername(), password: m.GetPassword()}
+	return callRelay{Port: int(m.GetPort()), IsClosed: m.GetClosed(), OverTLS: m.GetOverTls(), username: m.GetUsername(), password: m.GetPassword()}
+}
+
+// callURLs returns the addresses of the offer's relay (RFC 7065), the best first.
+func (o offer) callURLs() (urls []string) {
+	origin, err := url.Parse(o.Origin)
+	if err != nil {
+		return nil
+	}
+	if !o.Calls.IsClosed {
+		address := "turn:" + net.JoinHostPort(origin.Hostname(), strconv.Itoa(o.Calls.Port))
+		urls = append(urls, address+"?transport=udp", address+"?transport=tcp")
+	}
+	if port := o.tlsCallPort(); port != 0 {
+		urls = append(urls, "turns:"+net.JoinHostPort(origin.Hostname(), strconv.Itoa(port))+"?transport=tcp")
+	}
+	return urls
+}
+
+// tlsCallPort returns the port at which the server relays over TLS, or 0.
+func (o offer) tlsCallPort() int {
+	origin, err := url.Parse(o.Origin)
+	if err != nil || !o.Calls.OverTLS || origin.Scheme != "https" {
+		return 0
+	}
+	port, _ := strconv.Atoi(cmp.Or(origin.Port(), "443")) // 0 if it is no number
+	return port
+}
+
+// shownCallPort returns the port that a caller is told of. A closed one is named only if TLS does not replace it.
+func (o offer) shownCallPort() (port int, isClosed bool) {
+	if tlsPort := o.tlsCallPort(); o.Calls.IsClosed && tlsPort != 0 {
+		return tlsPort, false
+	}
+	return o.Calls.Port, o.Calls.IsClosed
 }
 
 // CallRelays returns the relays that the chat's servers have offered in this run. Each is at its server's origin, so
@@ -35,14 +71,9 @@ func (o *Offers) CallRelays() []demes.CallRelay {
 	all := []demes.CallRelay{}
 	for _, d := range demes.SortedDevices(o.facts.State().Keepers) {
 		one := o.all[d]
-		origin, err := url.Parse(one.Origin)
-		if err != nil || one.Calls.username == "" || one.Calls.IsClosed {
-			continue
+		if urls := one.callURLs(); one.Calls.username != "" && len(urls) > 0 {
+			all = append(all, demes.CallRelay{URLs: urls, Username: one.Calls.username, Credential: one.Calls.password})
 		}
-		address := "turn:" + net.JoinHostPort(origin.Hostname(), strconv.Itoa(one.Calls.Port))
-		all = append(all, demes.CallRelay{
-			URLs: []string{address + "?transport=udp", address + "?transport=tcp"}, Username: one.Calls.username, Credential: one.Calls.password,
-		})
 	}
 	return all
 }

@@ -46,5 +46,7 @@ func (a *Announcer) callRelayFor(d demes.DeviceID) *wire.CallRelay {
 	if own.Port == 0 {
 		return nil
 	}
-	return &wire.CallRelay{Port: uint32(own.Port), Closed: own.IsClosed, Username: wire.CallUser(a.facts.ChatID(), d), Password: a.callPassword(d)}
+	return &wire.CallRelay{
+		Port: uint32(own.Port), Closed: own.IsClosed, OverTls: own.OverTLS, Username: wire.CallUser(a.facts.ChatID(), d), Password: a.callPassword(d),
+	}
 }

@@ -157,10 +157,11 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 		return nil
 	}
 	relays, _ := o.chosenRelays()
+	callPort, isCallPortClosed := one.shownCallPort()
 	return &demes.ServerView{
 		Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats,
 		SendsPushes: one.SendsPushes, Room: one.Warnings.Room, CertificateEnds: one.certificateEnds(),
-		CallPort: one.Calls.Port, CallPortClosed: one.Calls.IsClosed,
+		CallPort: callPort, CallPortClosed: isCallPortClosed,
 	}
 }
 

@@ -50,6 +50,7 @@ type Server struct {
 type CallRelay struct {
 	Port     int
 	IsClosed bool // the port could not be opened
+	OverTLS  bool // it also relays at the port of its origin
 }
 
 // ServerWarnings say what runs out at a server. The zero value has none.

@@ -715,6 +715,7 @@ schema = {
     [2] = { name = "username", form = "size", encoding = 2 },
     [3] = { name = "password", form = "size", encoding = 2 },
     [4] = { name = "closed", form = "bool", encoding = 0 },
+    [5] = { name = "over_tls", form = "bool", encoding = 0 },
   },
   ["call_signal"] = {
     [1] = { name = "id", form = "uint", encoding = 1 },
