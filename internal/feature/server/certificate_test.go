@@ -39,12 +39,15 @@ func (a *fakeAuthority) order(context.Context, string) ([]byte, error) {
 	return append(bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...), err
 }
 
+// serve makes it the authority of c.
+func (a *fakeAuthority) serve(c *certificates) { c.order = a.order }
+
 // run starts a server, and stops it after a while.
 func (a *fakeAuthority) run(t *testing.T, duration time.Duration) *Server {
 	ctx, cancel := context.WithTimeout(t.Context(), duration)
 	defer cancel()
 	c := newCertificates(testName, "https://ca.invalid", a.dir, slog.New(slog.NewTextHandler(&a.log, nil)))
-	c.order = a.order
+	a.serve(c)
 	c.maintain(ctx, true)
 	return &Server{certificates: c}
 }

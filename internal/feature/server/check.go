@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -73,9 +74,12 @@ func (s *Server) checkOrder() []demes.ServerCheck {
 			last.RetryAt.UTC().Format("2 January at 15:04 MST") + ", and no sooner after a restart."}}
 }
 
+func (s *Server) dialer() publicnet.Dialer {
+	return publicnet.Dialer{Private: true, LoopbackOnly: s.opts.Loopback}
+}
+
 func (s *Server) dial(ctx context.Context, _, _ string) (net.Conn, error) {
-	dialer := publicnet.Dialer{Private: true, LoopbackOnly: s.opts.Loopback}
-	return dialer.DialContext(ctx, "tcp", net.JoinHostPort(s.origin.Hostname(), s.port()))
+	return s.dialer().DialContext(ctx, "tcp", net.JoinHostPort(s.origin.Hostname(), s.port()))
 }
 
 func (s *Server) checkName(ctx context.Context) demes.ServerCheck {
@@ -83,19 +87,35 @@ func (s *Server) checkName(ctx context.Context) demes.ServerCheck {
 	if s.opts.Loopback {
 		return demes.ServerCheck{Name: "name", OK: true, Detail: "Not checked: this node keeps to this machine"}
 	}
-	found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", name)
+	found, err := s.resolveName(ctx)
 	if err != nil {
 		return demes.ServerCheck{Name: "name", Detail: "The name " + name + " has no address",
 			Advice: "Where you manage the domain, add an A record with this server's public address. It can take an hour to be known."}
-	}
-	for i := range found {
-		found[i] = found[i].Unmap()
 	}
 	result := demes.ServerCheck{Name: "name", OK: true, Detail: fmt.Sprintf("The name %s leads to %v", name, found)}
 	if !slices.ContainsFunc(found, publicnet.IsPublic) {
 		result.Advice = "That is no public address. Members in other networks must get a public one for this name."
 	}
 	return result
+}
+
+// resolveName returns the addresses of the origin. A trial listens only on IPv4.
+func (s *Server) resolveName(ctx context.Context) ([]netip.Addr, error) {
+	name := s.origin.Hostname()
+	if name == "localhost" {
+		name = "127.0.0.1"
+	}
+	if address, err := netip.ParseAddr(name); err == nil && s.dialer().Allows(address) {
+		return []netip.Addr{address}, nil
+	}
+	if s.opts.Loopback {
+		return nil, publicnet.ErrNotAllowed
+	}
+	found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", name)
+	for i := range found {
+		found[i] = found[i].Unmap()
+	}
+	return found, err
 }
 
 func (s *Server) checkPort(ctx context.Context) demes.ServerCheck {
@@ -120,12 +140,13 @@ func (s *Server) checkCertificate(ctx context.Context) demes.ServerCheck {
 	if s.certificates != nil {
 		result.Advice = "Check this machine's clock, and that the name has this server's address."
 	}
-	state, err := s.handshake(ctx)
+	conn, err := s.dialTLS(ctx)
 	if err != nil {
 		result.Detail = "The name has no certificate that this machine trusts: " + err.Error()
 		return result
 	}
-	leaf := state.PeerCertificates[0]
+	defer conn.Close()
+	leaf := conn.ConnectionState().PeerCertificates[0]
 	until := leaf.NotAfter.UTC().Format("2 January 2006")
 	if untilShareLeft(leaf, criticalShare) < 0 {
 		result.Detail = "The certificate expires on " + until + ", and was not renewed"
@@ -134,15 +155,18 @@ func (s *Server) checkCertificate(ctx context.Context) demes.ServerCheck {
 	return demes.ServerCheck{Name: "tls", OK: true, Detail: "The certificate is valid until " + until}
 }
 
-func (s *Server) handshake(ctx context.Context) (tls.ConnectionState, error) {
+// dialTLS connects to the origin, and verifies its certificate.
+func (s *Server) dialTLS(ctx context.Context) (*tls.Conn, error) {
 	conn, err := s.dial(ctx, "", "")
 	if err != nil {
-		return tls.ConnectionState{}, err
+		return nil, err
 	}
-	defer conn.Close()
 	secure := tls.Client(conn, &tls.Config{ServerName: s.origin.Hostname()})
-	err = secure.HandshakeContext(ctx)
-	return secure.ConnectionState(), err
+	if err := secure.HandshakeContext(ctx); err != nil {
+		_ = conn.Close()
+		return nil, err
+	}
+	return secure, nil
 }
 
 // checkRoute tests that a WebSocket to the origin reaches this process.

@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -37,7 +36,7 @@ func (s *Server) ListenWith(listen func(address string) (net.Listener, error), l
 		s.Serve(listener, links)
 		return nil
 	}
-	s.Serve(tls.NewListener(listener, s.certificates.tlsConfig()), links)
+	s.Serve(s.shareTLSPort(listener, s.certificates.tlsConfig()), links)
 	// Port 80 is optional: it redirects, and is a second way to prove the name.
 	plain, err := listen(s.addressAt("80"))
 	if err == nil {

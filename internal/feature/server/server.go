@@ -5,13 +5,15 @@
 //	access.go       which paths lead to a mailbox
 //	push_boxes.go   the notes that ask for pushes
 //	listen.go       ports, and their limits
+//	tls_port.go     HTTPS and TURN on one port
 //	certificate.go  the certificate, and when it is ordered
 //	acme.go         one order
 //	proof.go        the proof of the keeper's key
 //	site.go         the files of the browser app
 //	health.go       the warnings for admins
 //	check.go        the tests of demes node doctor
-//	calls.go        the port for calls
+//	calls.go        the ports for calls
+//	calls_check.go  their tests
 //	relay/          the mailboxes
 //	turn/           the relay for calls
 package server
@@ -50,7 +52,7 @@ const (
 	minFree = 64 << 20
 
 	maxHeaderBytes = 16 << 10
-	requestTimeout = 10 * time.Second // for the TLS handshake and the request; no route takes a body
+	requestTimeout = 10 * time.Second // for the TLS handshake, and again for the request; no route takes a body
 	idleTimeout    = time.Minute
 	// responseTimeout lets the browser app's module pass a line of 100 kbit/s. It does not apply to WebSockets.
 	responseTimeout = 20 * time.Minute
@@ -110,8 +112,11 @@ func Open(dataDir string, opts Options, log *slog.Logger) (_ *Server, err error)
 			Detail: fmt.Sprintf("Check the disk (%v). If the file is damaged, delete it: the members send again what has not arrived.", err)}
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
-	if opts.RelaysCalls {
-		s.openCallRelay()
+	if !opts.RelaysCalls {
+		return s, nil
+	}
+	if err := s.openCallRelay(); err != nil {
+		return nil, errors.Join(fmt.Errorf("open the relay for calls: %w", err), s.Close())
 	}
 	return s, nil
 }

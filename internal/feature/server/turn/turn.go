@@ -5,6 +5,7 @@
 //
 //	turn.go     the ports, and who may use them
 //	network.go  the relay addresses of a chat, and its quota
+//	udp.go      the source address of answers
 //	probe.go    the test of demes node doctor
 package turn
 
@@ -39,22 +40,35 @@ type Relay struct {
 	chats map[demes.ChatID]*network
 }
 
-// Serve starts a relay, which takes ownership of the sockets. It admits nobody until SetMembers is called.
-func Serve(udp net.PacketConn, tcp net.Listener) (*Relay, error) {
+// Serve starts a relay, which takes ownership of the sockets. udp may be nil. The listeners may be for TCP or TLS. The
+// relay admits nobody until SetMembers is called.
+func Serve(udp *net.UDPConn, listeners ...net.Listener) (*Relay, error) {
 	r := &Relay{chats: map[demes.ChatID]*network{}}
 	onlyRelayAddresses := func(_ net.Addr, peer net.IP) bool { return peer.Equal(relayIP) }
-	var err error
-	r.server, err = pion.NewServer(pion.ServerConfig{
+	config := pion.ServerConfig{
 		Realm: realm, AuthHandler: r.authenticate,
 		LoggerFactory:       &logging.DefaultLoggerFactory{Writer: io.Discard}, // it would log addresses
 		StrictAddressFamily: true,                                              // so a client with IPv6 meets one with IPv4
-		PacketConnConfigs:   []pion.PacketConnConfig{{PacketConn: udp, RelayAddressGenerator: allocator{r}, PermissionHandler: onlyRelayAddresses}},
-		ListenerConfigs:     []pion.ListenerConfig{{Listener: timedListener{tcp}, RelayAddressGenerator: allocator{r}, PermissionHandler: onlyRelayAddresses}},
-	})
-	if err != nil {
-		return nil, errors.Join(err, udp.Close(), tcp.Close())
 	}
-	return r, nil
+	var sockets []io.Closer
+	if udp != nil {
+		sockets = append(sockets, udp)
+		config.PacketConnConfigs = []pion.PacketConnConfig{{PacketConn: withReplySource(udp), RelayAddressGenerator: allocator{r}, PermissionHandler: onlyRelayAddresses}}
+	}
+	for _, listener := range listeners {
+		sockets = append(sockets, listener)
+		config.ListenerConfigs = append(config.ListenerConfigs,
+			pion.ListenerConfig{Listener: timedListener{listener}, RelayAddressGenerator: allocator{r}, PermissionHandler: onlyRelayAddresses})
+	}
+	var err error
+	r.server, err = pion.NewServer(config)
+	if err == nil {
+		return r, nil
+	}
+	for _, socket := range sockets {
+		err = errors.Join(err, socket.Close())
+	}
+	return nil, err
 }
 
 // Close ends all allocations, and closes the sockets.

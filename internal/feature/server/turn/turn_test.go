@@ -35,7 +35,7 @@ type served struct {
 func serve(t *testing.T) served {
 	t.Parallel()
 	udp, tcp := must(net.ListenPacket("udp", "127.0.0.1:0")), must(net.Listen("tcp", "127.0.0.1:0"))
-	r := must(Serve(udp, tcp))
+	r := must(Serve(udp.(*net.UDPConn), tcp))
 	t.Cleanup(func() { _ = r.Close() })
 	r.SetMembers(family, map[demes.DeviceID]string{ann: "a", bo: "b"})
 	r.SetMembers(club, map[demes.DeviceID]string{ann: "A", cy: "C"})
