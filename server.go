@@ -55,6 +55,15 @@ type ServerCheck struct {
 	Advice string `json:"advice"`
 }
 
+// CertificateView describes the certificate that a server orders itself.
+type CertificateView struct {
+	Name       string     `json:"name"`
+	ValidUntil *time.Time `json:"valid_until,omitempty" doc:"Missing while the server has none."`
+	Ordering   bool       `json:"ordering" doc:"An order is running, for at most five minutes."`
+	Failure    string     `json:"failure,omitempty" doc:"Why the last finished order has failed, often in the authority's words. Missing after a success."`
+	NextOrder  *time.Time `json:"next_order,omitempty" doc:"When the server will order by itself. Missing during an order."`
+}
+
 // ServerMailPath begins the path of every mailbox at a server.
 const ServerMailPath = "/demes/mail/"
 

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -36,7 +37,8 @@ func startServer(t *testing.T, dir string, args ...string) *runningNode {
 	t.Helper()
 	s := &runningNode{terminal: newTerminal()}
 	ready, ended := make(chan bool), make(chan bool)
-	s.Stdout = writerFunc(func([]byte) { close(ready) })
+	markReady := sync.OnceFunc(func() { close(ready) }) // a setup link may follow the first line
+	s.Stdout = writerFunc(func([]byte) { markReady() })
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		defer close(ended)

@@ -2,8 +2,9 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -79,12 +80,7 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	run("new Garden")
 	containsAll(t, run("chat server on"), "This chat has no server", "demes chat server add LINK", "exit 1")
 
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	origin := fmt.Sprint("http://", free.Addr())
-	_ = free.Close()
+	origin := "http://" + freeAddress(t)
 	dir := t.TempDir()
 	lost := startServer(t, dir, "serve", "--web", origin, linkOf(t, ann, "--keeper"))
 	lost.says(t, "address is "+origin)
@@ -135,4 +131,29 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	if log := member.err.String(); strings.Contains(log, demes.ServerMailPath) {
 		t.Errorf("the log has the mailbox's path:\n%s", log)
 	}
+}
+
+func TestRenewingACertificateReportsTheResult(t *testing.T) {
+	longtest.Only(t)
+	authority := httptest.NewTLSServer(http.NotFoundHandler()) // nobody trusts it
+	defer authority.Close()
+	for want, args := range map[string][]string{
+		"This node is no server":    {"serve"},
+		"no certificate of its own": {"serve", "--web", "a.example", "--web-listen", freeAddress(t)},
+		"register: Get":             {"serve", "--web", "a.example" + strings.TrimPrefix(freeAddress(t), "127.0.0.1"), "--acme-directory", authority.URL},
+	} {
+		dir := t.TempDir()
+		server := startServer(t, dir, args...)
+		containsAll(t, command1(t, dir, []string{"node", "renew-certificate"}, ""), want, "exit 1")
+		server.stop()
+	}
+}
+
+func freeAddress(t *testing.T) string {
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer free.Close()
+	return free.Addr().String()
 }

@@ -24,7 +24,13 @@ type Server interface {
 	MailBytes() map[string]int64
 	// Check tests the server from the outside, which takes seconds.
 	Check(context.Context) []demes.ServerCheck
+	// Certificate describes the certificate that the server orders itself. It returns false if it orders none.
+	Certificate() (demes.CertificateView, bool)
+	// RenewCertificate begins an order now, unless one is running or the server orders none.
+	RenewCertificate()
 }
+
+var errNoServer = demes.Problem(demes.CodeNotAllowed, "This node is no server", "Run this on a computer that runs: demes serve --web NAME")
 
 var errServerNeedsKeeper = demes.Problem(demes.CodeNotAllowed, "This profile is a member, and cannot be a server",
 	"Give the server a profile of its own: demes serve --profile server --web NAME")
@@ -75,6 +81,26 @@ func (n *Node) CheckServer(ctx context.Context) []demes.ServerCheck {
 		return nil
 	}
 	return n.server.Check(ctx)
+}
+
+// Certificate describes the certificate of this node's server.
+func (n *Node) Certificate() (demes.CertificateView, error) {
+	if n.server == nil {
+		return demes.CertificateView{}, errNoServer
+	}
+	view, ordersOne := n.server.Certificate()
+	if !ordersOne {
+		return view, demes.Problem(demes.CodeNotAllowed, "This server has no certificate of its own", "It serves plain HTTP. If a proxy is in front of it, renew the certificate there.")
+	}
+	return view, nil
+}
+
+// RenewCertificate has this node's server order a certificate now. It does not wait for the result.
+func (n *Node) RenewCertificate() (demes.CertificateView, error) {
+	if n.server != nil {
+		n.server.RenewCertificate()
+	}
+	return n.Certificate()
 }
 
 // AnnounceWarnings has the chats send their offers again where the server's warnings have changed.

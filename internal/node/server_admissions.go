@@ -91,7 +91,7 @@ func (a *announcer) handleServe(ctx context.Context, hold time.Duration, from de
 // SetupLink returns a link with which one chat can add this server.
 func (n *Node) SetupLink(ctx context.Context) (link string, expires time.Time, err error) {
 	if n.server == nil {
-		return "", time.Time{}, demes.Problem(demes.CodeNotAllowed, "This node is no server", "Run this on a computer that runs: demes serve --web NAME")
+		return "", time.Time{}, errNoServer
 	}
 	secret, notAfter, err := n.admissions.NewSecret()
 	if err != nil {

@@ -1684,6 +1684,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/network/server/certificate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** On a server: the certificate that it orders itself, and the result of its last order */
+        get: operations["get-certificate"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/network/server/certificate/renew": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** On a server: order a certificate now, unless an order is running. get-certificate has the result once ordering is false */
+        post: operations["renew-certificate"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/network/server/check": {
         parameters: {
             query?: never;
@@ -2477,6 +2511,23 @@ export interface components {
         };
         CallsOutput: {
             calls: components["schemas"]["Call"][];
+        };
+        Certificate: {
+            /** @description Why the last finished order has failed, often in the authority's words. Missing after a success. */
+            failure?: string;
+            name: string;
+            /**
+             * Format: date-time
+             * @description When the server will order by itself. Missing during an order.
+             */
+            next_order?: string;
+            /** @description An order is running, for at most five minutes. */
+            ordering: boolean;
+            /**
+             * Format: date-time
+             * @description Missing while the server has none.
+             */
+            valid_until?: string;
         };
         Change: {
             /** Format: int64 */
@@ -9617,6 +9668,64 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["RelaysOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "get-certificate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Certificate"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "renew-certificate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Certificate"];
                 };
             };
             /** @description Error */

@@ -14,6 +14,10 @@ func registerServer(r *route.Registry) {
 		"Decide whether the chat uses a keeper as its server. Its mailbox is tested first, which takes seconds. That is no consent to public relays"), answerServer)
 	route.Register(r, route.Operation("check-server", http.MethodPost, "/network/server/check", http.StatusOK,
 		"Test this node's name, port and certificate. The list is empty unless it runs with --web"), checkServer)
+	route.Register(r, route.Operation("get-certificate", http.MethodGet, "/network/server/certificate", http.StatusOK,
+		"On a server: the certificate that it orders itself, and the result of its last order"), getCertificate)
+	route.Register(r, route.Operation("renew-certificate", http.MethodPost, "/network/server/certificate/renew", http.StatusAccepted,
+		"On a server: order a certificate now, unless an order is running. get-certificate has the result once ordering is false"), renewCertificate)
 	registerServerSetup(r)
 }
 
@@ -42,4 +46,12 @@ type serverChecksOutput struct {
 
 func checkServer(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[serverChecksOutput], error) {
 	return route.Answered(serverChecksOutput{route.List(n.CheckServer(ctx))}, ctx.Err())
+}
+
+func getCertificate(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.CertificateView], error) {
+	return route.Answered(n.Certificate())
+}
+
+func renewCertificate(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.CertificateView], error) {
+	return route.Answered(n.RenewCertificate())
 }

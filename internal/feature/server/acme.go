@@ -28,6 +28,7 @@ import (
 const (
 	challengeTLS, challengeHTTP = "tls-alpn-01", "http-01"
 
+	userAgent    = "DeMes"
 	accountFile  = "acme_account+key"
 	orderTimeout = 5 * time.Minute
 	// maxRequestRetries is for stale nonces and brief faults, which cost no validation.
@@ -87,7 +88,7 @@ func (a *authority) register(ctx context.Context) (*acme.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	client := &acme.Client{Key: key, DirectoryURL: a.directory, UserAgent: "DeMes", RetryBackoff: requestBackoff}
+	client := &acme.Client{Key: key, DirectoryURL: a.directory, UserAgent: userAgent, RetryBackoff: requestBackoff}
 	_, err = client.Register(ctx, &acme.Account{}, acme.AcceptTOS)
 	if errors.Is(err, acme.ErrAccountAlreadyExists) {
 		return client, nil
@@ -190,7 +191,11 @@ func retryAfter(err error) time.Duration {
 	if !is {
 		return 0
 	}
-	value := problem.Header.Get("Retry-After")
+	return parseRetryAfter(problem.Header)
+}
+
+func parseRetryAfter(header http.Header) time.Duration {
+	value := header.Get("Retry-After")
 	if at, err := http.ParseTime(value); err == nil {
 		return time.Until(at)
 	}

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/x509"
@@ -17,12 +18,15 @@ import (
 
 const testName, day = "chat.example.org", 24 * time.Hour
 
-// fakeAuthority issues certificates for 90 days, unless it has a refusal.
+// fakeAuthority issues certificates, unless it has a refusal.
 type fakeAuthority struct {
-	dir     string
-	refusal error
-	orders  int
-	log     strings.Builder
+	dir      string
+	refusal  error
+	lifetime time.Duration // 0: 90 days
+	orders   int
+	suggest  func(leaf *x509.Certificate) (renewalInfo, error) // nil: it has no renewal information
+	polls    int
+	log      strings.Builder
 }
 
 func (a *fakeAuthority) order(context.Context, string) ([]byte, error) {
@@ -34,13 +38,21 @@ func (a *fakeAuthority) order(context.Context, string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	leaf := &x509.Certificate{DNSNames: []string{testName}, NotBefore: time.Now(), NotAfter: time.Now().Add(90 * day)}
+	leaf := &x509.Certificate{DNSNames: []string{testName}, NotBefore: time.Now(), NotAfter: time.Now().Add(cmp.Or(a.lifetime, 90*day))}
 	der, err := x509.CreateCertificate(rand.Reader, leaf, leaf, key.Public(), key)
 	return append(bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...), err
 }
 
+func (a *fakeAuthority) renewalInfo(_ context.Context, leaf *x509.Certificate) (renewalInfo, error) {
+	a.polls++
+	if a.suggest == nil {
+		return renewalInfo{}, errNoRenewalInfo
+	}
+	return a.suggest(leaf)
+}
+
 // serve makes it the authority of c.
-func (a *fakeAuthority) serve(c *certificates) { c.order = a.order }
+func (a *fakeAuthority) serve(c *certificates) { c.order, c.renewalInfo = a.order, a.renewalInfo }
 
 // run starts a server, and stops it after a while.
 func (a *fakeAuthority) run(t *testing.T, duration time.Duration) *Server {

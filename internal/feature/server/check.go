@@ -71,7 +71,7 @@ func (s *Server) checkOrder() []demes.ServerCheck {
 	}
 	return []demes.ServerCheck{{Name: "tls", Detail: detail + last.Reason,
 		Advice: "The certificate authority must reach port 443 or 80 of this server from the Internet, at every address of the name. DeMes tries again on " +
-			last.RetryAt.UTC().Format("2 January at 15:04 MST") + ", and no sooner after a restart."}}
+			last.RetryAt.UTC().Format("2 January at 15:04 MST") + ", and no sooner after a restart. To try now: demes node renew-certificate"}}
 }
 
 func (s *Server) dialer() publicnet.Dialer {

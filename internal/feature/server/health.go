@@ -81,7 +81,7 @@ func (s *Server) overdueCertificateEnd() int64 {
 		return 0
 	}
 	current := s.certificates.current.Load()
-	if current == nil || untilShareLeft(current.Leaf, overdueShare) > 0 {
+	if current == nil || !s.certificates.isOverdue(current.Leaf) {
 		return 0
 	}
 	return current.Leaf.NotAfter.UnixMilli()

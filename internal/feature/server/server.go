@@ -6,7 +6,9 @@
 //	push_boxes.go   the notes that ask for pushes
 //	listen.go       ports, and their limits
 //	tls_port.go     HTTPS and TURN on one port
-//	certificate.go  the certificate, and when it is ordered
+//	certificate.go  the certificate, and the pauses between orders
+//	renewal.go      when it is ordered
+//	renewal_info.go what the authority suggests
 //	acme.go         one order
 //	proof.go        the proof of the keeper's key
 //	site.go         the files of the browser app
