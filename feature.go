@@ -222,6 +222,8 @@ type CallLineView struct {
 	Joined   bool   `json:"joined,omitempty" doc:"The user was in it, on any device."`
 	Declined bool   `json:"declined,omitempty" doc:"The person who was called has declined it."`
 	LengthMs uint32 `json:"length_ms,omitempty" doc:"From the answer on. Missing while it goes on, if nobody answered, and if its last device was lost."`
+	Ended    bool   `json:"ended,omitempty" doc:"Its last device has left. Missing while it goes on, and if that device was lost."`
+	Merged   bool   `json:"merged,omitempty" doc:"It met another call of the chat, and went on as that one. Nobody has missed it."`
 }
 
 // AppView is a mini app in a message. Its archive is the message's file.

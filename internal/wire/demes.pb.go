@@ -3543,6 +3543,7 @@ type CallStep struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          CallStep_Kind          `protobuf:"varint,1,opt,name=kind,proto3,enum=demes.v1.CallStep_Kind" json:"kind,omitempty"`
 	LengthMs      uint32                 `protobuf:"varint,2,opt,name=length_ms,json=lengthMs,proto3" json:"length_ms,omitempty"` // of an end; 0: nobody answered
+	Merged        bool                   `protobuf:"varint,3,opt,name=merged,proto3" json:"merged,omitempty"`                     // of an end: its author goes on in another call that this one has met
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3589,6 +3590,13 @@ func (x *CallStep) GetLengthMs() uint32 {
 		return x.LengthMs
 	}
 	return 0
+}
+
+func (x *CallStep) GetMerged() bool {
+	if x != nil {
+		return x.Merged
+	}
+	return false
 }
 
 // App is a mini app. The message's file is its archive (spec/contents.md#apps).
@@ -15970,10 +15978,11 @@ const file_demes_proto_rawDesc = "" +
 	"\x03app\x18\xc8\x01 \x01(\v2\r.demes.v1.AppH\x00R\x03app\x12%\n" +
 	"\x04call\x18\xd8\x04 \x01(\v2\x0e.demes.v1.CallH\x00R\x04callB\x06\n" +
 	"\x04kind\"\x06\n" +
-	"\x04Call\"\x81\x01\n" +
+	"\x04Call\"\x99\x01\n" +
 	"\bCallStep\x12+\n" +
 	"\x04kind\x18\x01 \x01(\x0e2\x17.demes.v1.CallStep.KindR\x04kind\x12\x1b\n" +
-	"\tlength_ms\x18\x02 \x01(\rR\blengthMs\"+\n" +
+	"\tlength_ms\x18\x02 \x01(\rR\blengthMs\x12\x16\n" +
+	"\x06merged\x18\x03 \x01(\bR\x06merged\"+\n" +
 	"\x04Kind\x12\n" +
 	"\n" +
 	"\x06JOINED\x10\x00\x12\f\n" +

@@ -2461,6 +2461,8 @@ export interface components {
             answered?: boolean;
             /** @description The person who was called has declined it. */
             declined?: boolean;
+            /** @description Its last device has left. Missing while it goes on, and if that device was lost. */
+            ended?: boolean;
             /** @description The user was in it, on any device. */
             joined?: boolean;
             /**
@@ -2468,6 +2470,8 @@ export interface components {
              * @description From the answer on. Missing while it goes on, if nobody answered, and if its last device was lost.
              */
             length_ms?: number;
+            /** @description It met another call of the chat, and went on as that one. Nobody has missed it. */
+            merged?: boolean;
         };
         CallRelay: {
             credential: string;

@@ -58,7 +58,7 @@ func topicOf(a *wire.Amend) topic {
 	case chosen != nil:
 		return topic{choice, fmt.Sprint(chosen.GetOption(), chosen.GetBack())}
 	case call != nil:
-		return topic{step, fmt.Sprint(call.GetKind(), call.GetLengthMs() != 0)}
+		return topic{step, fmt.Sprint(call.GetKind(), call.GetLengthMs() != 0, call.GetMerged())}
 	case a.GetAction().GetKind() != nil:
 		return topic{other, fmt.Sprintf("%T", a.GetAction().GetKind())}
 	}

@@ -94,11 +94,13 @@ const freshCall = 10 * time.Second
 // callText is what a call's notice says.
 func callText(m demes.MessageView, goesOn bool) string {
 	switch call := m.Call; {
+	case call.Merged && !call.Answered:
+		return "Called at the same time"
 	case goesOn && call.LengthMs == 0 && !call.Declined:
 		return "Call (going on)"
 	case call.Declined:
 		return "Declined"
-	case !m.Mine && !call.Joined:
+	case !m.Mine && !call.Joined && !call.Merged:
 		return "Missed call" + wording.LengthInBrackets(call.LengthMs)
 	case call.Answered:
 		return "Call" + wording.LengthInBrackets(call.LengthMs)

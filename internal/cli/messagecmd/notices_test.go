@@ -31,6 +31,7 @@ func TestTailFollowsTheLineOfACall(t *testing.T) {
 		"Call (going on)|Call (1:07)": {begins, line(0, true, demes.CallLineView{Answered: true}), ends, line(0, true, demes.CallLineView{Answered: true, LengthMs: 67_000})},
 		"Missed call (0:05)":          {line(time.Hour, false, demes.CallLineView{Answered: true, LengthMs: 5000})},
 		"Call (0:05)":                 {line(time.Hour, false, demes.CallLineView{Answered: true, Joined: true, LengthMs: 5000})},
+		"Called at the same time":     {line(0, false, demes.CallLineView{Ended: true, Merged: true})},
 		"Missed call":                 {begins, ends, line(0, false, unanswered)},
 		"Missed call|Call (going on)": {line(time.Hour, false, unanswered), begins},
 	} {

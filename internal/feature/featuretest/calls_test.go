@@ -218,12 +218,12 @@ func TestTheLinesOfCallsOfTwo(t *testing.T) {
 	}
 	a.sender.Close() // as a tab does
 	sees(w, bo, chat, "nobody", people(0))
-	lineIs(w, bo, chat, missed, func(l demes.CallLineView) bool { return l == demes.CallLineView{} })
+	lineIs(w, bo, chat, missed, func(l demes.CallLineView) bool { return l == demes.CallLineView{Ended: true} })
 
 	_, declined := ring()
 	succeeds(t, bo.DeclineCall(chat))
 	sees(w, ann, chat, "it declined", func(v demes.CallView) bool { return v.Ended == demes.CallDeclined })
-	lineIs(w, ann, chat, declined, func(l demes.CallLineView) bool { return l == demes.CallLineView{Joined: true, Declined: true} })
+	lineIs(w, ann, chat, declined, func(l demes.CallLineView) bool { return l == demes.CallLineView{Joined: true, Declined: true, Ended: true} })
 
 	a, answered := ring()
 	a.hears(join(t, w, bo, chat))
@@ -239,6 +239,54 @@ func TestTheLinesOfCallsOfTwo(t *testing.T) {
 	}
 	_, err := try(t, w, bo, chat, true)
 	fails(t, err, demes.CodeNoCall)
+}
+
+func TestTwoWhoStartTogetherHaveNoMissedCall(t *testing.T) {
+	t.Parallel()
+	w := nodetest.ForTest(t)
+	ann, bo := w.Add("Ann"), w.Add("Bo")
+	chat := w.Group("Ducks", ann, bo)
+	events := map[*nodetest.Person]<-chan demes.LiveEvent{}
+	started := map[*nodetest.Person]string{}
+	bo.Cut()
+	for _, p := range w.People() {
+		events[p], _ = p.Live(t.Context(), "", live.FromNow)
+		join(t, w, p, chat)
+		started[p] = sees(w, p, chat, "an own call", people(1)).Message
+	}
+	bo.Heal()
+	var stays string
+	w.Until("both are in one call", func() bool {
+		a, _ := ann.Call(chat)
+		b, _ := bo.Call(chat)
+		stays = a.Message
+		return a.Message == b.Message
+	})
+	winner, loser := ann, bo
+	if stays == started[bo] {
+		winner, loser = bo, ann
+	}
+	for _, p := range w.People() {
+		lineIs(w, p, chat, stays, func(l demes.CallLineView) bool { return l.Joined && !l.Ended && !l.Merged })
+		lineIs(w, p, chat, started[loser], func(l demes.CallLineView) bool { return l.Merged })
+	}
+
+	loser.Say(chat, "Can you hear me?") // its notification ends the loop
+	standing := 0
+	for event := range events[winner] {
+		note, notifies := event.Detail.(demes.NotifyView)
+		if notifies && note.Kind != demes.NotifyCall {
+			break
+		}
+		if notifies {
+			standing = note.Count
+		} else if event.Type == "withdraw" {
+			standing = 0
+		}
+	}
+	if standing != 0 {
+		t.Errorf("%s is still notified of the call that %s started", winner.Name, loser.Name)
+	}
 }
 
 func TestWhoMayStartACallAndWhoIsNotDisturbed(t *testing.T) {

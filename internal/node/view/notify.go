@@ -53,6 +53,10 @@ func (d *chatPrefs) noticeOf(c *chat.Chat, m demes.MessageView) notice {
 
 func isOriginal(m demes.MessageView) bool { return m.EditedAt == nil && m.Text != "" }
 
+// isHandledCall reports whether m stands for a call that needs no notification: the user has joined it, or it went on
+// as another call.
+func isHandledCall(m demes.MessageView) bool { return m.Call != nil && (m.Call.Joined || m.Call.Merged) }
+
 // filterNotices filters notices in place, keeping the events that the user should still be notified of. It drops
 // an event if the user has read past it, if its author may not alert the user (for example when blocked), or if
 // the user's notification settings for the chat exclude it.
@@ -240,7 +244,7 @@ func (d *chatPrefs) claimNotification(c *chat.Chat, m demes.MessageView) bool {
 	setAside := m.Position == nil && m.State == demes.StateSettled // it was shown before
 	isImport := len(m.Files) == 1 && m.Files[0].Type == demes.ImportType
 	isEmpty := m.Text == "" && len(m.Files) == 0
-	neverNotifies := isEmpty || setAside || isImport
+	neverNotifies := isEmpty || setAside || isImport || isHandledCall(m)
 	if m.Mine || neverNotifies {
 		return false
 	}

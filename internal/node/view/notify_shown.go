@@ -79,7 +79,7 @@ func (f *Feed) updateNotices(c *chat.Chat, m demes.MessageView, renotify bool) {
 		for at := len(*list) - 1; at >= 0; at-- {
 			switch n := &(*list)[at]; {
 			case n.Message != m.ID:
-			case m.Deleted || renotify:
+			case m.Deleted || renotify || isHandledCall(m):
 				*list, f.shown.stale = slices.Delete(*list, at, at+1), true
 			case n.isMessage():
 				next := f.rebuildNotice(c, m, n)

@@ -20,6 +20,7 @@ afterEach(() => {
   cleanup()
   setLanguage('en')
   vi.unstubAllGlobals()
+  vi.useRealTimers()
 })
 
 const button = (name: string) => screen.queryByRole('button', { name })
@@ -240,6 +241,22 @@ it('names a call in its line, its label, a quote and the list, and renders no me
   expect(looks).toBe(0)
   set({ people: [], message: undefined })
   expect(texts()).toEqual(Array(3).fill('Missed call'))
+})
+
+it('calls a new line missed only when it has ended, or can ring no longer', async () => {
+  const fresh = (id: number, more: Partial<Message> = {}) => line({ id: `dev-bob/${id}`, position: id, sent_at: new Date().toISOString(), ...more })
+  const texts = () => [...document.querySelectorAll('.call-line > span, .list-preview > :last-child')].map((part) => part.textContent)
+  vi.useFakeTimers({ shouldAdvanceTime: true })
+  await show({}, fresh(1, { call: { ended: true } }), fresh(2))
+  expect(texts()).toEqual(expect.arrayContaining(['Call', 'Missed call']))
+  expect(texts().filter((text) => text === 'Missed call')).toHaveLength(1)
+  await act(() => vi.advanceTimersByTimeAsync(46_000))
+  expect(texts().filter((text) => text === 'Missed call')).toHaveLength(3)
+})
+
+it('names no call missed that went on as another', () => {
+  const lines = [{ call: { merged: true } }, { mine: true, call: { merged: true, joined: true } }, { call: { merged: true, answered: true, length_ms: 83_000 } }]
+  expect(lines.map((more) => callText(line(more), false))).toEqual(['Called at the same time', 'Called at the same time', 'Call ended (1:23)'])
 })
 
 it('tells the ends of a call apart', () => {

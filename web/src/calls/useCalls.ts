@@ -1,5 +1,5 @@
 /** Hooks that give components the calls. */
-import { useSyncExternalStore } from 'react'
+import { useCallback, useSyncExternalStore } from 'react'
 import type { Message } from '../api/types'
 import { useSession, useStore } from '../state/context'
 import { everybody } from '../state/directory'
@@ -23,12 +23,39 @@ export function useWhoCalls(): string | undefined {
 
 const never = () => () => undefined
 
-/** Whether a message stands for a call that is going on; undefined if that is not known. Other messages hear nothing of calls. */
+/** How long a call rings. */
+const RINGS_MS = 45_000
+/** Browsers round their clocks, so a timer can seem early. */
+const TIMER_SLACK_MS = 200
+
+/** Returns for how much longer a call without a recorded end may be ringing. A caller's clock that is far ahead proves nothing. */
+function ringTimeLeft(line: Message | null): number {
+  if (line === null || line.call?.ended === true) return 0
+  const age = Date.now() - Date.parse(line.sent_at)
+  return Math.abs(age) < RINGS_MS ? RINGS_MS - age : 0
+}
+
+/**
+ * Whether a message stands for a call that is going on; undefined if that is not known. A line can arrive long before the caller's
+ * presence, for example by mail, so a new one is over only once its end is recorded. Other messages hear nothing of calls.
+ */
 export function useGoesOn(message: Message | null): boolean | undefined {
   const { calls } = useSession()
   const line = message?.call === undefined ? null : message
-  return useSyncExternalStore(line === null ? never : calls.subscribe, () =>
-    (line === null || !calls.views.known ? undefined : calls.views.goingOn(line.chat)?.message === line.id))
+  const subscribe = useCallback((changed: () => void) => {
+    const left = ringTimeLeft(line)
+    const timer = left > 0 ? setTimeout(changed, left + TIMER_SLACK_MS) : undefined
+    const unsubscribe = calls.subscribe(changed)
+    return () => {
+      clearTimeout(timer)
+      unsubscribe()
+    }
+  }, [calls, line])
+  return useSyncExternalStore(line === null ? never : subscribe, () => {
+    if (line === null || !calls.views.known) return undefined
+    if (calls.views.goingOn(line.chat)?.message === line.id) return true
+    return ringTimeLeft(line) > 0 ? undefined : false
+  })
 }
 
 /** Returns the chat that a call belongs to. */

@@ -77,9 +77,9 @@ func (c *Call) mergeNotice(said *wire.CallPresence) {
 		c.adoptNotice(theirs)
 	case !theirs.isBefore(c.notice):
 	case c.role == wire.CallPresence_IN:
-		c.recordStep(wire.CallStep_ENDED)
+		c.recordStep(&wire.CallStep{Kind: wire.CallStep_ENDED, Merged: true})
 		c.adoptNotice(theirs)
-		c.recordStep(wire.CallStep_JOINED)
+		c.recordStep(&wire.CallStep{Kind: wire.CallStep_JOINED})
 	default:
 		c.adoptNotice(theirs)
 	}

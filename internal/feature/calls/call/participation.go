@@ -73,7 +73,7 @@ func (c *Call) Start(now int64, message demes.EventID) Session {
 func (c *Call) Join(now int64) Session {
 	c.now = now
 	if c.role != wire.CallPresence_IN {
-		c.recordStep(wire.CallStep_JOINED)
+		c.recordStep(&wire.CallStep{Kind: wire.CallStep_JOINED})
 	}
 	return c.enter(wire.CallPresence_IN)
 }
@@ -158,7 +158,7 @@ func (c *Call) end(why demes.CallEnd) {
 // simultaneously both record it.
 func (c *Call) endNotice() {
 	if c.countIn() == 0 {
-		c.recordStep(wire.CallStep_ENDED)
+		c.recordStep(&wire.CallStep{Kind: wire.CallStep_ENDED})
 		c.notice = notice{}
 	}
 }
@@ -171,19 +171,18 @@ func (c *Call) Decline(now int64) bool {
 		return false
 	}
 	c.role, c.declined = wire.CallPresence_DECLINED, c.notice.message
-	c.recordStep(wire.CallStep_DECLINED)
+	c.recordStep(&wire.CallStep{Kind: wire.CallStep_DECLINED})
 	c.broadcastPresence()
 	return true
 }
 
 // recordStep appends a step to the call's message in the chat. It does nothing on a keeper, or if there is no
 // call.
-func (c *Call) recordStep(kind wire.CallStep_Kind) {
+func (c *Call) recordStep(step *wire.CallStep) {
 	if c.notice.message.Seq == 0 || c.me().Keeper {
 		return
 	}
-	step := &wire.CallStep{Kind: kind}
-	if kind == wire.CallStep_ENDED && c.notice.answered {
+	if step.GetKind() == wire.CallStep_ENDED && c.notice.answered {
 		step.LengthMs = c.notice.length()
 	}
 	c.world.RecordStep(c.notice.message, step)

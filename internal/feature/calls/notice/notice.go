@@ -60,6 +60,8 @@ func (c *Calls) view(caller demes.DeviceID, changes []feature.Change) *demes.Cal
 			v.Declined = v.Declined || other
 		case step.GetKind() == wire.CallStep_ENDED:
 			length = cmp.Or(step.GetLengthMs(), length) // a call that was split has several ends
+			v.Ended = true
+			v.Merged = v.Merged || step.GetMerged()
 		}
 	}
 	if v.Answered {
