@@ -99,7 +99,7 @@ async function inChat({ page, finger, title, check, open, backTo }) {
   await visit(['Members', 'Edit group'], '.edit-group')
   await visit(['More', 'Jump to a date'])
   await visit(['More', 'Manage chat', 'Leave chat'])
-  await open(['Search messages', 'Filters'])
+  await open(['More', 'Search messages', 'Filters'])
   await page.getByRole('combobox').first().fill('station')
   await page.locator('.search-hit').waitFor()
   await check('found')

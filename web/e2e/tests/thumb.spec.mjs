@@ -30,12 +30,18 @@ async function back({ page, depth, go, entries, title, id, nodes, step }) {
   await until('only the panel is left', async () => (await dialogs.count()) === 1)
   await go(-1)
   await gone(dialogs)
-  for (const opener of [button(page, 'More'), button(page, 'Emoji'), button(page, 'Search messages'), page.locator('.file-picture')]) {
+  for (const opener of [button(page, 'More'), button(page, 'Emoji'), page.locator('.file-picture')]) {
     await opener.tap()
     await depth(2)
     await go(-1)
     await gone(page.locator('[role=dialog], [role=menu]'))
   }
+  await button(page, 'More').tap()
+  await page.getByRole('menuitem', { name: 'Search messages' }).tap()
+  await dialogs.waitFor()
+  await depth(2)
+  await go(-1)
+  await gone(page.locator('[role=dialog], [role=menu]'))
   await go(-1)
   await gone(log(page))
 

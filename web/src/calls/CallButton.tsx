@@ -16,7 +16,7 @@ export function CallButton({ chat }: { chat: Chat }) {
   if (!canCall || isIn || !(goesOn ? canJoinCall(chat) : canStartCall(chat))) return null
   return (
     <>
-      {!goesOn && canFilm() && <IconButton label={t('Start a video call')} icon="camera" className="call-with-video" onClick={() => calls.ask(chat.id, 'video')} />}
+      {!goesOn && canFilm() && <IconButton label={t('Start a video call')} icon="camera" onClick={() => calls.ask(chat.id, 'video')} />}
       <IconButton label={goesOn ? t('Join the call') : t('Start a call')} keys={CALL_KEYS.call} icon="call" className={goesOn ? 'call-going' : ''} onClick={() => calls.ask(chat.id)} />
     </>
   )

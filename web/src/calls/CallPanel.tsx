@@ -36,7 +36,7 @@ function useFullScreen(): [boolean, (full: boolean) => void] {
   return [full, setFull]
 }
 
-/** The call that the user is in, in its own chat. */
+/** The call that the user is in, in its own chat on a wide screen. */
 export function CallPanel(props: CallPanelProps) {
   const { chat, names, own } = props
   const title = useChatTitle(chat)

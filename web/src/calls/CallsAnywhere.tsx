@@ -35,7 +35,7 @@ export function CallsAnywhere() {
     <>
       {own !== null ? <OwnStrip own={own} /> : isJoined && <ElsewhereStrip />}
       <VoiceStrip />
-      {ringing !== undefined && <Ringing chat={ringing} />}
+      {ringing !== undefined && <Ringing key={ringing.id} chat={ringing} />}
       {warned !== undefined && <LeftOutDialog chat={warned} />}
       <SwitchDialog />
     </>

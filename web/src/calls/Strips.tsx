@@ -1,9 +1,10 @@
-/** The strips that show a call while its chat is not open. */
+/** The strips that show a call while its chat is not open, or while it is shrunk. */
 import { type ReactNode, useEffect, useState } from 'react'
 import type { Chat } from '../api/types'
 import { useChatTitle, useSession, useStore } from '../state/context'
 import { Button } from '../ui/Button'
 import { Icon } from '../ui/Icon'
+import { PHONE, useMedia } from '../ui/useMedia'
 import { t } from '../words/words'
 import { CallStatus, HangUpButton, MediaButtons } from './Controls'
 import type { OwnCallState } from './ownCall'
@@ -14,14 +15,28 @@ import { useCalls, useChat } from './useCalls'
 /** After this tab has hung up, the node takes a moment to say that the device has left. */
 const LEAVING_MS = 1_000
 
-function Strip({ chat, words, pictures, children }: { chat: Chat; words: ReactNode; pictures?: ReactNode; children: ReactNode }) {
+interface StripProps {
+  chat: Chat
+  words: ReactNode
+  pictures?: ReactNode
+  /** The strip stands for a call that would otherwise fill the screen. */
+  enlarges?: boolean
+  children: ReactNode
+}
+
+function Strip({ chat, words, pictures, enlarges = false, children }: StripProps) {
   const session = useSession()
   const title = useChatTitle(chat)
+  const action = enlarges ? t('Enlarge the call') : t('Go to the call')
+  const open = () => {
+    session.calls.setShrunk(false)
+    session.select(chat.id)
+  }
   return (
     <section className="call-strip" aria-label={t('Your call')} data-region tabIndex={-1}>
-      <button type="button" className="call-back" title={t('Go to the call')} onClick={() => session.select(chat.id)}>
-        <Icon name="call" />
-        <span className="visually-hidden">{t('Go to the call')}: </span>
+      <button type="button" className="call-back" title={action} onClick={open}>
+        <Icon name={enlarges ? 'expand' : 'call'} />
+        <span className="visually-hidden">{action}: </span>
         <bdi>{title}</bdi>
       </button>
       <p className="call-words">{words}</p>
@@ -31,13 +46,21 @@ function Strip({ chat, words, pictures, children }: { chat: Chat; words: ReactNo
   )
 }
 
-/** The controls of this tab's call, while another chat is open. */
+/** The controls of this tab's call, while another chat is open or the call is shrunk. */
 export function OwnStrip({ own }: { own: OwnCallState }) {
   const chat = useChat(own.chat)
-  const isShown = useStore((state) => state.selected === own.chat)
+  const isInChat = useStore((state) => state.selected === own.chat)
+  const isShrunk = useCalls((calls) => calls.isShrunk)
+  const isPhone = useMedia(PHONE)
+  const isShown = isInChat && !(isPhone && isShrunk)
   useTone(RING_BACK, own.phase === 'on' && own.view?.waiting === true && own.view.unreachable !== true)
   if (chat === undefined || isShown) return null
-  return <Strip chat={chat} words={<CallStatus own={own} />} pictures={<SmallTiles chat={chat} own={own} />}><MediaButtons own={own} /><HangUpButton /></Strip>
+  return (
+    <Strip chat={chat} words={<CallStatus own={own} />} pictures={<SmallTiles chat={chat} own={own} />} enlarges={isPhone}>
+      <MediaButtons own={own} />
+      <HangUpButton />
+    </Strip>
+  )
 }
 
 export function ElsewhereStrip() {

@@ -34,6 +34,8 @@ export class Calls {
   readonly views = new CallViews(() => this.#heard())
   /** The call that this tab is in. */
   own: OwnCallState | null = null
+  /** On a phone, the user has shrunk that call to a strip. */
+  isShrunk = false
   /** The chat whose call the user wants while in another one. The page asks first. */
   wanted: string | null = null
   /** The call that the user wants to start although some cannot take part. The page names them first. */
@@ -108,6 +110,7 @@ export class Calls {
     if (this.#call?.chat === chat) return
     if (!hasWebRTC()) return this.#session.report(noWebRTC())
     this.hangUp()
+    this.isShrunk = false
     this.#call = new OwnCall(chat, this.#session, this.views, () => this.#changed())
     this.#changed()
     void this.#call.start(manner)
@@ -139,6 +142,11 @@ export class Calls {
   hangUpElsewhere(): void {
     const view = this.views.joined()
     if (view?.session !== undefined) void this.#session.attempt(this.#session.api.calls.leave(view.chat, view.session))
+  }
+
+  setShrunk(isShrunk: boolean): void {
+    this.isShrunk = isShrunk
+    this.#notify()
   }
 
   toggleMute(): void {

@@ -27,7 +27,7 @@ import { whyOver } from './over'
 
 const ChatStaleness = soon(async () => (await import('../mailbox/Staleness')).ChatStaleness)
 
-/** Here another button would leave the title no room, so "Invite" is in the menu. */
+/** Here more buttons would leave the title no room, so "Invite" and the search are in the menu. */
 const NARROW_BAR = '(max-width: 30rem)'
 
 interface ChatBarProps {
@@ -112,10 +112,10 @@ export function ChatBar({ chat, me, names, panelOpen, onPanel, onInvite, onSearc
         <p className="bar-sub"><span className="bar-who">{chat.mail === undefined && !isWebapp() ? who : <ChatStaleness chat={chat}>{who}</ChatStaleness>}</span> <Crown chat={chat} me={me} names={names} /></p>
       </div>
       <CallButton chat={chat} />
-      <IconButton label={t('Search messages')} keys="Ctrl+F" icon="search" onClick={onSearch} />
+      {!isNarrow && <IconButton label={t('Search messages')} keys="Ctrl+F" icon="search" onClick={onSearch} />}
       {invite !== undefined && !isNarrow && <Button look="quiet" icon="link" className="bar-invite" aria-label={t('Invite')} title={`${t('Invite')} (Alt+I)`} onClick={invite}><span className="bar-invite-label">{t('Invite')}</span></Button>}
       <IconButton label={panelName(chat)} keys="Alt+M" icon={isGroup(chat) ? 'people' : 'info'} aria-pressed={panelOpen} onClick={onPanel} />
-      <ChatMenu chat={chat} onInvite={isNarrow ? invite : undefined} onDetails={onDetails} onDate={onDate} />
+      <ChatMenu chat={chat} onSearch={isNarrow ? onSearch : undefined} onInvite={isNarrow ? invite : undefined} onDetails={onDetails} onDate={onDate} />
     </header>
   )
 }

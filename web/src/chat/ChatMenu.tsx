@@ -31,13 +31,14 @@ function UnreadItem({ chat }: { chat: Chat }) {
 
 interface ChatMenuProps {
   chat: Chat
+  onSearch?: () => void
   onInvite?: () => void
   onDetails?: () => void
   onDate?: () => void
 }
 
 /** Returns the items of a chat's menu, and the dialogs that they open. */
-export function useChatMenu({ chat, onInvite, onDetails, onDate }: ChatMenuProps) {
+export function useChatMenu({ chat, onSearch, onInvite, onDetails, onDate }: ChatMenuProps) {
   const nameOf = usePersonName()
   const session = useSession()
   const [browsing, setBrowsing] = useState(false)
@@ -56,6 +57,7 @@ export function useChatMenu({ chat, onInvite, onDetails, onDate }: ChatMenuProps
   const change = (next: DeskChange) => void session.attempt(session.api.setDesk(chat.id, next))
   const items = (
     <>
+      {onSearch !== undefined && <MenuItem icon="search" onClick={onSearch}>{t('Search messages')}</MenuItem>}
       {onInvite !== undefined && <MenuItem icon="link" onClick={onInvite}>{t('Invite')}</MenuItem>}
       {onDetails !== undefined && <MenuItem icon="settings" onClick={onDetails}>{t('Chat details')}</MenuItem>}
       {chat.phase !== 'lobby' && <MenuItem icon="picture" onClick={() => setBrowsing(true)}>{t('Media, files and links')}</MenuItem>}

@@ -3,6 +3,7 @@ import type { Chat } from '../api/types'
 import { AdminsPostBar } from '../board/AdminsPostBar'
 import { PinnedBar } from '../board/PinnedBar'
 import { ChatCall } from '../calls/ChatCall'
+import { useCalls } from '../calls/useCalls'
 import { HostNews } from '../host/HostNews'
 import { RankingProvider } from '../host/RankingProvider'
 import { Knocks } from '../lobby/Knocks'
@@ -87,6 +88,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
   const target = useComposerTarget(room, me)
   const live = chat.phase === 'live'
   const hidesList = useMedia(ONE_COLUMN)
+  const isInCall = useCalls(({ own }) => own !== null)
   useChatKeys({ 'Alt+M': panel.toggle, 'Alt+I': () => live && isGroup(chat) && setInviting(true) })
   const content = <Panel chat={chat} names={names} me={me} />
   return (
@@ -111,7 +113,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         {canManage(chat, me) && serversWithWarnings(chat).map((server) => <ServerWarning key={server.keeper} server={server} />)}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.suggests_admin === true && chat.server_offer === undefined && <AdminHint chat={chat} names={names} />}
-        {hidesList && <WakingHint>{isWebapp() && <SaveWords />}</WakingHint>}
+        {hidesList && !isInCall && <WakingHint>{isWebapp() && <SaveWords />}</WakingHint>}
         <Boundary><PinnedBar room={room} /></Boundary>
         <HostNews chat={chat} names={names} />
         <Boundary>

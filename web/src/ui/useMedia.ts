@@ -4,6 +4,8 @@ import { useCallback, useSyncExternalStore } from 'react'
 export const PANEL_BESIDE = '(min-width: 68rem)'
 /** Up to this width, the page shows either the list of chats or one chat. */
 export const ONE_COLUMN = '(max-width: 45rem)'
+/** A phone, upright or sideways. */
+export const PHONE = `${ONE_COLUMN}, (pointer: coarse) and (max-height: 30rem)`
 
 export function useMedia(query: string): boolean {
   const subscribe = useCallback(
