@@ -91,6 +91,24 @@ test('two browsers and two installed members hear each other', { tag: '@chromium
   await allHear(cleo, ...installed)
 }))
 
+test('Chromium and Firefox call with only port 443 open', { tag: '@chromium' }, scene(async (setting) => {
+  const { nodes, step } = setting
+  test.skip(Boolean(process.env.DEMES_PROXY), 'a proxy passes on no calls')
+  const { alice, server } = await chatWithServer(nodes)
+  const link = await alice.command('invite', '--uses', '2')
+  assert.match(await server.command('node', 'doctor').catch(({ stdout }) => stdout), /Port 443 answers calls over TLS/)
+  const both = await Promise.all([inBrowser(setting, link, 'Ben', 500), inBrowser(setting, link, 'Cleo', 800, 'firefox')])
+  const [ben, cleo] = both
+  await Promise.all(both.map(({ page }) => page.getByText('3 of 3 online').first().waitFor()))
+  await nodes.internet.drop('meta l4proto udp', 'tcp sport > 443 tcp dport != 443') // nft 1.0.6 would merge two tests for inequality
+
+  step('calls: both hear and see over TLS')
+  await gather(ben, cleo)
+  await allHear(ben, cleo)
+  await Promise.all(both.map((caller) => press(caller, 'Turn camera on')))
+  await Promise.all(both.map(seesPicture))
+}))
+
 test('a call with a browser behaves like a phone call', { tag: '@chromium' }, scene(async (setting) => {
   const { nodes, step } = setting
   const { alice, server } = await chatWithServer(nodes)
@@ -144,8 +162,8 @@ test('a call with a browser behaves like a phone call', { tag: '@chromium' }, sc
   await allHear(ann, ben)
   await hangUpFirst(ann, ben)
 
-  step('calls: the caller learns that the port is blocked')
-  await nodes.internet.drop('th dport 3478')
+  step('calls: the caller learns that the ports are blocked')
+  await nodes.internet.drop('th dport 3478', 'tcp dport 443 tcp flags == syn') // the open links stay
   await press(ben, 'Start a call')
   await press(ann, 'Answer')
   await ben.page.getByText('The server’s port 3478 can’t be reached').waitFor()
