@@ -2,9 +2,7 @@ package mailbox
 
 import (
 	"context"
-	"slices"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
@@ -49,7 +47,7 @@ func (co *Courier) postSlips(ctx context.Context) {
 func (co *Courier) postSlip(ctx context.Context, lane mailbox.Lane, s *mailbox.Slip) slipPost {
 	posting, cancel := context.WithCancel(ctx)
 	p := slipPost{s, cancel, make(chan struct{}), co.ms.Allowed()}
-	box := co.ms.open(s.Relays, []nostr.Secret{nostr.Secret(s.Secret)}, co.cursorOf(s.Secret), s.Spares...)
+	box := co.ms.client.OpenForPosting(co.ms.permitted(s.Relays), nostr.Secret(s.Secret), co.ms.permitted(s.Spares)...)
 	post := func(ctx context.Context, secret nostr.Secret, letter []byte) error {
 		_, err := box.PostRoutine(ctx, context.Background(), secret, letter)
 		return err
@@ -69,16 +67,6 @@ func (co *Courier) postSlip(ctx context.Context, lane mailbox.Lane, s *mailbox.S
 		co.doWithRetry(ctx, func(c *chat.Chat) { c.Mailbox().Slips(lane).Done(c.Facts().Now(), s, err == nil) })
 	})
 	return p
-}
-
-// cursorOf returns how far the open box with a secret has been read, or nil.
-func (co *Courier) cursorOf(secret demes.Hash) map[string]int64 {
-	for _, b := range append(slices.Clip(co.boxes), co.invites) {
-		if b != nil && slices.Contains(b.Secrets, secret) {
-			return b.Cursor
-		}
-	}
-	return nil
 }
 
 // sayFarewell tells the chat's members that this device stops using mailboxes. It waits until that is posted or has

@@ -18,6 +18,8 @@ type Box struct {
 	keys    keyring
 	updates signal
 
+	skipsStored bool
+
 	// The client's lock guards the rest.
 	readers  []*reader
 	unusable []RelayState // addresses that NormalizeURL rejects
@@ -69,7 +71,16 @@ type Batch struct {
 //
 // The spares are read like the other relays, but get only the messages that none of those accepts.
 func (c *Client) Open(relays []string, secrets []Secret, since map[string]int64, spares ...string) *Box {
-	b := &Box{client: c, keys: keyring{}, updates: newSignal(), watch: watchlist{stamps: map[[16]byte]stamps{}}}
+	return c.open(&Box{}, relays, secrets, since, spares)
+}
+
+// OpenForPosting is Open for a caller that only posts. The Box fetches nothing that the relays have stored before.
+func (c *Client) OpenForPosting(relays []string, secret Secret, spares ...string) *Box {
+	return c.open(&Box{skipsStored: true}, relays, []Secret{secret}, nil, spares)
+}
+
+func (c *Client) open(b *Box, relays []string, secrets []Secret, since map[string]int64, spares []string) *Box {
+	b.client, b.keys, b.updates, b.watch = c, keyring{}, newSignal(), watchlist{stamps: map[[16]byte]stamps{}}
 	for _, secret := range secrets {
 		k := newKeys(secret)
 		b.keys[k.signer.Author] = k

@@ -150,6 +150,9 @@ func (rd *reader) catchUp(c *conn) {
 		if rd.through > began {
 			rd.through = 0 // the relay's clock was wrong, or is
 		}
+		if rd.box.skipsStored {
+			rd.through = began
+		}
 		s.from = max(rd.through, began-seconds(EventTTL))
 		known := rd.delivered(rd.partial.safeCursor(rd.through))
 		s.known = known[:min(len(known), c.limits.known)]
