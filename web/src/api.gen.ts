@@ -1227,6 +1227,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/preview-authors": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Whose previews a browser may show in a chat */
+        get: operations["get-preview-authors"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/read": {
         parameters: {
             query?: never;
@@ -2222,6 +2239,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/wake/previews": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** In the browser app: choose whether pushes show the text of a message, and give the key for that */
+        put: operations["set-previews"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/wake/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** In the browser app: ask each server for a push. A chat's last_push then has the answer */
+        post: operations["test-wake"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
@@ -2643,6 +2694,8 @@ export interface components {
             joining?: components["schemas"]["Person"][];
             keys: components["schemas"]["Keys"];
             knocks?: components["schemas"]["Knock"][];
+            /** @description Only in a browser: the answer to the last push that the chat's server has sent it for this chat. */
+            last_push?: components["schemas"]["PushResult"];
             latency: components["schemas"]["Latency"];
             /** @description Only in a browser: it has a link to a server of this chat now, and so has presence and large files. */
             linked?: boolean;
@@ -3181,6 +3234,8 @@ export interface components {
             sends_pushes?: boolean;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
             serves_app: boolean;
+            /** @description Its pushes name chat and author, and can have a preview. It can send a test. */
+            shows_cards?: boolean;
             /** @description This chat's members may add it to further chats. */
             takes_chats?: boolean;
             /** @description Of that chat. */
@@ -3880,6 +3935,8 @@ export interface components {
             peer_id: string;
             /** @description The user's picture: see GET /pictures/{picture}. */
             picture?: string;
+            /** @description On a server: the push services that it has used, with their last answers. */
+            push_services?: components["schemas"]["PushService"][];
             restored?: boolean;
             version: string;
         };
@@ -4203,6 +4260,17 @@ export interface components {
             /** @description Its last message that is not discarded, and has not disappeared. */
             last?: components["schemas"]["Message"];
         };
+        PreviewAuthors: {
+            /** @description By device: the sequence number up to which its messages are not new. */
+            authors: {
+                [key: string]: number;
+            };
+        };
+        PreviewsInputBody: {
+            /** @description With on: an uncompressed point of P-256, which holds for four weeks. Without it, no previews are made. */
+            key?: string;
+            on: boolean;
+        };
         PreviewsOutput: {
             previews: components["schemas"]["Preview"][];
         };
@@ -4264,6 +4332,34 @@ export interface components {
             auth: string;
             /** @description As base64url. */
             p256dh: string;
+        };
+        PushResult: {
+            /** Format: date-time */
+            at: string;
+            /** @enum {string} */
+            outcome: "accepted" | "refused" | "unreachable";
+            /** @description Of a failure: the service's status and words, or the network's error. */
+            reason?: string;
+            /** @description The server's device. */
+            server: string;
+            /** @description The push service's host. */
+            service: string;
+        };
+        PushService: {
+            /**
+             * Format: int64
+             * @description Those whose last push has failed.
+             */
+            failing: number;
+            /** @description The newest of those failures. */
+            failure?: components["schemas"]["PushResult"];
+            /** @description Its host. */
+            service: string;
+            /**
+             * Format: int64
+             * @description The browsers whose last push it has accepted.
+             */
+            working: number;
         };
         PushSubscription: {
             /** @description Its id. */
@@ -4598,6 +4694,8 @@ export interface components {
             sends_pushes?: boolean;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
             serves_app: boolean;
+            /** @description Its pushes name chat and author, and can have a preview. It can send a test. */
+            shows_cards?: boolean;
             /** @description This chat's members may add it to further chats. */
             takes_chats?: boolean;
         };
@@ -4949,6 +5047,13 @@ export interface components {
             key: string;
             /** @description The user wants it. */
             on: boolean;
+            /** @description The public key to which authors encrypt previews, as base64. */
+            preview_key?: string;
+            /**
+             * @description Whether the user wants pushes to show the text of a message. Missing: ask the user.
+             * @enum {string}
+             */
+            previews?: "on" | "off";
             /** @description The node has an endpoint for this key. The key changes when a member leaves, and the page must then subscribe again. */
             subscribed: boolean;
         };
@@ -8467,6 +8572,38 @@ export interface operations {
             };
         };
     };
+    "get-preview-authors": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PreviewAuthors"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     "mark-read": {
         parameters: {
             query?: never;
@@ -10991,6 +11128,66 @@ export interface operations {
         };
     };
     "unsubscribe-from-wake": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "set-previews": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PreviewsInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Wake"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "test-wake": {
         parameters: {
             query?: never;
             header?: never;

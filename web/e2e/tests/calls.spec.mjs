@@ -185,7 +185,7 @@ async function ringing([caller, called], chat, { check, step }) {
     await caller.page.getByRole('heading', { level: 1, name: called.name }).waitFor()
     await button(caller, start).click()
     await called.page.getByText(words).waitFor()
-    await caller.page.getByText('Calling…').waitFor()
+    await caller.page.getByText('Ringing…').waitFor()
   }
   await ring('Start a video call', `Video call from ${caller.name}`)
   await check(called, 'ringing')

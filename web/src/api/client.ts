@@ -7,6 +7,7 @@ import { importRoutes } from './imports'
 import { type Send, send } from './request'
 import { encodeQuery, type Query, urlOf } from './routes'
 import { scheduledRoutes } from './scheduled'
+import { wakeRoutes } from './wake'
 import { sent } from './sent'
 import { fetchBackup, type Passphrases, sendBackup } from './backupFile'
 import { fetchExport } from './exportFile'
@@ -51,6 +52,7 @@ export class Api {
   readonly calls = callRoutes(this.#send)
   readonly imports = importRoutes(this.#send, (route, options) => post(this.#transport, route, options))
   readonly scheduled = scheduledRoutes(this.#send)
+  readonly wake = wakeRoutes(this.#send)
   lock = () => this.#send('get', '/lock')
   lockNow = () => this.#send('post', '/lock', { body: {}, timeoutMs: SLOW_TIMEOUT_MS })
   unlock = (passphrase: string) => this.#send('post', '/unlock', { body: { passphrase }, timeoutMs: SLOW_TIMEOUT_MS })
@@ -286,9 +288,6 @@ export class Api {
   push = () => this.#send('get', '/push')
   subscribe = (browser: string, body: NewSubscription) => this.#send('put', '/push/{id}', { path: { id: browser }, body })
   unsubscribe = (browser: string) => this.#send('delete', '/push/{id}', { path: { id: browser } })
-  wake = () => this.#send('get', '/wake')
-  subscribeToWake = (endpoint: string, p256dh: string, auth: string) => this.#send('put', '/wake', { body: { endpoint, p256dh, auth } })
-  unsubscribeFromWake = () => this.#send('delete', '/wake')
   setRole = (chat: string, account: string, role: 'admin' | 'member') =>
     this.#send('put', '/chats/{chat}/members/{account}/role', { path: { chat, account }, body: { role } })
 

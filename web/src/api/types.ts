@@ -29,6 +29,7 @@ export type NetworkSettings = Schemas['NetworkSettings']
 export type NetworkChange = Partial<Pick<NetworkSettings, 'dht' | 'port_mapping' | 'mailboxes' | 'web_app' | 'wake_browsers'>>
 /** Whether installed members wake this browser by Web Push. */
 export type Wake = Schemas['Wake']
+export type PushResult = Schemas['PushResult']
 /** The relays at which a chat leaves messages for members who are offline. */
 export type Server = Schemas['Server']
 export type HomeServer = Schemas['HomeServer']

@@ -23,7 +23,7 @@ function waitingFor({ phase, view }: OwnCallState, isLost: boolean, isCutOff: bo
   if (phase === 'starting') return t('Connecting…')
   if (phase === 'reconnecting' || isLost) return t('Reconnecting…')
   if (view?.waiting === true && view.unreachable === true) return isCutOff ? t('Your networks can’t connect. Still trying…') : t('Not reachable yet. Still trying…')
-  if (view?.waiting === true) return t('Calling…')
+  if (view?.waiting === true) return t('Ringing…')
   if (view?.lost === true) return t('The other person was cut off. Waiting for them…')
   return view?.people.length === 1 ? t('Waiting for others to join') : null
 }

@@ -189,7 +189,7 @@ it('rings back only once the other is reached, and counts from the answer', asyn
   await act(async () => undefined)
   expect(played).toEqual([])
   set({ unreachable: false })
-  await screen.findByText('Calling…')
+  await screen.findByText('Ringing…')
   await waitFor(() => expect(played).toEqual([RING_BACK.lastsS]))
   const ago = (minutes: number) => new Date(Date.now() - minutes * 60_000 - 1_000).toISOString()
   set({ waiting: false, people: [...node.view().people, caller('bob')], began_at: ago(9), answered_at: ago(2) })

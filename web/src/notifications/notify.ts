@@ -5,14 +5,14 @@ import { lengthText } from '../files/kinds'
 import { chatTitle, everybody } from '../state/directory'
 import { partnerOf } from '../state/partner'
 import type { State } from '../state/state'
-import { harmlessName, harmlessText } from '../text/harmless'
+import { harmlessName } from '../text/harmless'
 import { displayName, displayNames } from '../text/namesakes'
 import { isWebapp } from '../webapp/site'
 import { t, currentDirection, currentLanguage, inSentence } from '../words/words'
+import { describeQuote, type Translate } from './quote'
+import { showCard } from './showCard'
 
 type Note = NonNullable<Extract<LiveEvent, { type: 'notify' }>['detail']>
-
-const SIGNS = { photo: '📷', video: '🎥', voice: '🎤', file: '📎', poll: '📊', app: '🧩', call: '📞' }
 
 export interface ChatNotification {
   chat: string
@@ -22,22 +22,11 @@ export interface ChatNotification {
   corrects?: boolean
 }
 
-function filesIn({ kind, uncaptioned: n = 0 }: Note): string {
-  if (kind === 'voice') return t('Voice message')
-  if (kind === 'photo') return n === 1 ? t('Photo') : t('{n} photos', { n })
-  if (kind === 'video') return n === 1 ? t('Video') : t('{n} videos', { n })
-  return t('{n} shared files', { n })
-}
-
 /** Returns what a message says, or else what it brings. */
 function said(note: Note): string {
-  const { kind, text, duration_ms: ms } = note
   if (note.hidden === true) return t('New message')
-  if (kind === 'call') return `${SIGNS.call} ${t('Call')}`
-  if (note.disappears === true) return t('Disappearing message') // the system keeps notifications
-  if (kind === undefined) return harmlessText(text)
-  const words = note.uncaptioned === undefined ? harmlessText(text) : filesIn(note)
-  return `${SIGNS[kind]} ${words}${ms === undefined ? '' : ` (${lengthText(ms)})`}`
+  if (note.disappears === true && note.kind !== 'call') return t('Disappearing message') // the system keeps notifications
+  return describeQuote(note, t as Translate, lengthText)
 }
 
 function bodyOf(state: State, chat: string, note: Note): string {
@@ -75,7 +64,7 @@ const shown = new Map<string, { close(): void }>()
 async function showByWorker({ chat, title }: ChatNotification, options: NotificationOptions): Promise<void> {
   const registration = await navigator.serviceWorker.getRegistration()
   if (registration === undefined) throw new Error('there is no service worker')
-  const showing = registration.showNotification(title, { ...options, icon: '/icon-192.png', data: chat })
+  const showing = showCard(registration, title, options, chat)
   shown.set(chat, { close: () => void showing.then(() => closeByTag(chat)).catch(() => undefined) })
   await showing
 }

@@ -10,6 +10,7 @@ import { Button } from '../ui/Button'
 import { later } from '../ui/later'
 import { ProblemText } from '../ui/ProblemText'
 import { isWebapp } from '../webapp/site'
+import { countWakeChange } from '../webapp/wakeState'
 import { t } from '../words/words'
 import { chime } from '../notifications/chime'
 import { useSession } from '../state/context'
@@ -27,6 +28,7 @@ function Settings() {
   useEffect(() => void run(async () => setSettings(await api.notifications())), [api, run])
   const change = (next: Partial<NotifySettings>) => void run(async () => {
     setSettings(await api.changeNotifications(next))
+    countWakeChange()
     if (next.sound === true) void chime()
   })
   return (

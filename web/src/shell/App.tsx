@@ -27,6 +27,7 @@ import { useSession, useStore } from '../state/context'
 import { KeyLogWarning } from './KeyLogWarning'
 import { Toasts } from './Toasts'
 import { ONE_COLUMN } from '../ui/useMedia'
+import { setBadge } from '../notifications/showCard'
 import { useNotifications } from '../notifications/useNotifications'
 import { type DialogName, useShortcuts } from './useShortcuts'
 import { useWatching } from './useWatching'
@@ -43,9 +44,10 @@ const Search = soon(async () => (await import('../search/Search')).Search)
 const AppWindow = soon(async () => (await import('../apps/AppWindow')).AppWindow)
 const ShareDialog = soon(async () => (await import('../share/ShareDialog')).ShareDialog)
 
-/** Shows in the tab's title who is calling, or else the open chat, and the number of unread messages. */
+/** Shows in the tab's title who is calling, or else the open chat, and the number of unread messages. The app's icon has that too. */
 function useTitle(): void {
-  const unread = useStore((state) => formatUnread(state.quit ? 0 : totalUnread(state)))
+  const total = useStore((state) => (state.quit ? 0 : totalUnread(state)))
+  const unread = formatUnread(total)
   const whoCalls = useWhoCalls()
   const open = useStore((state) => {
     const room = selectedRoom(state)
@@ -56,6 +58,12 @@ function useTitle(): void {
     const count = unread === '' ? '' : `(${unread}) `
     document.title = `${count}${title === undefined ? '' : `${isolate(title, 'ltr')} · `}DeMes`
   }, [unread, title])
+  useEffect(() => {
+    const update = () => void setBadge(total) // a push may have set another
+    update()
+    addEventListener('focus', update)
+    return () => removeEventListener('focus', update)
+  }, [total])
 }
 
 function NoChat() {

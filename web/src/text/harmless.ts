@@ -5,6 +5,8 @@
 import { t } from '../words/words'
 import { graphemes } from './graphemes'
 
+export { harmlessText } from './controls'
+
 /** Longer names are cut. */
 const NAME_LIMIT = 40
 /** So much of the end of a long file name is shown. */
@@ -54,11 +56,6 @@ export function harmlessFileName(name: string): string {
   const letters = graphemes(harmlessLine(name))
   if (letters.length <= NAME_LIMIT) return harmlessName(name)
   return `${letters.slice(0, NAME_LIMIT - FILE_END - 1).join('')}…${letters.slice(-FILE_END).join('')}`
-}
-
-/** Removes direction overrides and control characters from a text, but keeps line breaks. */
-export function harmlessText(text: string): string {
-  return text.replace(/[\u202A-\u202E]/gu, '').replace(/[^\P{Cc}\n\t]/gu, '')
 }
 
 /** Longer reactions are cut. The node allows more than one emoji. */

@@ -12,5 +12,5 @@ export function shared<T>(value: T) {
     value = next
     for (const listener of listeners) listener()
   }
-  return { get, set, useValue: () => useSyncExternalStore(subscribe, get) }
+  return { get, set, subscribe, useValue: () => useSyncExternalStore(subscribe, get) }
 }

@@ -5,23 +5,23 @@ import { useSession } from '../state/context'
 import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
-import { useWakeState } from './useWakeState'
 import { turnWakeOn } from './wake'
+import { isSubscribed, useWakeState } from './wakeState'
 
 function Offer() {
-  const { api } = useSession()
+  const session = useSession()
   const { problem, busy, run } = useRequest()
   const state = useWakeState()
   if (state === null) return null
-  if (state === 'on') return <p role="status"><strong>{t('You will be notified when you’re in.')}</strong></p>
-  const isBlocked = state === 'denied' && problem === null
+  if (isSubscribed(state)) return <p role="status"><strong>{t('You will be notified when you’re in.')}</strong></p>
+  const isBlocked = Notification.permission === 'denied' && problem === null
   return (
     <>
       <p><strong>{t('Get notified when you’re in, and about new messages?')}</strong></p>
       <p className="hint">{t('A chat’s server then notifies you, and learns what you mute or block there. Without one, members with the installed DeMes can, if they agree. Your browser’s maker sees when and from where, but no names or texts.')}</p>
       {isBlocked && <p>{t('This browser blocks notifications. Allow them in its settings for this page.')}</p>}
       <ProblemText problem={problem} />
-      <Button look="primary" aria-busy={busy} onClick={() => busy || void run(() => turnWakeOn(api))}>{t('Notify me')}</Button>
+      <Button look="primary" aria-busy={busy} onClick={() => busy || void run(() => turnWakeOn(session))}>{t('Notify me')}</Button>
     </>
   )
 }

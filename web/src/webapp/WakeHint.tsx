@@ -1,5 +1,6 @@
 import { type ReactNode, useSyncExternalStore } from 'react'
 import { useRequest } from '../account/useRequest'
+import { PreviewQuestion } from '../cards/PreviewChoice'
 import { useSession, useStore } from '../state/context'
 import type { State } from '../state/state'
 import { storedAnswers } from '../state/storage'
@@ -8,8 +9,9 @@ import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { NobodyWakes, unwokenChats } from './NobodyWakes'
 import { SaveWords } from './SaveWords'
-import { useWakeState } from './useWakeState'
-import { turnWakeOn } from './wake'
+import { turnWakeOff, turnWakeOn } from './wake'
+import { hasCards, isSubscribed, useWake, useWakeState, type WakeState } from './wakeState'
+import { describeTrouble, WakeStatus } from './WakeStatus'
 
 /** After so many messages, an offer that the user ignores gives way to the 24 words. */
 const IGNORED_AFTER = 10
@@ -34,9 +36,9 @@ function useUnanswered(question: string): [boolean, () => void] {
 }
 
 function Offer({ onAnswer }: { onAnswer: () => void }) {
-  const { api } = useSession()
+  const session = useSession()
   const { problem, busy, run } = useRequest()
-  const turnOn = () => run(() => turnWakeOn(api).then(onAnswer))
+  const turnOn = () => run(() => turnWakeOn(session).then(onAnswer))
   return (
     <section className="list-hint" aria-label={t('Notifications')}>
       <p><strong>{t('Get notified about new messages?')}</strong> {t('Your browser’s maker then sees when a server or member notifies you, and from where, but no names or texts.')}</p>
@@ -49,13 +51,41 @@ function Offer({ onAnswer }: { onAnswer: () => void }) {
   )
 }
 
-/** Offers a browser's user notifications once, and then warns once of each chat in which nobody sends them. Otherwise it shows its children. */
+/** Says why notifications do not arrive. Without `onDismiss`, the other choice is to turn them off. */
+function Trouble({ state, onDismiss }: { state: WakeState; onDismiss?: () => void }) {
+  const session = useSession()
+  const { problem, busy, run } = useRequest()
+  return (
+    <section className="list-hint" aria-label={t('Notifications')}>
+      <WakeStatus state={state} />
+      <ProblemText problem={problem} />
+      <div className="account-buttons">
+        <Button look="primary" aria-busy={busy} onClick={() => busy || void run(() => turnWakeOn(session))}>{t('Try again')}</Button>
+        <Button look="quiet" onClick={onDismiss ?? (() => void run(() => turnWakeOff(session.api)))}>{onDismiss === undefined ? t('Turn off') : t('Dismiss')}</Button>
+      </div>
+    </section>
+  )
+}
+
+/** Names a failure, which is shown until the user dismisses it, and again the next day. */
+const troubleOf = (state: WakeState | null) => `wake ${state?.kind} ${new Date().toDateString()}`
+
+/**
+ * Offers a browser's user notifications once, and then previews. Reports when they fail, and warns once of each chat in which
+ * nobody sends them. Otherwise it shows its children.
+ */
 export function WakeHint({ children }: { children?: ReactNode }) {
-  const canTurnOn = useWakeState() === 'off'
+  const [wake, state] = [useWake(), useWakeState()]
+  const canTurnOn = state?.kind === 'off'
+  const [isTroubleShown, dismissTrouble] = useUnanswered(troubleOf(state))
+  const canPreview = useStore(hasCards) && state !== null && isSubscribed(state)
   const [isOffered, answerOffer] = useUnanswered('wake')
   const [isWarned, answerWarning] = useUnanswered(`unwoken ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
   const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]
   if (canTurnOn && isOffered && isShared) return <SaveWords minMessages={IGNORED_AFTER}><Offer onAnswer={answerOffer} /></SaveWords>
+  if (state?.kind === 'revoked') return <Trouble state={state} />
+  if (state !== null && describeTrouble(state) !== null && isTroubleShown) return <Trouble state={state} onDismiss={dismissTrouble} />
+  if (canPreview && wake !== null && wake.previews === undefined) return <SaveWords minMessages={IGNORED_AFTER}><PreviewQuestion /></SaveWords>
   if (!isUnwoken || !isWarned) return children
   return (
     <section className="list-hint" aria-label={t('Notifications')}>

@@ -1,27 +1,25 @@
-import { useEffect, useId, useState } from 'react'
+import { useId } from 'react'
 import { useRequest } from '../account/useRequest'
+import { PreviewSwitch } from '../cards/PreviewChoice'
 import { needsHomeScreen } from '../installed/homeScreen'
 import { canPush } from '../installed/push'
-import { useSession } from '../state/context'
+import { useSession, useStore } from '../state/context'
+import { Button } from '../ui/Button'
 import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { NobodyWakes } from './NobodyWakes'
 import { turnWakeOff, turnWakeOn } from './wake'
+import { hasCards, isSubscribed, useWake, useWakeState } from './wakeState'
+import { WakeStatus } from './WakeStatus'
 
-/** The switch by which a member in a browser agrees to be woken by Web Push. */
-export function WakePart() {
-  const { api } = useSession()
+function Switch() {
+  const session = useSession()
   const hint = useId()
-  const [on, setOn] = useState(false)
+  const [wake, state, hasServer] = [useWake(), useWakeState(), useStore(hasCards)]
   const { problem, busy, run } = useRequest()
-  useEffect(() => void run(async () => setOn((await api.wake()).on)), [api, run])
-  const change = (wanted: boolean) => run(async () => {
-    await (wanted ? turnWakeOn(api) : turnWakeOff(api))
-    setOn(wanted)
-  })
-  if (!canPush()) {
-    return <p><strong>{needsHomeScreen() ? t('On an iPhone or iPad, add DeMes to the Home Screen, and turn this on there.') : t('This browser has no push notifications.')}</strong></p>
-  }
+  if (wake === null || state === null) return null
+  const on = isSubscribed(state)
+  const change = (wanted: boolean) => run(() => (wanted ? turnWakeOn(session) : turnWakeOff(session.api)))
   return (
     <div className="stack">
       <label className="check">
@@ -29,8 +27,21 @@ export function WakePart() {
         <span>{t('Notify me')}</span>
       </label>
       <p id={hint} className="hint">{t('A chat’s server then notifies you, and learns what you mute or block there. Without one, members with the installed DeMes can, if they agree. Your browser’s maker sees when and from where, but no names or texts.')}</p>
+      {problem === null && <WakeStatus state={state} />}
       {on && <NobodyWakes />}
       <ProblemText problem={problem} />
+      {on && hasServer && (
+        <>
+          <div className="account-buttons"><Button aria-busy={state.kind === 'testing'} onClick={() => busy || void change(true)}>{t('Send a test')}</Button></div>
+          <PreviewSwitch wake={wake} />
+        </>
+      )}
     </div>
   )
+}
+
+/** The switch by which a member in a browser agrees to be woken by Web Push. */
+export function WakePart() {
+  if (canPush()) return <Switch />
+  return <p><strong>{needsHomeScreen() ? t('On an iPhone or iPad, add DeMes to the Home Screen, and turn this on there.') : t('This browser has no push notifications.')}</strong></p>
 }

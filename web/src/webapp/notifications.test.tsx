@@ -8,6 +8,7 @@ import { withApi } from '../testing/withApi'
 import { JoinProgress } from '../welcome/JoinProgress'
 import { Returning } from '../welcome/Returning'
 import { WaitingJoins } from '../welcome/WaitingJoins'
+import { WakePart } from './WakePart'
 
 afterEach(() => {
   cleanup()
@@ -30,7 +31,8 @@ function onPhone() {
   }
   vi.stubGlobal('navigator', { userAgent: 'A phone', serviceWorker: { ready: Promise.resolve(registration), getRegistration: async () => registration } })
   vi.stubGlobal('PushManager', Object)
-  vi.stubGlobal('Notification', { permission: 'default', requestPermission: async () => 'granted' })
+  const browser = { permission: 'default', requestPermission: async () => (browser.permission = 'granted') }
+  vi.stubGlobal('Notification', browser)
   return shown
 }
 
@@ -38,7 +40,7 @@ it.each([true, false])('shows and withdraws a notification through the service w
   const shown = onPhone()
   if (!isWebapp) document.head.innerHTML = ''
   show({ chat: 'c1', title: 'Family', body: 'Come now' }, false, () => undefined)
-  await waitFor(() => expect(shown.get('c1')).toMatchObject({ title: 'Family', body: 'Come now', data: 'c1' }))
+  await waitFor(() => expect(shown.get('c1')).toMatchObject({ title: 'Family', body: 'Come now', data: { chat: 'c1' } }))
   withdraw(() => true)
   await waitFor(() => expect(shown.size).toBe(0))
 })
@@ -46,7 +48,7 @@ it.each([true, false])('shows and withdraws a notification through the service w
 it('subscribes with one tap, before anybody has written, and then says that nobody sends pushes', async () => {
   onPhone()
   const subscribeToWake = vi.fn(async () => undefined)
-  const { session } = withApi({ wake: async () => ({ on: false, key: 'AQID' }), subscribeToWake }, hint, [family()])
+  const { session } = withApi({ wake: { get: async () => ({ on: false, key: 'AQID' }), subscribe: subscribeToWake } }, hint, [family()])
   const becomes = (woken: string) => act(() => session.store.dispatch({ type: 'opened', node, chats: [family({ woken })], asOf: 1, at: 0 }))
   fireEvent.click(await screen.findByRole('button', { name: 'Turn on' }))
   await screen.findByText('another hint')
@@ -70,7 +72,7 @@ it.each([['Turn on', true], ['No, thanks', false]])('asks an installed member on
 
 it('takes an answer in a narrow chat for the hint in the list too', async () => {
   onPhone()
-  withApi({ wake: async () => ({ on: false }) }, <>{hint}<WakingHint /></>, [family()])
+  withApi(wakeRoutes(), <>{hint}<WakingHint /></>, [family()])
   await waitFor(() => expect(screen.getAllByRole('button', { name: 'Not now' })).toHaveLength(2))
   fireEvent.click(screen.getAllByRole('button', { name: 'Not now' })[1] as HTMLElement)
   expect(screen.queryByRole('button', { name: 'Not now' })).toBeNull()
@@ -81,7 +83,7 @@ const waiting: Join = { join: 'j1', chat: 'c2', state: 'connecting', tried: [], 
 /** The routes of a node that remembers its subscription. */
 function wakeRoutes(on = false) {
   const wake = { on, key: 'AQID' }
-  return { wake: async () => wake, subscribeToWake: vi.fn(async () => void (wake.on = true)) }
+  return { wake: { get: async () => wake, subscribe: vi.fn(async () => void (wake.on = true)), test: vi.fn(async () => undefined) } }
 }
 
 it.each([
@@ -97,7 +99,7 @@ it.each([
   await screen.findByText(/Your browser’s maker sees when/)
   fireEvent.click(screen.getByRole('button', { name: 'Notify me' }))
   await screen.findByText('You will be notified when you’re in.')
-  expect(api.subscribeToWake).toHaveBeenCalledOnce()
+  expect(api.wake.subscribe).toHaveBeenCalledOnce()
 })
 
 it('withdraws the offer in the list when a waiting guest subscribes', async () => {
@@ -129,4 +131,48 @@ it.each([['iPhone', /only DeMes on the Home Screen/], ['A phone', /has no push n
   withApi({}, <JoinProgress join={waiting} />, [])
   expect((await screen.findByText(reason)).textContent).toContain('Open DeMes again later')
   expect(screen.queryByRole('button', { name: 'Notify me' })).toBeNull()
+})
+
+const served = (lastPush?: object) => {
+  const server = member('box', { keeper: true, server: { keeper: 'box', origin: 'https://chat.example', serves_app: true, in_use: true, shows_cards: true } })
+  return chat({ title: 'Family', members: [member('alice'), member('bob'), server], last_push: lastPush as never })
+}
+
+it('unticks "Notify me" and says why when the browser has taken the permission back', async () => {
+  onPhone()
+  withApi(wakeRoutes(true), <>{hint}<WakePart /></>, [family()])
+  await waitFor(() => expect(screen.getAllByText('This browser no longer allows notifications from DeMes.')).toHaveLength(2))
+  expect(screen.getByRole<HTMLInputElement>('checkbox', { name: 'Notify me' }).checked).toBe(false)
+  fireEvent.click(screen.getByRole('button', { name: 'Try again' }))
+  await screen.findByText('another hint')
+  expect(screen.getByRole<HTMLInputElement>('checkbox', { name: 'Notify me' }).checked).toBe(true)
+})
+
+it('sends a test when it is turned on, and shows the service’s answer', async () => {
+  onPhone()
+  const api = wakeRoutes()
+  const { session } = withApi(api, <WakePart />, [served()])
+  const answers = (outcome: string, second: number) => act(() => {
+    const push = { server: 'box', service: 'push.example', outcome, reason: 'status 403 BadJwtToken', at: `2027-01-01T00:00:0${second}Z` }
+    session.store.dispatch({ type: 'opened', node, chats: [served(push)], asOf: second, at: 0 })
+  })
+  fireEvent.click(await screen.findByRole('checkbox', { name: 'Notify me' }))
+  await screen.findByText('Sending a test notification…')
+  expect(api.wake.test).toHaveBeenCalledOnce()
+  answers('refused', 1)
+  await screen.findByText(/push\.example.? refused the last notification: .?status 403 BadJwtToken/)
+  answers('accepted', 2)
+  await screen.findByText(/push\.example.? accepted the last notification/)
+})
+
+it.each([['Show the text', true], ['Name only', false]])('asks once for previews, and says what they cost: %s', async (name, on) => {
+  onPhone()
+  await Notification.requestPermission()
+  const wake = { on: true, key: 'AQID', previews: undefined as string | undefined }
+  const setPreviews = vi.fn(async (choice: boolean) => void (wake.previews = choice ? 'on' : 'off'))
+  withApi({ wake: { get: async () => wake, setPreviews } }, hint, [served()])
+  await screen.findByText(/your phone keeps what it has shown/)
+  fireEvent.click(screen.getByRole('button', { name }))
+  await screen.findByText('another hint')
+  expect(setPreviews).toHaveBeenCalledWith(on)
 })

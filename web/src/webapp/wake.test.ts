@@ -1,5 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
+import type { Session } from '../state/session'
+import { Store } from '../state/store'
 import { renewWake, turnWakeOff, turnWakeOn } from './wake'
 
 afterEach(() => vi.unstubAllGlobals())
@@ -7,11 +9,12 @@ afterEach(() => vi.unstubAllGlobals())
 /** A browser whose push service gives each subscription a new endpoint, and a node that stores the last one. */
 function setUp(permission: NotificationPermission) {
   const node = { on: false, key: 'AQID', endpoint: '' }
-  const api = {
-    wake: async () => ({ on: node.on, subscribed: node.endpoint !== '', key: node.key }),
-    subscribeToWake: async (endpoint: string) => void Object.assign(node, { on: true, endpoint }),
-    unsubscribeFromWake: async () => void Object.assign(node, { on: false, endpoint: '' }),
-  } as unknown as Api
+  const wake = {
+    get: async () => ({ on: node.on, subscribed: node.endpoint !== '', key: node.key }),
+    subscribe: async (endpoint: string) => void Object.assign(node, { on: true, endpoint }),
+    unsubscribe: async () => void Object.assign(node, { on: false, endpoint: '' }),
+  }
+  const api = { wake } as unknown as Api
   const live = new Map<string, object>()
   let count = 0
   const pushManager = {
@@ -32,7 +35,7 @@ it('subscribes only once it is turned on, and ends the endpoint that a removed m
   const { api, node, endpoints } = setUp('granted')
   await renewWake(api)
   expect(endpoints()).toEqual([])
-  await turnWakeOn(api)
+  await turnWakeOn({ api, store: new Store() } as Session)
   await renewWake(api)
   expect([node.endpoint, endpoints()]).toEqual(['https://push.example/1', ['https://push.example/1']])
   Object.assign(node, { key: 'BAUG', endpoint: '' })
@@ -44,6 +47,6 @@ it('subscribes only once it is turned on, and ends the endpoint that a removed m
 
 it('stays off without the permission', async () => {
   const { api, node } = setUp('denied')
-  await expect(turnWakeOn(api)).rejects.toThrow('Notifications aren’t allowed')
+  await expect(turnWakeOn({ api, store: new Store() } as Session)).rejects.toThrow('Notifications aren’t allowed')
   expect(node.on).toBe(false)
 })

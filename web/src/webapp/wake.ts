@@ -2,20 +2,21 @@
 import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
 import type { Wake } from '../api/types'
+import { closeReadCards, DirectoryWriter } from '../cards/sync'
 import { canPush } from '../installed/push'
 import { canHaveWorker, followClicks } from '../installed/registration'
 import { subscribeWith } from '../installed/subscription'
 import { closeByTag } from '../notifications/notify'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
-import { shared } from '../ui/shared'
-import { t } from '../words/words'
+import { onLanguageChange, t } from '../words/words'
+import { cannotSubscribe, countWakeChange, hasCards, newestAnswerAt, openTest, wakeChanges } from './wakeState'
 
 /** The service worker may still be caching the site, and a browser that cannot reach its push service may never respond. */
 const SUBSCRIBE_TIMEOUT_MS = 60_000
 
-/** Counts how often the user has turned the subscription on or off. Several parts of the page show its state. */
-export const wakeChanges = shared(0)
+/** The server's request to the push service times out after 30 s. */
+const TEST_TIMEOUT_MS = 40_000
 
 const refusal = (title: string, detail: string) => new ApiError({ code: 'push', title, detail })
 
@@ -26,23 +27,48 @@ async function subscribe(api: Api, { key }: Wake): Promise<void> {
   const timeout = new Promise<never>((_, reject) => void setTimeout(reject, SUBSCRIBE_TIMEOUT_MS))
   const subscribed = navigator.serviceWorker.ready.then(({ pushManager }) => subscribeWith(pushManager, key))
   const { endpoint, keys } = await Promise.race([subscribed, timeout]).catch(() => {
+    cannotSubscribe.set(true)
     throw refusal(t('This browser can’t reach its push service'), t('Check your connection. Private windows and some browsers have push turned off.'))
   })
-  await api.subscribeToWake(endpoint, toBase64(keys.p256dh), toBase64(keys.auth))
+  await api.wake.subscribe(endpoint, toBase64(keys.p256dh), toBase64(keys.auth))
+  cannotSubscribe.set(false)
 }
 
-/** Call it straight from a click: Safari asks for the permission only then. */
-export async function turnWakeOn(api: Api): Promise<void> {
-  const permission = await Notification.requestPermission()
-  if (permission !== 'granted') throw refusal(t('Notifications aren’t allowed'), t('Allow them for DeMes in the settings of your browser or phone.'))
-  await subscribe(api, await api.wake())
-  wakeChanges.set(wakeChanges.get() + 1)
+let endTest = (): void => undefined
+
+/** Has each server send a push. The chats then report the answer. */
+async function sendTest({ api, store }: Session): Promise<void> {
+  if (!hasCards(store.get())) return
+  const before = newestAnswerAt(store.get())
+  endTest()
+  const timer = setTimeout(() => openTest.set('unanswered'), TEST_TIMEOUT_MS)
+  const stop = store.subscribe(() => [before, ''].includes(newestAnswerAt(store.get())) || endTest())
+  endTest = () => {
+    clearTimeout(timer)
+    stop()
+    openTest.set(null)
+  }
+  openTest.set('testing')
+  await api.wake.test()
+}
+
+/** Subscribes, and sends a test. Call it straight from a click: Safari asks for the permission only then. */
+export async function turnWakeOn(session: Session): Promise<void> {
+  try {
+    const permission = await Notification.requestPermission()
+    if (permission !== 'granted') throw refusal(t('Notifications aren’t allowed'), t('Allow them for DeMes in the settings of your browser or phone.'))
+    await subscribe(session.api, await session.api.wake.get())
+    await sendTest(session)
+  } finally {
+    countWakeChange()
+  }
 }
 
 /** Also ends the subscription at the push service, because members keep its endpoint until they hear of this. */
 export async function turnWakeOff(api: Api): Promise<void> {
-  await api.unsubscribeFromWake()
-  wakeChanges.set(wakeChanges.get() + 1)
+  await api.wake.unsubscribe()
+  endTest()
+  countWakeChange()
   const registration = await navigator.serviceWorker.getRegistration()
   const subscription = await registration?.pushManager.getSubscription()
   await subscription?.unsubscribe()
@@ -51,25 +77,60 @@ export async function turnWakeOff(api: Api): Promise<void> {
 /** Renews the subscription if it is on. The node changes its key when a member leaves, and a browser may change the endpoint. */
 export async function renewWake(api: Api): Promise<void> {
   if (!canPush() || Notification.permission !== 'granted') return
-  const wake = await api.wake()
+  const wake = await api.wake.get()
   if (wake.on) await subscribe(api, wake)
 }
 
 /** Changes whenever the node may have replaced its key. */
 const occasionIn = ({ rooms }: State) => Object.values(rooms).map(({ chat }) => `${chat.woken} ${chat.members.map(({ device }) => device).join()}`).join()
 
-/** The tags of the pushes' notifications: of a message, a call, and a step of a join or removal. */
-const PUSH_TAGS = ['demes', 'demes-call', 'demes-step']
+/** The tags of the notifications that name no chat. The second is that of a call in release 0.0.7. */
+const CHATLESS_TAGS = ['demes', 'demes-call']
 
-/** Renews the subscription when the node needs that, and whenever the page comes into view. Then it also closes the last push. */
-export function keepWakeCurrent({ api, store }: Session): void {
+const closeCard = (tag: string) => void closeByTag(tag).catch(() => undefined) // the user can dismiss it
+
+/** Keeps what the service worker needs for cards current. Changes that come during a write share the next one. */
+function keepDirectoryCurrent({ api, store }: Session): void {
+  const writer = new DirectoryWriter(api)
+  let last = Promise.resolve()
+  let [isQueued, mustReload] = [false, true]
+  const write = async () => {
+    isQueued = false
+    if (mustReload) await reload()
+    await writer.write(store.get())
+  }
+  const reload = async () => {
+    mustReload = false
+    await writer.reload().catch((error: unknown) => {
+      mustReload = true
+      if (store.get().gate.kind === 'ready') throw error
+    })
+  }
+  const queue = () => {
+    if (!isQueued) last = last.then(write).catch(() => undefined) // the next change retries
+    isQueued = true
+  }
+  const queueReload = () => {
+    mustReload = true
+    queue()
+  }
+  store.subscribe(queue)
+  wakeChanges.subscribe(queueReload)
+  onLanguageChange(queueReload)
+}
+
+/** Renews the subscription when the node needs that, and whenever the page comes into view. Keeps the cards current. */
+export function keepWakeCurrent(session: Session): void {
+  const { api, store } = session
   if (!canHaveWorker()) return
   followClicks(store)
+  keepDirectoryCurrent(session)
+  closeReadCards(store, closeCard)
   const wantedChat = new URLSearchParams(location.hash.slice(1)).get('chat') // a click has opened this page
   if (wantedChat !== null) store.dispatch({ type: 'lasting', change: { wantedChat } })
   let last: Promise<void> = Promise.resolve()
   const renew = () => {
-    last = last.then(() => renewWake(api)).catch(() => undefined) // it is retried at the next occasion
+    last = last.then(() => renewWake(api)).catch(() => undefined).then(countWakeChange) // a failure is retried at the next occasion
   }
   let known = ''
   store.subscribe(() => {
@@ -80,7 +141,7 @@ export function keepWakeCurrent({ api, store }: Session): void {
   const onVisible = () => {
     if (document.hidden) return
     renew()
-    for (const tag of PUSH_TAGS) closeByTag(tag).catch(() => undefined) // the user can dismiss it
+    CHATLESS_TAGS.forEach(closeCard)
   }
   document.addEventListener('visibilitychange', onVisible)
   onVisible()

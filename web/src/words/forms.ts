@@ -16,3 +16,8 @@ export interface LanguageInfo {
   name: string
   direction: 'ltr' | 'rtl'
 }
+
+/** Returns the form of a text for its values, with their names still in it. */
+export function selectForm(forms: Forms, values: Record<string, unknown>, rules: Intl.PluralRules): string {
+  return typeof forms === 'string' ? forms : forms[rules.select(Number(values[forms.by ?? 'n'] ?? 0))] ?? forms.other
+}

@@ -8,5 +8,5 @@ declare module 'virtual:words' {
   /** The names of the built-in mini apps in every language, by their English. */
   export const appNames: Record<'Checklist' | 'Four in a row', string[]>
   /** The service worker's texts, by language. */
-  export const workerTexts: Record<string, Record<string, string>>
+  export const workerTexts: Record<string, import('./forms').Texts>
 }

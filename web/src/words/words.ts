@@ -7,7 +7,7 @@ import { english, languages } from 'virtual:words'
 import type source from '../../locales/en.json'
 import { type Direction, isolate } from '../text/direction'
 import { catalogues } from './catalogues'
-import type { Forms } from './forms'
+import { type Forms, selectForm } from './forms'
 import { matchLanguage } from './match'
 import { localesOf } from './region'
 
@@ -65,10 +65,7 @@ export function onLanguageChange(listener: () => void): () => void {
   return () => listeners.delete(listener)
 }
 
-/** Returns the form of a text for its values, with their names still in it. */
-export function formOf(forms: Forms, values: Record<string, unknown>, rules = plurals): string {
-  return typeof forms === 'string' ? forms : forms[rules.select(Number(values[forms.by ?? 'n'] ?? 0))] ?? forms.other
-}
+export const formOf = (forms: Forms, values: Record<string, unknown>, rules = plurals) => selectForm(forms, values, rules)
 
 const englishPlurals = new Intl.PluralRules('en')
 

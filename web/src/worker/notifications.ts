@@ -1,13 +1,15 @@
 /** Shows a push as a notification, and opens the page when that is clicked. */
+import { setBadge, showCard } from '../notifications/showCard'
 import type { Pushed } from './pushed'
 import { directionOf, say } from './words'
 
 declare const self: ServiceWorkerGlobalScope
 
 /** Shows something for every push, even one that cannot be read: Safari ends a subscription whose pushes show nothing. */
-export async function showPush({ chat, title, body, lang, silent, tag }: Pushed): Promise<void> {
-  const options = { body: body ?? say('You have new messages.'), tag: tag ?? chat ?? 'demes', renotify: true, silent, lang, icon: '/icon-192.png', data: chat }
-  await self.registration.showNotification(title || 'DeMes', { ...options, dir: directionOf(lang) === 'rtl' ? 'rtl' : 'auto' })
+export async function showPush({ chat, title, body, lang, silent, badge, sentAt }: Pushed): Promise<void> {
+  const options = { body: body ?? say('You have new messages.'), tag: chat ?? 'demes', renotify: silent !== true, silent, lang, timestamp: sentAt }
+  await showCard(self.registration, title || 'DeMes', { ...options, dir: directionOf(lang) === 'rtl' ? 'rtl' : 'auto' }, chat)
+  if (badge !== undefined) await setBadge(badge)
 }
 
 /** Shows a chat in the page that is open, or else in a new one. */

@@ -5,6 +5,8 @@ export interface Pushed {
   body?: string
   lang?: string
   silent?: boolean
-  /** Replaces the notification that has it. Default: the chat. */
-  tag?: string
+  /** The number for the app's icon. */
+  badge?: number
+  /** When the message was written, in Unix ms. Default: now. */
+  sentAt?: number
 }

@@ -2,6 +2,7 @@
  * The page's service worker. It shows pushes, and a plain screen when the node cannot be reached. It has no cache, so it can
  * neither keep a message nor serve an old page. It takes no messages from pages or frames.
  */
+import { chatOf } from '../notifications/showCard'
 import { openPage, showPush } from './notifications'
 import type { Pushed } from './pushed'
 import { renew } from './renewal'
@@ -45,7 +46,7 @@ self.addEventListener('push', (event) => event.waitUntil(showPush(read(event.dat
 
 self.addEventListener('notificationclick', (event) => {
   event.notification.close()
-  event.waitUntil(openPage(event.notification.data as string | undefined ?? undefined))
+  event.waitUntil(openPage(chatOf(event.notification)))
 })
 
 // If this fails, the page does it when it is opened.

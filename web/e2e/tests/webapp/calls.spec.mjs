@@ -4,6 +4,7 @@ import { BROWSERS } from '../../fixtures/browser.mjs'
 import { composer, log, say } from '../../fixtures/page.mjs'
 import { allHear, chatWithServer, gather, hangUp, newCaller, press, tonesAt } from '../../fixtures/webapp/calling.mjs'
 import { missingForHosting, newHosting } from '../../fixtures/webapp/hosting.mjs'
+import { deliver, nextPush, turnNotificationsOn } from '../../fixtures/webapp/phones.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 import { button, eventually, join, look, setHidden } from '../../fixtures/webapp/visitor.mjs'
@@ -118,17 +119,18 @@ test('a call with a browser behaves like a phone call', { tag: '@chromium' }, sc
 
   step('calls: a hidden browser gets a push, and a missed call leaves a line')
   await say(ben.page, 'Call me')
-  const offer = ben.page.getByRole('region', { name: 'Notifications' })
-  await button(offer, 'Turn on').click()
-  await offer.waitFor({ state: 'detached' })
+  await turnNotificationsOn(ben.page)
   await say(ben.page, 'Any time')
   await log(ann.page).getByText('Any time').waitFor()
   await setHidden(ben.page, true)
   await eventually('Ben has no link', async () => (await alice.memberNamed('Ben')).online === false)
+  const ring = nextPush(nodes.pushes, 'Ben')
   await press(ann, 'Start a call')
-  await eventually('the server pushes', async () => nodes.pushes.received().length > 0)
-  assert.deepEqual(nodes.pushes.opened().map(Object.keys), [['chat', 'call_began_ms']])
+  assert.match((await deliver(ben.page, await ring())).join(), /^[^,]* \| alice is calling$/iu)
+  await ann.page.getByText('Ringing…').waitFor()
+  const end = nextPush(nodes.pushes, 'Ben')
   await hangUp(ann)
+  assert.match((await deliver(ben.page, await end())).join(), /^[^,]* \| (alice: )?Missed call$/iu)
   await setHidden(ben.page, false)
   await log(ben.page).getByText('Missed call').waitFor()
 

@@ -1,41 +1,14 @@
 // Phones around a server, whose people open DeMes only after a push. hosting.mjs has the setting.
 import { expect } from '@playwright/test'
-import { composer, inviteLink, memberIn, row, say } from '../../fixtures/page.mjs'
+import { composer, memberIn, row, say } from '../../fixtures/page.mjs'
 import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
+import { close, deliver, found, nextPush, startScene, tap, turnNotificationsOn } from '../../fixtures/webapp/phones.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
-import { button, chatMenu, choose, eventually, join, look, newVisitor, openChat, reach } from '../../fixtures/webapp/visitor.mjs'
+import { button, chatMenu, choose, eventually, join, look } from '../../fixtures/webapp/visitor.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
-
-const PHONE = { viewport: { width: 390, height: 780 } }
 
 /** Three times announceInterval in internal/node. A node answers a step of the preparation in its next round. */
 const QUIET_MS = 6_000
-
-const close = (page) => page.goto('about:blank')
-
-/** Returns the bodies of the pushes to a phone so far. */
-function pushesTo(pushes, name) {
-  const bodies = pushes.opened()
-  return pushes.received().flatMap(({ path }, at) => (path === `/${name}` && at < bodies.length ? [bodies[at]] : []))
-}
-
-/** Returns a function that waits for the first push to a phone from now on, and returns its body. */
-function nextPush(pushes, name) {
-  const before = pushesTo(pushes, name).length
-  return async () => {
-    await eventually(`${name} gets a push`, async () => pushesTo(pushes, name).length > before)
-    return pushesTo(pushes, name)[before]
-  }
-}
-
-/** Hands a push to a phone's service worker, and returns the text of the notification that it shows. */
-async function notificationOf(page, body) {
-  const worker = page.context().serviceWorkers().at(-1)
-  return worker.evaluate((data) => new Promise((resolve) => {
-    globalThis.registration.showNotification = async (_, options) => resolve(options.body)
-    globalThis.dispatchEvent(new PushEvent('push', { data }))
-  }), JSON.stringify(body))
-}
 
 /** Counts the events of a page's node that its relay has confirmed. */
 function countPosts(page) {
@@ -44,32 +17,6 @@ function countPosts(page) {
     if (String(payload).startsWith('["OK"')) count += 1
   }))
   return () => count
-}
-
-async function turnNotificationsOn(page) {
-  const offer = page.getByRole('region', { name: 'Notifications' })
-  await button(offer, 'Turn on').click()
-  await offer.waitFor({ state: 'detached' })
-}
-
-/** Ana starts the server's chat. Returns an invite link. */
-async function found(server, ana) {
-  await ana.goto(await server.command('node', 'setup-link'))
-  await reach(ana, 'Agree and start')
-  await ana.getByLabel('Your name').fill('Ana')
-  await button(ana, 'Agree and start').click()
-  await button(ana, 'Create invite link').click()
-  return inviteLink(ana)
-}
-
-/** Starts a server, and a phone for each name that subscribes at the push mock. */
-async function startScene({ adoptBrowser, nodes, watch }, ...names) {
-  const browser = adoptBrowser(await nodes.startBrowser())
-  const phones = await Promise.all(names.map((name) => newVisitor(browser, name, watch, PHONE)))
-  await Promise.all(phones.map((phone, at) => nodes.pushes.install(phone, `/${names[at]}`)))
-  const server = await nodes.startServer('box')
-  await nodes.awaitCertificate()
-  return { server, phones }
 }
 
 /**
@@ -118,19 +65,17 @@ test('a closed phone is woken by a first private message, and answers it at one 
   await close(ana)
 
   step('closed phones: Ben is woken, reads and answers')
-  expect(await notificationOf(ben, await pushToBen())).toBe('New message')
+  expect(await deliver(ben, await pushToBen())).toEqual(['Ana | A new chat is waiting for you.'])
   const pushToAna = nextPush(nodes.pushes, 'Ana')
-  await ben.goto(ORIGIN)
-  await openChat(ben, /Just for you/u)
+  await tap(ben)
   await row(ben, 'Just for you').waitFor()
   await say(ben, 'Thank you')
   await ben.getByRole('status').getByText(/You can close DeMes\./u).waitFor()
   await close(ben)
 
   step('closed phones: Ana is woken, and reads the answer')
-  expect(await notificationOf(ana, await pushToAna())).toBe('New message')
-  await ana.goto(ORIGIN)
-  await openChat(ana, /Thank you/u)
+  expect(await deliver(ana, await pushToAna())).toEqual(['Ben | New message'])
+  await tap(ana)
   await row(ana, 'Thank you').waitFor()
 })
 
@@ -161,14 +106,14 @@ test('a waiting guest turns notifications on, and is told that she is in', { tag
   await close(cleo)
 
   step('closed phones: Ana is woken, and her visit lets Cleo in')
-  expect(await notificationOf(ana, await pushToAna())).toBe('Somebody is waiting for you to open DeMes.')
+  expect(await deliver(ana, await pushToAna())).toEqual([expect.stringMatching(/ \| Somebody wants to join\./u)])
   await ana.goto(ORIGIN)
   const admitted = await pushToCleo()
   await close(ana)
 
   step('closed phones: Cleo is told, and her tap opens the chat')
-  expect(await notificationOf(cleo, admitted)).toBe('You’re in. Open DeMes to see the chat.')
-  await cleo.goto(`${ORIGIN}/#chat=${admitted.chat}`)
+  expect(await deliver(cleo, admitted)).toEqual(['DeMes | You’re in. Open DeMes to see the chat.'])
+  await tap(cleo)
   await composer(cleo).waitFor()
   await row(cleo, 'Welcome').waitFor()
 })

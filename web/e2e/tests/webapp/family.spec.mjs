@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { composer, inviteLink, memberIn, row, say } from '../../fixtures/page.mjs'
 import { missingForHosting, newHosting, ORIGIN } from '../../fixtures/webapp/hosting.mjs'
+import { pushesTo, turnNotificationsOn } from '../../fixtures/webapp/phones.mjs'
 import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
 import { playAndSave, writeVideo } from '../../fixtures/webapp/video.mjs'
 import { button, chatMenu, choose, closeDialog, eventually, join, look, newVisitor, openChat, reach, setHidden } from '../../fixtures/webapp/visitor.mjs'
@@ -48,9 +49,7 @@ async function found({ server, ana, ben, cleo, dan, step }) {
 
 async function notify({ nodes: { pushes }, ben, cleo, step }) {
   step('family: Cleo turns notifications on, and closes her page')
-  const offer = cleo.getByRole('region', { name: 'Notifications' })
-  await button(offer, 'Turn on').click()
-  await offer.waitFor({ state: 'detached' })
+  await turnNotificationsOn(cleo)
   await say(cleo, 'Call me for dinner')
   await row(ben, 'Call me for dinner').waitFor()
   await cleo.goto('about:blank')
@@ -59,8 +58,8 @@ async function notify({ nodes: { pushes }, ben, cleo, step }) {
   const began = Date.now()
   await composer(ben).press('Enter')
   await setHidden(ben, true)
-  await eventually('the server pushes', async () => pushes.received().length > 0)
-  const [push] = pushes.received()
+  await eventually('the server pushes', async () => pushesTo(pushes, 'cleo').length > 0)
+  const push = pushes.received().at(-1)
   console.log(`a push, with no installed member: ${push.at - began} ms`)
   assert.equal(push.path, '/cleo')
   assert.ok(push.bytes > 0, 'the push has no body')

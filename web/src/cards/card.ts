@@ -1,0 +1,115 @@
+/** Words a push to the browser app as its chat's card (spec/server.md#cards). It runs in the service worker. */
+import { describeQuote, type Translate } from '../notifications/quote'
+import type { Pushed } from '../worker/pushed'
+import { translator } from '../worker/words'
+import { changeKeys, type Directory, readDirectory, writePushed } from './database'
+import { openPreview, type Preview } from './preview'
+
+/** A call rings for 45 s. The rest allows for a clock that is off. */
+const RINGS_MS = 90_000
+const MAX_COUNT = 1000
+
+/** `Card` in internal/chat/mailbox/waking. Whoever has the subscription can write it, so only a preview is trusted. */
+interface Push {
+  chat?: string
+  from?: string
+  count: number
+  seq?: number
+  preview?: string
+  step?: string
+  callBegan?: number
+  callEnd?: string
+}
+
+const textOf = (value: unknown) => (typeof value === 'string' ? value : undefined)
+const idOf = (value: unknown) => (typeof value === 'string' && /^[a-z2-7]{52}$/u.test(value) ? value : undefined)
+const numberOf = (value: unknown) => (typeof value === 'number' && Number.isSafeInteger(value) && value > 0 ? value : undefined)
+
+function parse(data: { json(): unknown } | null): Push {
+  try {
+    const body = data?.json() as Record<string, unknown>
+    return {
+      chat: idOf(body['chat']), from: idOf(body['from']), count: Math.min(numberOf(body['count']) ?? 0, MAX_COUNT), seq: numberOf(body['seq']),
+      preview: textOf(body['preview']), step: textOf(body['step']), callBegan: numberOf(body['call_began_ms']), callEnd: textOf(body['call_end']),
+    }
+  } catch {
+    return { count: 0 }
+  }
+}
+
+/** Returns undefined for a message. A newer server may name other steps. */
+function describeStep(step: string | undefined, t: Translate): string | undefined {
+  if (step === 'join') return t('Somebody wants to join. Open DeMes to let them in.')
+  if (step === 'awaited') return t('A change of the members is waiting for you. Open DeMes to complete it.')
+  if (step === 'invited') return t('A new chat is waiting for you.')
+  if (step === 'admitted') return t('You’re in. Open DeMes to see the chat.')
+  if (step === 'answered') return t('Your request to join has an answer. Open DeMes to see it.')
+  return step === 'test' ? t('Notifications work on this device.') : undefined
+}
+
+/** `who` is missing if it is unknown or hidden. `isTitle` says that the card's title has it. */
+interface Sender {
+  who?: string
+  isTitle: boolean
+}
+
+const withSender = ({ who, isTitle }: Sender, text: string, t: Translate) => (who === undefined || isTitle ? text : t('{name}: {text}', { name: who, text }))
+
+function describeCall({ callBegan = 0, callEnd }: Push, sender: Sender, now: number, t: Translate): string {
+  if (callEnd === 'elsewhere') return t('Answered or declined on another device')
+  if (callEnd !== undefined || now - callBegan >= RINGS_MS) return withSender(sender, t('Missed call'), t)
+  return sender.who === undefined ? t('Incoming call') : t('{name} is calling', { name: sender.who })
+}
+
+function describeMessages(n: number, sender: Sender, preview: Preview | undefined, t: Translate): string {
+  const text = preview === undefined ? undefined : describeQuote(preview, t)
+  if (n <= 1) return withSender(sender, text ?? t('New message'), t)
+  if (sender.who === undefined || (sender.isTitle && text === undefined)) return t('{n} new messages', { n })
+  return t('{n} new messages, the last one from {last}', { n, last: text === undefined ? sender.who : t('{name}: {text}', { name: sender.who, text }) })
+}
+
+/** A chat that this browser has yet to enter has no names, but another chat may have its sender. */
+function nameOf({ chat = '', from = '' }: Push, { chats }: Directory): string | undefined {
+  const known = chats.get(chat)
+  return known === undefined ? [...chats.values()].map(({ names }) => names[from]).find(Boolean) : known.names[from]
+}
+
+/** Records a push for a known chat, in the directory too. Returns the preview if there is one to show. */
+async function record({ chat, from, seq, preview, count }: Push, directory: Directory, now: number): Promise<Preview | undefined> {
+  if (chat === undefined || !directory.chats.has(chat)) return undefined
+  const isSealed = from !== undefined && seq !== undefined && preview !== undefined
+  const opened = isSealed ? await openPreview({ chat, from, seq, preview }, directory, now) : undefined
+  const before = directory.pushed.get(chat) ?? { count: 0, shown: {} }
+  const after = { count: count || before.count, shown: { ...before.shown, ...(isSealed && opened !== undefined && { [from]: seq }) } }
+  directory.pushed.set(chat, after)
+  return writePushed(chat, after).then(() => opened, () => undefined) // otherwise it could be shown again
+}
+
+async function loadDirectory(now: number): Promise<Directory> {
+  try {
+    const directory = await readDirectory()
+    const hasEnded = directory.keys.some(({ endsAt }) => endsAt <= now)
+    return hasEnded ? { ...directory, keys: await changeKeys(now) } : directory
+  } catch {
+    return { keys: [], chats: new Map(), pushed: new Map() }
+  }
+}
+
+/** Returns the notification for a push. It never fails: Safari ends a subscription whose pushes show nothing. */
+export async function cardOf(data: { json(): unknown } | null, now = Date.now()): Promise<Pushed> {
+  const push = parse(data)
+  const directory = await loadDirectory(now)
+  const preview = await record(push, directory, now)
+  const { lang, t } = translator(directory.settings?.language)
+  const entry = directory.chats.get(push.chat ?? '')
+  const sender = { who: nameOf(push, directory), isTitle: entry?.isPair ?? true }
+  const call = push.callBegan === undefined ? undefined : describeCall(push, sender, now, t)
+  const body = describeStep(push.step, t) ?? call ?? describeMessages((entry?.unread ?? 0) + Math.max(push.count, 1), sender, preview, t)
+  const counts = [...directory.chats.values()].map(({ id, unread }) => unread + (directory.pushed.get(id)?.count ?? 0))
+  const isNewChat = entry === undefined && push.chat !== undefined
+  return {
+    chat: push.chat, title: entry === undefined ? sender.who : entry.title, body, lang, sentAt: preview?.sentAt,
+    silent: directory.settings?.sound === false || push.callEnd === 'elsewhere',
+    badge: counts.reduce((sum, n) => sum + n, isNewChat ? 1 : 0),
+  }
+}

@@ -1,0 +1,24 @@
+/** Shows notifications through a service worker, one for each tag, and sets the number on the app's icon. */
+
+interface CardData {
+  chat?: string
+  id: number
+}
+
+/** WebKit's tags replace nothing, so this closes the older notifications with the same tag. */
+export async function showCard(registration: ServiceWorkerRegistration, title: string, options: NotificationOptions, chat?: string): Promise<void> {
+  const data: CardData = { chat, id: Math.random() }
+  await registration.showNotification(title, { ...options, icon: '/icon-192.png', data })
+  const all = await registration.getNotifications({ tag: options.tag }).catch(() => [])
+  const older = all.filter((card) => card.tag === options.tag && (card.data as Partial<CardData> | null)?.id !== data.id)
+  if (older.length === all.length) return // a newer one has replaced this
+  for (const card of older) card.close()
+}
+
+/** Returns the chat of a notification. An earlier release has stored only that. */
+export const chatOf = ({ data }: Notification) => (typeof data === 'string' ? data : (data as CardData | null)?.chat)
+
+/** Only an installed page has an icon. Zero removes the number. */
+export async function setBadge(count: number): Promise<void> {
+  if ('setAppBadge' in navigator) await navigator.setAppBadge(count).catch(() => undefined)
+}
