@@ -13,6 +13,9 @@ func (s *Server) registerWake() {
 	route.Register(s.routes, route.Operation("get-wake", http.MethodGet, "/wake", http.StatusOK, "In the browser app: whether members wake this browser by Web Push, and the key to subscribe with"), getWake)
 	route.Register(s.routes, route.Operation("subscribe-to-wake", http.MethodPut, "/wake", http.StatusOK, "In the browser app: give the servers or members of all chats this browser's subscription"), subscribeToWake)
 	route.Register(s.routes, route.Operation("unsubscribe-from-wake", http.MethodDelete, "/wake", http.StatusAccepted, "In the browser app: withdraw the subscription"), unsubscribeFromWake)
+	route.Register(s.routes, route.Operation("test-wake", http.MethodPost, "/wake/test", http.StatusAccepted, "In the browser app: ask each server for a push. A chat's last_push then has the answer"), testWake)
+	route.Register(s.routes, route.Operation("set-previews", http.MethodPut, "/wake/previews", http.StatusOK, "In the browser app: choose whether pushes show the text of a message, and give the key for that"), setPreviews)
+	route.Register(s.routes, route.Operation("get-preview-authors", http.MethodGet, "/chats/{chat}/preview-authors", http.StatusOK, "Whose previews a browser may show in a chat"), getPreviewAuthors)
 }
 
 func getWake(_ context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.WakeView], error) {
@@ -36,4 +39,32 @@ func subscribeToWake(ctx context.Context, n *node.Node, in *wakeInput) (*route.A
 
 func unsubscribeFromWake(_ context.Context, n *node.Node, _ *route.Empty) (*route.Empty, error) {
 	return route.Done(n.Wake().Unsubscribe())
+}
+
+func testWake(_ context.Context, n *node.Node, _ *route.Empty) (*route.Empty, error) {
+	return route.Done(n.Wake().Test())
+}
+
+type previewsInput struct {
+	Body struct {
+		On  bool   `json:"on"`
+		Key []byte `json:"key,omitempty" doc:"With on: an uncompressed point of P-256, which holds for four weeks. Without it, no previews are made."`
+	}
+}
+
+func setPreviews(ctx context.Context, n *node.Node, in *previewsInput) (*route.Answer[demes.WakeView], error) {
+	if err := n.Wake().SetPreviews(in.Body.On, in.Body.Key); err != nil {
+		return nil, err
+	}
+	return getWake(ctx, n, nil)
+}
+
+// PreviewAuthors names the devices whose previews may be shown.
+type PreviewAuthors struct {
+	Authors map[string]uint64 `json:"authors" doc:"By device: the sequence number up to which its messages are not new."`
+}
+
+func getPreviewAuthors(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Answer[PreviewAuthors], error) {
+	authors, err := n.PreviewAuthors(ctx, in.ChatID())
+	return route.Answered(PreviewAuthors{authors}, err)
 }

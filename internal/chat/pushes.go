@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
@@ -114,17 +115,30 @@ func recordForPushes(c *Chat, e *demes.Event) {
 }
 
 // awaitedVoters returns the unlinked browsers for whose votes a join or removal waits.
-func awaitedVoters(c *Chat) []demes.DeviceID {
+func awaitedVoters(c *Chat) server.Awaited {
 	if c.facts.Mode() != demes.ModeProvisional || c.hosts.WaitsFor().Needed == 0 {
-		return nil
+		return server.Awaited{}
 	}
-	if len(removedPeople(c))+len(joiningPeople(c))+len(c.roster.PendingRemovals()) == 0 && !membersChanging(c) {
-		return nil
+	isForJoin := len(joiningPeople(c)) > 0
+	if !isForJoin && len(removedPeople(c))+len(c.roster.PendingRemovals()) == 0 && !membersChanging(c) {
+		return server.Awaited{}
 	}
 	voters := slices.SortedFunc(slices.Values(slices.Concat(c.hosts.Quorums()...)), demes.DeviceID.Compare) // two, during a move
-	return slices.DeleteFunc(slices.Compact(voters), func(d demes.DeviceID) bool {
+	voters = slices.DeleteFunc(slices.Compact(voters), func(d demes.DeviceID) bool {
 		return c.peers.Present(d) || !c.facts.State().Members[d].IsBrowser()
 	})
+	return server.Awaited{Voters: voters, IsForJoin: isForJoin}
+}
+
+// PreviewAuthors returns the devices whose previews this browser may show, each with the last event that it has of them.
+func (c *Chat) PreviewAuthors() map[string]uint64 {
+	authors := map[string]uint64{}
+	for d := range c.facts.State().Members {
+		if !c.roster.IsMine(d) && !c.roster.IsOut(d) && c.contents.Standing(d).Allows(policy.Alert) {
+			authors[d.String()], _ = c.facts.Pending().End(c.facts.State(), d)
+		}
+	}
+	return authors
 }
 
 // HasMessage reports whether somebody has written in the chat, as far as this device knows.

@@ -83,7 +83,7 @@ func (c *Chat) View() demes.ChatView {
 		v.MembersChanging = len(v.Removing) > 0 || membersChanging(c)
 		v.DecidesByMail, v.AwaitsMember = c.mailbox.CanDecide(), c.mailbox.AwaitsMember()
 	}
-	v.Woken = c.mailbox.WakeState()
+	v.Woken, v.LastPush = c.mailbox.WakeState(), c.pushNotes.LastPush()
 	v.Knocks = c.membership.JoinServer().Knocks()
 	if ahead := highestPeerIndex(c); ahead > f.Head.Index+session.CheckpointInterval {
 		v.CatchingUp = &demes.Progress{Done: f.Head.Index, Total: ahead}

@@ -176,7 +176,7 @@ func (r *runner) callRoom() call.Room {
 	if !isLive || c.Facts().Gone() || c.Roster().IsBlocked() {
 		return call.Room{}
 	}
-	room := call.Room{Members: map[demes.DeviceID]call.Member{}, Power: r.power.get(), Quiet: true}
+	room := call.Room{Members: map[demes.DeviceID]call.Member{}, Power: r.power.get(), Quiet: true, Pushed: c.PushNotes().Ringing()}
 	add := func(d demes.DeviceID, m call.Member) {
 		m.Name, m.Asleep, m.Connected = wire.GetLine(c.Roster().Name(d)), c.Hosts().IsAsleep(d), c.Peers().IsConnected(d)
 		if m.Connected {

@@ -52,7 +52,9 @@ func (cs runningChats) sendWithFeed(ctx context.Context, id demes.ChatID, key st
 // messages, link previews and history imports.
 func (n *Node) openFeatures() (err error) {
 	chats := runningChats{n.chats}
-	n.waking = wake.Open(wake.Config{Store: n.store, Browser: n.cfg.Browser, Pusher: n.cfg.Pusher, OnChanged: n.wakeAll, IsFromStranger: n.isFromStranger, Log: n.log})
+	n.waking = wake.Open(wake.Config{
+		Store: n.store, Key: n.me.Key, Browser: n.cfg.Browser, Pusher: n.cfg.Pusher, OnChanged: n.wakeAll, IsFromStranger: n.isFromStranger, Now: n.now, Log: n.log,
+	})
 	n.mail = mailbox.Open(mailbox.Config{
 		Options: n.cfg.Mail, Store: n.store, Key: n.me.Key, Wake: n.wakeAll, Log: n.log, Submit: chats.submit, OnRevocations: n.deviceUpdates.HandleJoinRevocations,
 		Resubscribed: n.waking.Changed,

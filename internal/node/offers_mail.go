@@ -132,7 +132,7 @@ func (o offerer) Withdraw(ctx context.Context, id demes.ChatID, to demes.Account
 }
 
 // joinStep names the step of joining a chat. A closed browser is woken for it once, whichever frame asks for it.
-func joinStep(id demes.ChatID) string { return "join " + id.Short() }
+func joinStep(id demes.ChatID) string { return id.String() }
 
 func offerTopic(id demes.ChatID) string { return "offer " + id.String() }
 

@@ -185,6 +185,55 @@ func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
 	return file_demes_proto_rawDescGZIP(), []int{73, 0}
 }
 
+type PushResult_Outcome int32
+
+const (
+	PushResult_ACCEPTED    PushResult_Outcome = 0
+	PushResult_REFUSED     PushResult_Outcome = 1
+	PushResult_UNREACHABLE PushResult_Outcome = 2 // no answer, or one that asks for a retry
+)
+
+// Enum value maps for PushResult_Outcome.
+var (
+	PushResult_Outcome_name = map[int32]string{
+		0: "ACCEPTED",
+		1: "REFUSED",
+		2: "UNREACHABLE",
+	}
+	PushResult_Outcome_value = map[string]int32{
+		"ACCEPTED":    0,
+		"REFUSED":     1,
+		"UNREACHABLE": 2,
+	}
+)
+
+func (x PushResult_Outcome) Enum() *PushResult_Outcome {
+	p := new(PushResult_Outcome)
+	*p = x
+	return p
+}
+
+func (x PushResult_Outcome) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (PushResult_Outcome) Descriptor() protoreflect.EnumDescriptor {
+	return file_demes_proto_enumTypes[3].Descriptor()
+}
+
+func (PushResult_Outcome) Type() protoreflect.EnumType {
+	return &file_demes_proto_enumTypes[3]
+}
+
+func (x PushResult_Outcome) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use PushResult_Outcome.Descriptor instead.
+func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{74, 0}
+}
+
 type CallPresence_Role int32
 
 const (
@@ -221,11 +270,11 @@ func (x CallPresence_Role) String() string {
 }
 
 func (CallPresence_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[3].Descriptor()
+	return file_demes_proto_enumTypes[4].Descriptor()
 }
 
 func (CallPresence_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[3]
+	return &file_demes_proto_enumTypes[4]
 }
 
 func (x CallPresence_Role) Number() protoreflect.EnumNumber {
@@ -234,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77, 0}
+	return file_demes_proto_rawDescGZIP(), []int{80, 0}
 }
 
 type CallPresence_Picture int32
@@ -270,11 +319,11 @@ func (x CallPresence_Picture) String() string {
 }
 
 func (CallPresence_Picture) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[4].Descriptor()
+	return file_demes_proto_enumTypes[5].Descriptor()
 }
 
 func (CallPresence_Picture) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[4]
+	return &file_demes_proto_enumTypes[5]
 }
 
 func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
@@ -283,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77, 1}
+	return file_demes_proto_rawDescGZIP(), []int{80, 1}
 }
 
 type CallPresence_Pairing int32
@@ -319,11 +368,11 @@ func (x CallPresence_Pairing) String() string {
 }
 
 func (CallPresence_Pairing) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[5].Descriptor()
+	return file_demes_proto_enumTypes[6].Descriptor()
 }
 
 func (CallPresence_Pairing) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[5]
+	return &file_demes_proto_enumTypes[6]
 }
 
 func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
@@ -332,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77, 2}
+	return file_demes_proto_rawDescGZIP(), []int{80, 2}
 }
 
 type Cells_Column int32
@@ -380,11 +429,11 @@ func (x Cells_Column) String() string {
 }
 
 func (Cells_Column) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[6].Descriptor()
+	return file_demes_proto_enumTypes[7].Descriptor()
 }
 
 func (Cells_Column) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[6]
+	return &file_demes_proto_enumTypes[7]
 }
 
 func (x Cells_Column) Number() protoreflect.EnumNumber {
@@ -393,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119, 0}
+	return file_demes_proto_rawDescGZIP(), []int{122, 0}
 }
 
 type Slip_Farewell int32
@@ -429,11 +478,11 @@ func (x Slip_Farewell) String() string {
 }
 
 func (Slip_Farewell) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[7].Descriptor()
+	return file_demes_proto_enumTypes[8].Descriptor()
 }
 
 func (Slip_Farewell) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[7]
+	return &file_demes_proto_enumTypes[8]
 }
 
 func (x Slip_Farewell) Number() protoreflect.EnumNumber {
@@ -442,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138, 0}
+	return file_demes_proto_rawDescGZIP(), []int{141, 0}
 }
 
 type VoterState_Role int32
@@ -481,11 +530,11 @@ func (x VoterState_Role) String() string {
 }
 
 func (VoterState_Role) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[8].Descriptor()
+	return file_demes_proto_enumTypes[9].Descriptor()
 }
 
 func (VoterState_Role) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[8]
+	return &file_demes_proto_enumTypes[9]
 }
 
 func (x VoterState_Role) Number() protoreflect.EnumNumber {
@@ -494,7 +543,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143, 0}
+	return file_demes_proto_rawDescGZIP(), []int{146, 0}
 }
 
 type JoinAnswer_State int32
@@ -539,11 +588,11 @@ func (x JoinAnswer_State) String() string {
 }
 
 func (JoinAnswer_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[9].Descriptor()
+	return file_demes_proto_enumTypes[10].Descriptor()
 }
 
 func (JoinAnswer_State) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[9]
+	return &file_demes_proto_enumTypes[10]
 }
 
 func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
@@ -552,7 +601,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161, 0}
+	return file_demes_proto_rawDescGZIP(), []int{164, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -589,11 +638,11 @@ func (x Ways_NAT) String() string {
 }
 
 func (Ways_NAT) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[10].Descriptor()
+	return file_demes_proto_enumTypes[11].Descriptor()
 }
 
 func (Ways_NAT) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[10]
+	return &file_demes_proto_enumTypes[11]
 }
 
 func (x Ways_NAT) Number() protoreflect.EnumNumber {
@@ -602,7 +651,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165, 0}
+	return file_demes_proto_rawDescGZIP(), []int{168, 0}
 }
 
 type Sleep_Minder int32
@@ -638,11 +687,11 @@ func (x Sleep_Minder) String() string {
 }
 
 func (Sleep_Minder) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[11].Descriptor()
+	return file_demes_proto_enumTypes[12].Descriptor()
 }
 
 func (Sleep_Minder) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[11]
+	return &file_demes_proto_enumTypes[12]
 }
 
 func (x Sleep_Minder) Number() protoreflect.EnumNumber {
@@ -651,7 +700,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166, 0}
+	return file_demes_proto_rawDescGZIP(), []int{169, 0}
 }
 
 // Why there are no notes, or not all.
@@ -703,11 +752,11 @@ func (x JourneyAnswer_Lack) String() string {
 }
 
 func (JourneyAnswer_Lack) Descriptor() protoreflect.EnumDescriptor {
-	return file_demes_proto_enumTypes[12].Descriptor()
+	return file_demes_proto_enumTypes[13].Descriptor()
 }
 
 func (JourneyAnswer_Lack) Type() protoreflect.EnumType {
-	return &file_demes_proto_enumTypes[12]
+	return &file_demes_proto_enumTypes[13]
 }
 
 func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
@@ -716,7 +765,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177, 0}
+	return file_demes_proto_rawDescGZIP(), []int{180, 0}
 }
 
 type Event struct {
@@ -7171,6 +7220,10 @@ type ServerOffer struct {
 	CertificateEndsMs int64                  `protobuf:"varint,14,opt,name=certificate_ends_ms,json=certificateEndsMs,proto3" json:"certificate_ends_ms,omitempty"` // only while its renewal is overdue
 	Calls             *CallRelay             `protobuf:"bytes,15,opt,name=calls,proto3" json:"calls,omitempty"`
 	WakesForSteps     bool                   `protobuf:"varint,16,opt,name=wakes_for_steps,json=wakesForSteps,proto3" json:"wakes_for_steps,omitempty"` // it knows the fields of PushNote from limited on, and LetterBody.guest_note
+	ShowsCards        bool                   `protobuf:"varint,20,opt,name=shows_cards,json=showsCards,proto3" json:"shows_cards,omitempty"`            // it knows Subscription.cards, and the fields of PushNote from earlier on
+	PreviewKeys       []*PreviewKey          `protobuf:"bytes,21,rep,name=preview_keys,json=previewKeys,proto3" json:"preview_keys,omitempty"`          // of the other people's browsers
+	LastPush          *PushResult            `protobuf:"bytes,22,opt,name=last_push,json=lastPush,proto3" json:"last_push,omitempty"`                   // to the receiver's subscription
+	Ringing           *EventRef              `protobuf:"bytes,23,opt,name=ringing,proto3" json:"ringing,omitempty"`                                     // the receiver's call, once a push service has accepted its push
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -7282,27 +7335,252 @@ func (x *ServerOffer) GetWakesForSteps() bool {
 	return false
 }
 
-// What a device posts in its push box at a server (server.md#pushes).
-type PushNote struct {
+func (x *ServerOffer) GetShowsCards() bool {
+	if x != nil {
+		return x.ShowsCards
+	}
+	return false
+}
+
+func (x *ServerOffer) GetPreviewKeys() []*PreviewKey {
+	if x != nil {
+		return x.PreviewKeys
+	}
+	return nil
+}
+
+func (x *ServerOffer) GetLastPush() *PushResult {
+	if x != nil {
+		return x.LastPush
+	}
+	return nil
+}
+
+func (x *ServerOffer) GetRinging() *EventRef {
+	if x != nil {
+		return x.Ringing
+	}
+	return nil
+}
+
+// PushResult is a push service's answer (server.md#results).
+type PushResult struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
-	Subscription  []byte                 `protobuf:"bytes,2,opt,name=subscription,proto3" json:"subscription,omitempty"`                   // a Subscription; empty: the sender wants no pushes for this chat
-	Blocked       [][]byte               `protobuf:"bytes,3,rep,name=blocked,proto3" json:"blocked,omitempty"`                             // devices whose people must not wake the sender
-	Held          []*Mark                `protobuf:"bytes,4,rep,name=held,proto3" json:"held,omitempty"`                                   // the last message that the sender holds of each author, without hash
-	Message       uint64                 `protobuf:"varint,5,opt,name=message,proto3" json:"message,omitempty"`                            // the sequence number of a message that the sender has posted in a letter
-	Awaited       [][]byte               `protobuf:"bytes,6,rep,name=awaited,proto3" json:"awaited,omitempty"`                             // the voters for whom a join or removal waits
-	Limited       bool                   `protobuf:"varint,7,opt,name=limited,proto3" json:"limited,omitempty"`                            // the subscription is not for this chat's messages, calls and votes
-	AwaitsFirst   bool                   `protobuf:"varint,8,opt,name=awaits_first,json=awaitsFirst,proto3" json:"awaits_first,omitempty"` // with limited: but it is for the next message
-	Lasting       bool                   `protobuf:"varint,9,opt,name=lasting,proto3" json:"lasting,omitempty"`                            // it is also for the sender's later chats at this server
-	Invited       [][]byte               `protobuf:"bytes,10,rep,name=invited,proto3" json:"invited,omitempty"`                            // the devices for which a dispatch about another chat waits
-	ReturnKey     []byte                 `protobuf:"bytes,11,opt,name=return_key,json=returnKey,proto3" json:"return_key,omitempty"`       // with subscription
+	Outcome       PushResult_Outcome     `protobuf:"varint,1,opt,name=outcome,proto3,enum=demes.v1.PushResult_Outcome" json:"outcome,omitempty"`
+	Reason        string                 `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"` // up to 256 bytes of printable ASCII
+	AtMs          int64                  `protobuf:"varint,3,opt,name=at_ms,json=atMs,proto3" json:"at_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
+func (x *PushResult) Reset() {
+	*x = PushResult{}
+	mi := &file_demes_proto_msgTypes[74]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PushResult) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PushResult) ProtoMessage() {}
+
+func (x *PushResult) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[74]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PushResult.ProtoReflect.Descriptor instead.
+func (*PushResult) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{74}
+}
+
+func (x *PushResult) GetOutcome() PushResult_Outcome {
+	if x != nil {
+		return x.Outcome
+	}
+	return PushResult_ACCEPTED
+}
+
+func (x *PushResult) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *PushResult) GetAtMs() int64 {
+	if x != nil {
+		return x.AtMs
+	}
+	return 0
+}
+
+// PreviewKey is the key to which previews for a browser are encrypted (server.md#previews).
+type PreviewKey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"` // an uncompressed point of P-256
+	NotAfterMs    int64                  `protobuf:"varint,3,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
+	Signature     []byte                 `protobuf:"bytes,4,opt,name=signature,proto3" json:"signature,omitempty"` // by the device
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PreviewKey) Reset() {
+	*x = PreviewKey{}
+	mi := &file_demes_proto_msgTypes[75]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PreviewKey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PreviewKey) ProtoMessage() {}
+
+func (x *PreviewKey) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[75]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PreviewKey.ProtoReflect.Descriptor instead.
+func (*PreviewKey) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{75}
+}
+
+func (x *PreviewKey) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *PreviewKey) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *PreviewKey) GetNotAfterMs() int64 {
+	if x != nil {
+		return x.NotAfterMs
+	}
+	return 0
+}
+
+func (x *PreviewKey) GetSignature() []byte {
+	if x != nil {
+		return x.Signature
+	}
+	return nil
+}
+
+// Previews is the preview of one message, for several readers.
+type Previews struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Seq           uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"` // of the sender's message
+	Body          []byte                 `protobuf:"bytes,2,opt,name=body,proto3" json:"body,omitempty"`
+	Readers       []*Previews_Reader     `protobuf:"bytes,3,rep,name=readers,proto3" json:"readers,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Previews) Reset() {
+	*x = Previews{}
+	mi := &file_demes_proto_msgTypes[76]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Previews) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Previews) ProtoMessage() {}
+
+func (x *Previews) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[76]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Previews.ProtoReflect.Descriptor instead.
+func (*Previews) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{76}
+}
+
+func (x *Previews) GetSeq() uint64 {
+	if x != nil {
+		return x.Seq
+	}
+	return 0
+}
+
+func (x *Previews) GetBody() []byte {
+	if x != nil {
+		return x.Body
+	}
+	return nil
+}
+
+func (x *Previews) GetReaders() []*Previews_Reader {
+	if x != nil {
+		return x.Readers
+	}
+	return nil
+}
+
+// What a device posts in its push box at a server (server.md#pushes).
+type PushNote struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Chat           []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
+	Subscription   []byte                 `protobuf:"bytes,2,opt,name=subscription,proto3" json:"subscription,omitempty"`                               // a Subscription; empty: the sender wants no pushes for this chat
+	Blocked        [][]byte               `protobuf:"bytes,3,rep,name=blocked,proto3" json:"blocked,omitempty"`                                         // devices whose people must not wake the sender
+	Held           []*Mark                `protobuf:"bytes,4,rep,name=held,proto3" json:"held,omitempty"`                                               // the last message that the sender holds of each author, without hash
+	Message        uint64                 `protobuf:"varint,5,opt,name=message,proto3" json:"message,omitempty"`                                        // the sequence number of a message that the sender has posted in a letter
+	Awaited        [][]byte               `protobuf:"bytes,6,rep,name=awaited,proto3" json:"awaited,omitempty"`                                         // the voters for whom a join or removal waits
+	Limited        bool                   `protobuf:"varint,7,opt,name=limited,proto3" json:"limited,omitempty"`                                        // the subscription is not for this chat's messages, calls and votes
+	AwaitsFirst    bool                   `protobuf:"varint,8,opt,name=awaits_first,json=awaitsFirst,proto3" json:"awaits_first,omitempty"`             // with limited: but it is for the next message
+	Lasting        bool                   `protobuf:"varint,9,opt,name=lasting,proto3" json:"lasting,omitempty"`                                        // it is also for the sender's later chats at this server
+	Invited        [][]byte               `protobuf:"bytes,10,rep,name=invited,proto3" json:"invited,omitempty"`                                        // the devices for which a dispatch about another chat waits
+	ReturnKey      []byte                 `protobuf:"bytes,11,opt,name=return_key,json=returnKey,proto3" json:"return_key,omitempty"`                   // with subscription
+	Earlier        []uint64               `protobuf:"varint,12,rep,packed,name=earlier,proto3" json:"earlier,omitempty"`                                // with message: up to 99 messages before it that no note has named, oldest first
+	InvitedTo      [][]byte               `protobuf:"bytes,13,rep,name=invited_to,json=invitedTo,proto3" json:"invited_to,omitempty"`                   // for each of invited: that chat
+	AwaitedForJoin bool                   `protobuf:"varint,14,opt,name=awaited_for_join,json=awaitedForJoin,proto3" json:"awaited_for_join,omitempty"` // with awaited: somebody is joining
+	PreviewKey     *PreviewKey            `protobuf:"bytes,15,opt,name=preview_key,json=previewKey,proto3" json:"preview_key,omitempty"`                // with subscription
+	Previews       *Previews              `protobuf:"bytes,16,opt,name=previews,proto3" json:"previews,omitempty"`
+	Test           bool                   `protobuf:"varint,17,opt,name=test,proto3" json:"test,omitempty"` // with subscription: asks for a push now
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
 func (x *PushNote) Reset() {
 	*x = PushNote{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7314,7 +7592,7 @@ func (x *PushNote) String() string {
 func (*PushNote) ProtoMessage() {}
 
 func (x *PushNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7327,7 +7605,7 @@ func (x *PushNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushNote.ProtoReflect.Descriptor instead.
 func (*PushNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *PushNote) GetChat() []byte {
@@ -7407,6 +7685,48 @@ func (x *PushNote) GetReturnKey() []byte {
 	return nil
 }
 
+func (x *PushNote) GetEarlier() []uint64 {
+	if x != nil {
+		return x.Earlier
+	}
+	return nil
+}
+
+func (x *PushNote) GetInvitedTo() [][]byte {
+	if x != nil {
+		return x.InvitedTo
+	}
+	return nil
+}
+
+func (x *PushNote) GetAwaitedForJoin() bool {
+	if x != nil {
+		return x.AwaitedForJoin
+	}
+	return false
+}
+
+func (x *PushNote) GetPreviewKey() *PreviewKey {
+	if x != nil {
+		return x.PreviewKey
+	}
+	return nil
+}
+
+func (x *PushNote) GetPreviews() *Previews {
+	if x != nil {
+		return x.Previews
+	}
+	return nil
+}
+
+func (x *PushNote) GetTest() bool {
+	if x != nil {
+		return x.Test
+	}
+	return false
+}
+
 // ServeAsk asks a server to join a chat (spec/server.md#adding-a-server).
 type ServeAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7418,7 +7738,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7430,7 +7750,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7443,7 +7763,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -7473,7 +7793,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7485,7 +7805,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7498,7 +7818,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -7557,7 +7877,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7569,7 +7889,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7582,7 +7902,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -7724,7 +8044,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7736,7 +8056,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7749,7 +8069,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -7794,7 +8114,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7806,7 +8126,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7819,7 +8139,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -7878,7 +8198,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7890,7 +8210,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7903,7 +8223,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8001,7 +8321,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8013,7 +8333,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8026,7 +8346,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8056,7 +8376,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8068,7 +8388,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8081,7 +8401,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -8124,7 +8444,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8136,7 +8456,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8149,7 +8469,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -8184,7 +8504,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8196,7 +8516,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8209,7 +8529,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -8244,7 +8564,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8256,7 +8576,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8269,7 +8589,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -8297,7 +8617,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8309,7 +8629,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8322,7 +8642,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -8353,7 +8673,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8365,7 +8685,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8378,7 +8698,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -8424,7 +8744,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8436,7 +8756,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8449,7 +8769,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -8506,7 +8826,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8518,7 +8838,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8531,7 +8851,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -8565,7 +8885,7 @@ type Signers struct {
 
 func (x *Signers) Reset() {
 	*x = Signers{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8577,7 +8897,7 @@ func (x *Signers) String() string {
 func (*Signers) ProtoMessage() {}
 
 func (x *Signers) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8590,7 +8910,7 @@ func (x *Signers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signers.ProtoReflect.Descriptor instead.
 func (*Signers) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Signers) GetExcept() [][]byte {
@@ -8610,7 +8930,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8622,7 +8942,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8635,7 +8955,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -8648,7 +8968,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8660,7 +8980,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8673,7 +8993,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -8693,7 +9013,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8705,7 +9025,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8718,7 +9038,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -8746,7 +9066,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8758,7 +9078,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8771,7 +9091,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -8799,7 +9119,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8811,7 +9131,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8824,7 +9144,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -8854,7 +9174,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8866,7 +9186,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8879,7 +9199,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -8923,7 +9243,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8935,7 +9255,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8948,7 +9268,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -8998,7 +9318,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9010,7 +9330,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9023,7 +9343,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9059,7 +9379,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9071,7 +9391,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9084,7 +9404,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9110,7 +9430,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9122,7 +9442,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9135,7 +9455,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9157,7 +9477,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9169,7 +9489,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9182,7 +9502,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9212,7 +9532,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9224,7 +9544,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9237,7 +9557,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -9281,7 +9601,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9293,7 +9613,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9306,7 +9626,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9347,7 +9667,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9359,7 +9679,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9372,7 +9692,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9399,7 +9719,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9411,7 +9731,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9424,7 +9744,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -9502,7 +9822,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9514,7 +9834,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9527,7 +9847,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -9635,7 +9955,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9647,7 +9967,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9660,7 +9980,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Have) GetHead() *Head {
@@ -9761,7 +10081,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9773,7 +10093,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9786,7 +10106,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -9834,7 +10154,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9846,7 +10166,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9859,7 +10179,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -9881,7 +10201,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9893,7 +10213,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9906,7 +10226,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -9940,7 +10260,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9952,7 +10272,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9965,7 +10285,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -9986,7 +10306,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9998,7 +10318,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10011,7 +10331,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10046,7 +10366,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10058,7 +10378,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10071,7 +10391,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10100,7 +10420,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10112,7 +10432,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10125,7 +10445,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10160,7 +10480,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10172,7 +10492,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10185,7 +10505,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10210,7 +10530,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10222,7 +10542,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10235,7 +10555,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10303,7 +10623,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10315,7 +10635,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10328,7 +10648,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10394,7 +10714,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10406,7 +10726,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10419,7 +10739,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -10462,7 +10782,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10474,7 +10794,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10487,7 +10807,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -10524,7 +10844,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10536,7 +10856,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10549,7 +10869,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -10591,7 +10911,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10603,7 +10923,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10616,7 +10936,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -10647,7 +10967,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10659,7 +10979,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10672,7 +10992,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -10721,7 +11041,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10733,7 +11053,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10746,7 +11066,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -10774,7 +11094,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10786,7 +11106,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10799,7 +11119,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -10836,7 +11156,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10848,7 +11168,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10861,7 +11181,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -10946,7 +11266,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10958,7 +11278,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10971,7 +11291,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11004,7 +11324,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11016,7 +11336,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11029,7 +11349,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11044,7 +11364,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11056,7 +11376,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11069,7 +11389,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11106,7 +11426,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11118,7 +11438,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11131,7 +11451,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11177,7 +11497,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11189,7 +11509,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11202,7 +11522,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11216,7 +11536,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11228,7 +11548,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11241,7 +11561,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11269,7 +11589,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11281,7 +11601,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11294,7 +11614,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11321,7 +11641,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11333,7 +11653,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11346,7 +11666,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11373,7 +11693,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11385,7 +11705,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11398,7 +11718,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -11469,7 +11789,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11481,7 +11801,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11494,7 +11814,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -11560,7 +11880,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11572,7 +11892,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11585,7 +11905,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -11837,7 +12157,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11849,7 +12169,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11862,7 +12182,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -11899,7 +12219,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11911,7 +12231,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11924,7 +12244,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12055,7 +12375,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12067,7 +12387,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12080,7 +12400,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12118,13 +12438,14 @@ type Subscription struct {
 	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`       // the private P-256 key that signs the pushes (RFC 8292), 32 bytes
 	P256Dh        []byte                 `protobuf:"bytes,3,opt,name=p256dh,proto3" json:"p256dh,omitempty"` // the browser's public key (RFC 8291); empty: pushes have no body
 	Auth          []byte                 `protobuf:"bytes,4,opt,name=auth,proto3" json:"auth,omitempty"`     // its authentication secret
+	Cards         bool                   `protobuf:"varint,5,opt,name=cards,proto3" json:"cards,omitempty"`  // its service worker updates one card for each chat (server.md#cards)
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12136,7 +12457,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12149,7 +12470,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12180,6 +12501,13 @@ func (x *Subscription) GetAuth() []byte {
 	return nil
 }
 
+func (x *Subscription) GetCards() bool {
+	if x != nil {
+		return x.Cards
+	}
+	return false
+}
+
 // Side is what a letter says of its sender's side of a chat (spec/log.md#sides-by-mail).
 type Side struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -12194,7 +12522,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12206,7 +12534,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12219,7 +12547,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12271,7 +12599,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12283,7 +12611,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12296,7 +12624,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12348,7 +12676,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12360,7 +12688,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12373,7 +12701,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -12464,7 +12792,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12476,7 +12804,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12489,7 +12817,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -12516,7 +12844,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12528,7 +12856,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12541,7 +12869,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -12562,7 +12890,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12574,7 +12902,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12587,7 +12915,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -12615,7 +12943,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12627,7 +12955,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12640,7 +12968,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -12674,7 +13002,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12686,7 +13014,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12699,7 +13027,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -12771,7 +13099,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12783,7 +13111,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12796,7 +13124,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -12842,7 +13170,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12854,7 +13182,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12867,7 +13195,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -12923,7 +13251,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12935,7 +13263,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12948,7 +13276,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -12979,7 +13307,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12991,7 +13319,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13004,7 +13332,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13055,7 +13383,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13067,7 +13395,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13080,7 +13408,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13134,7 +13462,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13146,7 +13474,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13159,7 +13487,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13218,7 +13546,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13230,7 +13558,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13243,7 +13571,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13310,7 +13638,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13322,7 +13650,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13335,7 +13663,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13446,7 +13774,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13458,7 +13786,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13471,7 +13799,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Card) GetChat() []byte {
@@ -13584,7 +13912,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13596,7 +13924,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13609,7 +13937,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -13647,7 +13975,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13659,7 +13987,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13672,7 +14000,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -13730,7 +14058,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13742,7 +14070,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13755,7 +14083,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -13809,7 +14137,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13821,7 +14149,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13834,7 +14162,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -13984,7 +14312,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13996,7 +14324,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14009,7 +14337,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14064,7 +14392,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14076,7 +14404,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14089,7 +14417,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14172,7 +14500,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14184,7 +14512,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14197,7 +14525,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14281,7 +14609,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14293,7 +14621,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14306,7 +14634,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14388,7 +14716,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14400,7 +14728,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14413,7 +14741,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -14525,7 +14853,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14537,7 +14865,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14550,7 +14878,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -14627,7 +14955,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14639,7 +14967,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14652,7 +14980,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -14679,7 +15007,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14691,7 +15019,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14704,7 +15032,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -14732,7 +15060,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14744,7 +15072,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14757,7 +15085,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -14787,7 +15115,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14799,7 +15127,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14812,7 +15140,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -14854,7 +15182,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14866,7 +15194,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14879,7 +15207,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -14908,7 +15236,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14920,7 +15248,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14933,7 +15261,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -14969,7 +15297,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14981,7 +15309,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14994,7 +15322,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15033,7 +15361,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15045,7 +15373,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15058,7 +15386,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15122,7 +15450,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15134,7 +15462,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15147,7 +15475,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15177,7 +15505,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15189,7 +15517,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15202,7 +15530,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15251,7 +15579,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15263,7 +15591,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15276,7 +15604,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15311,7 +15639,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15323,7 +15651,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15336,7 +15664,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15364,7 +15692,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15376,7 +15704,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15389,7 +15717,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15409,7 +15737,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15421,7 +15749,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15434,7 +15762,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -15462,7 +15790,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15474,7 +15802,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15487,7 +15815,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -15517,7 +15845,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15529,7 +15857,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15542,7 +15870,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -15597,7 +15925,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15609,7 +15937,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15622,7 +15950,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *Link) GetChat() []byte {
@@ -15694,7 +16022,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15706,7 +16034,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15719,7 +16047,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -15748,6 +16076,58 @@ func (x *DeviceLink) GetNotAfterMs() int64 {
 		return x.NotAfterMs
 	}
 	return 0
+}
+
+type Previews_Reader struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
+	SealedKey     []byte                 `protobuf:"bytes,2,opt,name=sealed_key,json=sealedKey,proto3" json:"sealed_key,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Previews_Reader) Reset() {
+	*x = Previews_Reader{}
+	mi := &file_demes_proto_msgTypes[189]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Previews_Reader) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Previews_Reader) ProtoMessage() {}
+
+func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[189]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Previews_Reader.ProtoReflect.Descriptor instead.
+func (*Previews_Reader) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{76, 0}
+}
+
+func (x *Previews_Reader) GetDevice() []byte {
+	if x != nil {
+		return x.Device
+	}
+	return nil
+}
+
+func (x *Previews_Reader) GetSealedKey() []byte {
+	if x != nil {
+		return x.SealedKey
+	}
+	return nil
 }
 
 var File_demes_proto protoreflect.FileDescriptor
@@ -16271,7 +16651,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"\xaa\x03\n" +
+	"\x04kind\"\xe5\x04\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
@@ -16286,12 +16666,41 @@ const file_demes_proto_rawDesc = "" +
 	"\x04room\x18\r \x01(\x0e2\x1a.demes.v1.ServerOffer.RoomR\x04room\x12.\n" +
 	"\x13certificate_ends_ms\x18\x0e \x01(\x03R\x11certificateEndsMs\x12)\n" +
 	"\x05calls\x18\x0f \x01(\v2\x13.demes.v1.CallRelayR\x05calls\x12&\n" +
-	"\x0fwakes_for_steps\x18\x10 \x01(\bR\rwakesForSteps\"%\n" +
+	"\x0fwakes_for_steps\x18\x10 \x01(\bR\rwakesForSteps\x12\x1f\n" +
+	"\vshows_cards\x18\x14 \x01(\bR\n" +
+	"showsCards\x127\n" +
+	"\fpreview_keys\x18\x15 \x03(\v2\x14.demes.v1.PreviewKeyR\vpreviewKeys\x121\n" +
+	"\tlast_push\x18\x16 \x01(\v2\x14.demes.v1.PushResultR\blastPush\x12,\n" +
+	"\aringing\x18\x17 \x01(\v2\x12.demes.v1.EventRefR\aringing\"%\n" +
 	"\x04Room\x12\n" +
 	"\n" +
 	"\x06ENOUGH\x10\x00\x12\a\n" +
 	"\x03LOW\x10\x01\x12\b\n" +
-	"\x04FULL\x10\x02\"\xc4\x02\n" +
+	"\x04FULL\x10\x02\"\xa8\x01\n" +
+	"\n" +
+	"PushResult\x126\n" +
+	"\aoutcome\x18\x01 \x01(\x0e2\x1c.demes.v1.PushResult.OutcomeR\aoutcome\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x13\n" +
+	"\x05at_ms\x18\x03 \x01(\x03R\x04atMs\"5\n" +
+	"\aOutcome\x12\f\n" +
+	"\bACCEPTED\x10\x00\x12\v\n" +
+	"\aREFUSED\x10\x01\x12\x0f\n" +
+	"\vUNREACHABLE\x10\x02\"v\n" +
+	"\n" +
+	"PreviewKey\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\fR\x06device\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12 \n" +
+	"\fnot_after_ms\x18\x03 \x01(\x03R\n" +
+	"notAfterMs\x12\x1c\n" +
+	"\tsignature\x18\x04 \x01(\fR\tsignature\"\xa6\x01\n" +
+	"\bPreviews\x12\x10\n" +
+	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x12\n" +
+	"\x04body\x18\x02 \x01(\fR\x04body\x123\n" +
+	"\areaders\x18\x03 \x03(\v2\x19.demes.v1.Previews.ReaderR\areaders\x1a?\n" +
+	"\x06Reader\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
+	"\n" +
+	"sealed_key\x18\x02 \x01(\fR\tsealedKey\"\xa2\x04\n" +
 	"\bPushNote\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\"\n" +
 	"\fsubscription\x18\x02 \x01(\fR\fsubscription\x12\x18\n" +
@@ -16305,7 +16714,15 @@ const file_demes_proto_rawDesc = "" +
 	"\ainvited\x18\n" +
 	" \x03(\fR\ainvited\x12\x1d\n" +
 	"\n" +
-	"return_key\x18\v \x01(\fR\treturnKey\"D\n" +
+	"return_key\x18\v \x01(\fR\treturnKey\x12\x18\n" +
+	"\aearlier\x18\f \x03(\x04R\aearlier\x12\x1d\n" +
+	"\n" +
+	"invited_to\x18\r \x03(\fR\tinvitedTo\x12(\n" +
+	"\x10awaited_for_join\x18\x0e \x01(\bR\x0eawaitedForJoin\x125\n" +
+	"\vpreview_key\x18\x0f \x01(\v2\x14.demes.v1.PreviewKeyR\n" +
+	"previewKey\x12.\n" +
+	"\bpreviews\x18\x10 \x01(\v2\x12.demes.v1.PreviewsR\bpreviews\x12\x12\n" +
+	"\x04test\x18\x11 \x01(\bR\x04test\"D\n" +
 	"\bServeAsk\x12\"\n" +
 	"\x04link\x18\x01 \x01(\v2\x0e.demes.v1.LinkR\x04link\x12\x14\n" +
 	"\x05setup\x18\x02 \x01(\fR\x05setup\"\x8a\x01\n" +
@@ -16701,12 +17118,13 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04left\x18\x03 \x01(\bR\x04left\x12)\n" +
-	"\x04note\x18\x04 \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\"h\n" +
+	"\x04note\x18\x04 \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\"~\n" +
 	"\fSubscription\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x16\n" +
 	"\x06p256dh\x18\x03 \x01(\fR\x06p256dh\x12\x12\n" +
-	"\x04auth\x18\x04 \x01(\fR\x04auth\"\x8b\x01\n" +
+	"\x04auth\x18\x04 \x01(\fR\x04auth\x12\x14\n" +
+	"\x05cards\x18\x05 \x01(\bR\x05cards\"\x8b\x01\n" +
 	"\x04Side\x12%\n" +
 	"\x05lines\x18\x01 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12\x12\n" +
 	"\x04host\x18\x02 \x01(\fR\x04host\x12\x12\n" +
@@ -17066,488 +17484,500 @@ func file_demes_proto_rawDescGZIP() []byte {
 	return file_demes_proto_rawDescData
 }
 
-var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 13)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 186)
+var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 190)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
 	(ServerOffer_Room)(0),      // 2: demes.v1.ServerOffer.Room
-	(CallPresence_Role)(0),     // 3: demes.v1.CallPresence.Role
-	(CallPresence_Picture)(0),  // 4: demes.v1.CallPresence.Picture
-	(CallPresence_Pairing)(0),  // 5: demes.v1.CallPresence.Pairing
-	(Cells_Column)(0),          // 6: demes.v1.Cells.Column
-	(Slip_Farewell)(0),         // 7: demes.v1.Slip.Farewell
-	(VoterState_Role)(0),       // 8: demes.v1.VoterState.Role
-	(JoinAnswer_State)(0),      // 9: demes.v1.JoinAnswer.State
-	(Ways_NAT)(0),              // 10: demes.v1.Ways.NAT
-	(Sleep_Minder)(0),          // 11: demes.v1.Sleep.Minder
-	(JourneyAnswer_Lack)(0),    // 12: demes.v1.JourneyAnswer.Lack
-	(*Event)(nil),              // 13: demes.v1.Event
-	(*EventBody)(nil),          // 14: demes.v1.EventBody
-	(*Mark)(nil),               // 15: demes.v1.Mark
-	(*Head)(nil),               // 16: demes.v1.Head
-	(*DeviceCert)(nil),         // 17: demes.v1.DeviceCert
-	(*Revocation)(nil),         // 18: demes.v1.Revocation
-	(*AccountNews)(nil),        // 19: demes.v1.AccountNews
-	(*DeviceName)(nil),         // 20: demes.v1.DeviceName
-	(*Record)(nil),             // 21: demes.v1.Record
-	(*RecordBody)(nil),         // 22: demes.v1.RecordBody
-	(*HostRecord)(nil),         // 23: demes.v1.HostRecord
-	(*PlanRecord)(nil),         // 24: demes.v1.PlanRecord
-	(*RulesRecord)(nil),        // 25: demes.v1.RulesRecord
-	(*Rank)(nil),               // 26: demes.v1.Rank
-	(*Found)(nil),              // 27: demes.v1.Found
-	(*Start)(nil),              // 28: demes.v1.Start
-	(*Commit)(nil),             // 29: demes.v1.Commit
-	(*Change)(nil),             // 30: demes.v1.Change
-	(*Leave)(nil),              // 31: demes.v1.Leave
-	(*KeeperChange)(nil),       // 32: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),        // 33: demes.v1.KeeperPlace
-	(*Invite)(nil),             // 34: demes.v1.Invite
-	(*Revoke)(nil),             // 35: demes.v1.Revoke
-	(*Exclusions)(nil),         // 36: demes.v1.Exclusions
-	(*Removal)(nil),            // 37: demes.v1.Removal
-	(*RemovalNote)(nil),        // 38: demes.v1.RemovalNote
-	(*RemovalBody)(nil),        // 39: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),    // 40: demes.v1.CancelledInvite
-	(*Profile)(nil),            // 41: demes.v1.Profile
-	(*Role)(nil),               // 42: demes.v1.Role
-	(*Settings)(nil),           // 43: demes.v1.Settings
-	(*Credential)(nil),         // 44: demes.v1.Credential
-	(*Voucher)(nil),            // 45: demes.v1.Voucher
-	(*JoinRequest)(nil),        // 46: demes.v1.JoinRequest
-	(*JoinBody)(nil),           // 47: demes.v1.JoinBody
-	(*Message)(nil),            // 48: demes.v1.Message
-	(*MessageContent)(nil),     // 49: demes.v1.MessageContent
-	(*LinkPreview)(nil),        // 50: demes.v1.LinkPreview
-	(*Activity)(nil),           // 51: demes.v1.Activity
-	(*Call)(nil),               // 52: demes.v1.Call
-	(*CallStep)(nil),           // 53: demes.v1.CallStep
-	(*App)(nil),                // 54: demes.v1.App
-	(*Poll)(nil),               // 55: demes.v1.Poll
-	(*Action)(nil),             // 56: demes.v1.Action
-	(*AppUpdate)(nil),          // 57: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 58: demes.v1.AppPart
-	(*AppNotice)(nil),          // 59: demes.v1.AppNotice
-	(*Choice)(nil),             // 60: demes.v1.Choice
-	(*File)(nil),               // 61: demes.v1.File
-	(*Amend)(nil),              // 62: demes.v1.Amend
-	(*BoardChange)(nil),        // 63: demes.v1.BoardChange
-	(*Portrait)(nil),           // 64: demes.v1.Portrait
-	(*EventRef)(nil),           // 65: demes.v1.EventRef
-	(*Entry)(nil),              // 66: demes.v1.Entry
-	(*Continuation)(nil),       // 67: demes.v1.Continuation
-	(*Stand)(nil),              // 68: demes.v1.Stand
-	(*StandBody)(nil),          // 69: demes.v1.StandBody
-	(*Lines)(nil),              // 70: demes.v1.Lines
-	(*State)(nil),              // 71: demes.v1.State
-	(*Instant)(nil),            // 72: demes.v1.Instant
-	(*MemberState)(nil),        // 73: demes.v1.MemberState
-	(*KeeperState)(nil),        // 74: demes.v1.KeeperState
-	(*GoneState)(nil),          // 75: demes.v1.GoneState
-	(*InviteState)(nil),        // 76: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 77: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 78: demes.v1.HistoryEnd
-	(*Base)(nil),               // 79: demes.v1.Base
-	(*PrologueGrants)(nil),     // 80: demes.v1.PrologueGrants
-	(*Prologue)(nil),           // 81: demes.v1.Prologue
-	(*PrologueState)(nil),      // 82: demes.v1.PrologueState
-	(*PrologueEvent)(nil),      // 83: demes.v1.PrologueEvent
-	(*Retitled)(nil),           // 84: demes.v1.Retitled
-	(*Frame)(nil),              // 85: demes.v1.Frame
-	(*ServerOffer)(nil),        // 86: demes.v1.ServerOffer
-	(*PushNote)(nil),           // 87: demes.v1.PushNote
-	(*ServeAsk)(nil),           // 88: demes.v1.ServeAsk
-	(*SetupLink)(nil),          // 89: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 90: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 91: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 92: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 93: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 94: demes.v1.CallFeedback
-	(*Desk)(nil),               // 95: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 96: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 97: demes.v1.Deletions
-	(*Deletion)(nil),           // 98: demes.v1.Deletion
-	(*Knock)(nil),              // 99: demes.v1.Knock
-	(*SignedHead)(nil),         // 100: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 101: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 102: demes.v1.ProofLetter
-	(*Signers)(nil),            // 103: demes.v1.Signers
-	(*ContinueAsk)(nil),        // 104: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 105: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 106: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 107: demes.v1.Rejoin
-	(*Judge)(nil),              // 108: demes.v1.Judge
-	(*RevealAsk)(nil),          // 109: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 110: demes.v1.Revealed
-	(*Content)(nil),            // 111: demes.v1.Content
-	(*Raft)(nil),               // 112: demes.v1.Raft
-	(*Events)(nil),             // 113: demes.v1.Events
-	(*Appended)(nil),           // 114: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 115: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 116: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 117: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 118: demes.v1.Settled
-	(*SettledEntry)(nil),       // 119: demes.v1.SettledEntry
-	(*Have)(nil),               // 120: demes.v1.Have
-	(*Power)(nil),              // 121: demes.v1.Power
-	(*PowerHeard)(nil),         // 122: demes.v1.PowerHeard
-	(*Version)(nil),            // 123: demes.v1.Version
-	(*Versions)(nil),           // 124: demes.v1.Versions
-	(*VersionKnown)(nil),       // 125: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 126: demes.v1.Fetch
-	(*Suspicion)(nil),          // 127: demes.v1.Suspicion
-	(*Latency)(nil),            // 128: demes.v1.Latency
-	(*Report)(nil),             // 129: demes.v1.Report
-	(*Status)(nil),             // 130: demes.v1.Status
-	(*StatusDelta)(nil),        // 131: demes.v1.StatusDelta
-	(*Cells)(nil),              // 132: demes.v1.Cells
-	(*Forward)(nil),            // 133: demes.v1.Forward
-	(*Forwarded)(nil),          // 134: demes.v1.Forwarded
-	(*Held)(nil),               // 135: demes.v1.Held
-	(*KnownMarks)(nil),         // 136: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 137: demes.v1.Delivered
-	(*Marks)(nil),              // 138: demes.v1.Marks
-	(*Positions)(nil),          // 139: demes.v1.Positions
-	(*Goodbye)(nil),            // 140: demes.v1.Goodbye
-	(*Handover)(nil),           // 141: demes.v1.Handover
-	(*HandoverBody)(nil),       // 142: demes.v1.HandoverBody
-	(*Typing)(nil),             // 143: demes.v1.Typing
-	(*Hint)(nil),               // 144: demes.v1.Hint
-	(*Realtime)(nil),           // 145: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 146: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 147: demes.v1.Mailbox
-	(*Letter)(nil),             // 148: demes.v1.Letter
-	(*LetterBody)(nil),         // 149: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 150: demes.v1.Acceptance
-	(*Slip)(nil),               // 151: demes.v1.Slip
-	(*Expulsion)(nil),          // 152: demes.v1.Expulsion
-	(*Subscription)(nil),       // 153: demes.v1.Subscription
-	(*Side)(nil),               // 154: demes.v1.Side
-	(*CouncilLetter)(nil),      // 155: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 156: demes.v1.VoterState
-	(*Dispatch)(nil),           // 157: demes.v1.Dispatch
-	(*Prepared)(nil),           // 158: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 159: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 160: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 161: demes.v1.FileLetter
-	(*FilePart)(nil),           // 162: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 163: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 164: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 165: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 166: demes.v1.Enclosed
-	(*Beat)(nil),               // 167: demes.v1.Beat
-	(*Hosting)(nil),            // 168: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 169: demes.v1.JoinAsk
-	(*Card)(nil),               // 170: demes.v1.Card
-	(*Admission)(nil),          // 171: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 172: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 173: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 174: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 175: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 176: demes.v1.AddedChat
-	(*Contact)(nil),            // 177: demes.v1.Contact
-	(*Ways)(nil),               // 178: demes.v1.Ways
-	(*Sleep)(nil),              // 179: demes.v1.Sleep
-	(*FileAsk)(nil),            // 180: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 181: demes.v1.ListChanges
-	(*ListRow)(nil),            // 182: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 183: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 184: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 185: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 186: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 187: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 188: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 189: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 190: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 191: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 192: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 193: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 194: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 195: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 196: demes.v1.FileKnown
-	(*Link)(nil),               // 197: demes.v1.Link
-	(*DeviceLink)(nil),         // 198: demes.v1.DeviceLink
+	(PushResult_Outcome)(0),    // 3: demes.v1.PushResult.Outcome
+	(CallPresence_Role)(0),     // 4: demes.v1.CallPresence.Role
+	(CallPresence_Picture)(0),  // 5: demes.v1.CallPresence.Picture
+	(CallPresence_Pairing)(0),  // 6: demes.v1.CallPresence.Pairing
+	(Cells_Column)(0),          // 7: demes.v1.Cells.Column
+	(Slip_Farewell)(0),         // 8: demes.v1.Slip.Farewell
+	(VoterState_Role)(0),       // 9: demes.v1.VoterState.Role
+	(JoinAnswer_State)(0),      // 10: demes.v1.JoinAnswer.State
+	(Ways_NAT)(0),              // 11: demes.v1.Ways.NAT
+	(Sleep_Minder)(0),          // 12: demes.v1.Sleep.Minder
+	(JourneyAnswer_Lack)(0),    // 13: demes.v1.JourneyAnswer.Lack
+	(*Event)(nil),              // 14: demes.v1.Event
+	(*EventBody)(nil),          // 15: demes.v1.EventBody
+	(*Mark)(nil),               // 16: demes.v1.Mark
+	(*Head)(nil),               // 17: demes.v1.Head
+	(*DeviceCert)(nil),         // 18: demes.v1.DeviceCert
+	(*Revocation)(nil),         // 19: demes.v1.Revocation
+	(*AccountNews)(nil),        // 20: demes.v1.AccountNews
+	(*DeviceName)(nil),         // 21: demes.v1.DeviceName
+	(*Record)(nil),             // 22: demes.v1.Record
+	(*RecordBody)(nil),         // 23: demes.v1.RecordBody
+	(*HostRecord)(nil),         // 24: demes.v1.HostRecord
+	(*PlanRecord)(nil),         // 25: demes.v1.PlanRecord
+	(*RulesRecord)(nil),        // 26: demes.v1.RulesRecord
+	(*Rank)(nil),               // 27: demes.v1.Rank
+	(*Found)(nil),              // 28: demes.v1.Found
+	(*Start)(nil),              // 29: demes.v1.Start
+	(*Commit)(nil),             // 30: demes.v1.Commit
+	(*Change)(nil),             // 31: demes.v1.Change
+	(*Leave)(nil),              // 32: demes.v1.Leave
+	(*KeeperChange)(nil),       // 33: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),        // 34: demes.v1.KeeperPlace
+	(*Invite)(nil),             // 35: demes.v1.Invite
+	(*Revoke)(nil),             // 36: demes.v1.Revoke
+	(*Exclusions)(nil),         // 37: demes.v1.Exclusions
+	(*Removal)(nil),            // 38: demes.v1.Removal
+	(*RemovalNote)(nil),        // 39: demes.v1.RemovalNote
+	(*RemovalBody)(nil),        // 40: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),    // 41: demes.v1.CancelledInvite
+	(*Profile)(nil),            // 42: demes.v1.Profile
+	(*Role)(nil),               // 43: demes.v1.Role
+	(*Settings)(nil),           // 44: demes.v1.Settings
+	(*Credential)(nil),         // 45: demes.v1.Credential
+	(*Voucher)(nil),            // 46: demes.v1.Voucher
+	(*JoinRequest)(nil),        // 47: demes.v1.JoinRequest
+	(*JoinBody)(nil),           // 48: demes.v1.JoinBody
+	(*Message)(nil),            // 49: demes.v1.Message
+	(*MessageContent)(nil),     // 50: demes.v1.MessageContent
+	(*LinkPreview)(nil),        // 51: demes.v1.LinkPreview
+	(*Activity)(nil),           // 52: demes.v1.Activity
+	(*Call)(nil),               // 53: demes.v1.Call
+	(*CallStep)(nil),           // 54: demes.v1.CallStep
+	(*App)(nil),                // 55: demes.v1.App
+	(*Poll)(nil),               // 56: demes.v1.Poll
+	(*Action)(nil),             // 57: demes.v1.Action
+	(*AppUpdate)(nil),          // 58: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 59: demes.v1.AppPart
+	(*AppNotice)(nil),          // 60: demes.v1.AppNotice
+	(*Choice)(nil),             // 61: demes.v1.Choice
+	(*File)(nil),               // 62: demes.v1.File
+	(*Amend)(nil),              // 63: demes.v1.Amend
+	(*BoardChange)(nil),        // 64: demes.v1.BoardChange
+	(*Portrait)(nil),           // 65: demes.v1.Portrait
+	(*EventRef)(nil),           // 66: demes.v1.EventRef
+	(*Entry)(nil),              // 67: demes.v1.Entry
+	(*Continuation)(nil),       // 68: demes.v1.Continuation
+	(*Stand)(nil),              // 69: demes.v1.Stand
+	(*StandBody)(nil),          // 70: demes.v1.StandBody
+	(*Lines)(nil),              // 71: demes.v1.Lines
+	(*State)(nil),              // 72: demes.v1.State
+	(*Instant)(nil),            // 73: demes.v1.Instant
+	(*MemberState)(nil),        // 74: demes.v1.MemberState
+	(*KeeperState)(nil),        // 75: demes.v1.KeeperState
+	(*GoneState)(nil),          // 76: demes.v1.GoneState
+	(*InviteState)(nil),        // 77: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 78: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 79: demes.v1.HistoryEnd
+	(*Base)(nil),               // 80: demes.v1.Base
+	(*PrologueGrants)(nil),     // 81: demes.v1.PrologueGrants
+	(*Prologue)(nil),           // 82: demes.v1.Prologue
+	(*PrologueState)(nil),      // 83: demes.v1.PrologueState
+	(*PrologueEvent)(nil),      // 84: demes.v1.PrologueEvent
+	(*Retitled)(nil),           // 85: demes.v1.Retitled
+	(*Frame)(nil),              // 86: demes.v1.Frame
+	(*ServerOffer)(nil),        // 87: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 88: demes.v1.PushResult
+	(*PreviewKey)(nil),         // 89: demes.v1.PreviewKey
+	(*Previews)(nil),           // 90: demes.v1.Previews
+	(*PushNote)(nil),           // 91: demes.v1.PushNote
+	(*ServeAsk)(nil),           // 92: demes.v1.ServeAsk
+	(*SetupLink)(nil),          // 93: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 94: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 95: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 96: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 97: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 98: demes.v1.CallFeedback
+	(*Desk)(nil),               // 99: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 100: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 101: demes.v1.Deletions
+	(*Deletion)(nil),           // 102: demes.v1.Deletion
+	(*Knock)(nil),              // 103: demes.v1.Knock
+	(*SignedHead)(nil),         // 104: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 105: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 106: demes.v1.ProofLetter
+	(*Signers)(nil),            // 107: demes.v1.Signers
+	(*ContinueAsk)(nil),        // 108: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 109: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 110: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 111: demes.v1.Rejoin
+	(*Judge)(nil),              // 112: demes.v1.Judge
+	(*RevealAsk)(nil),          // 113: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 114: demes.v1.Revealed
+	(*Content)(nil),            // 115: demes.v1.Content
+	(*Raft)(nil),               // 116: demes.v1.Raft
+	(*Events)(nil),             // 117: demes.v1.Events
+	(*Appended)(nil),           // 118: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 119: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 120: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 121: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 122: demes.v1.Settled
+	(*SettledEntry)(nil),       // 123: demes.v1.SettledEntry
+	(*Have)(nil),               // 124: demes.v1.Have
+	(*Power)(nil),              // 125: demes.v1.Power
+	(*PowerHeard)(nil),         // 126: demes.v1.PowerHeard
+	(*Version)(nil),            // 127: demes.v1.Version
+	(*Versions)(nil),           // 128: demes.v1.Versions
+	(*VersionKnown)(nil),       // 129: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 130: demes.v1.Fetch
+	(*Suspicion)(nil),          // 131: demes.v1.Suspicion
+	(*Latency)(nil),            // 132: demes.v1.Latency
+	(*Report)(nil),             // 133: demes.v1.Report
+	(*Status)(nil),             // 134: demes.v1.Status
+	(*StatusDelta)(nil),        // 135: demes.v1.StatusDelta
+	(*Cells)(nil),              // 136: demes.v1.Cells
+	(*Forward)(nil),            // 137: demes.v1.Forward
+	(*Forwarded)(nil),          // 138: demes.v1.Forwarded
+	(*Held)(nil),               // 139: demes.v1.Held
+	(*KnownMarks)(nil),         // 140: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 141: demes.v1.Delivered
+	(*Marks)(nil),              // 142: demes.v1.Marks
+	(*Positions)(nil),          // 143: demes.v1.Positions
+	(*Goodbye)(nil),            // 144: demes.v1.Goodbye
+	(*Handover)(nil),           // 145: demes.v1.Handover
+	(*HandoverBody)(nil),       // 146: demes.v1.HandoverBody
+	(*Typing)(nil),             // 147: demes.v1.Typing
+	(*Hint)(nil),               // 148: demes.v1.Hint
+	(*Realtime)(nil),           // 149: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 150: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 151: demes.v1.Mailbox
+	(*Letter)(nil),             // 152: demes.v1.Letter
+	(*LetterBody)(nil),         // 153: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 154: demes.v1.Acceptance
+	(*Slip)(nil),               // 155: demes.v1.Slip
+	(*Expulsion)(nil),          // 156: demes.v1.Expulsion
+	(*Subscription)(nil),       // 157: demes.v1.Subscription
+	(*Side)(nil),               // 158: demes.v1.Side
+	(*CouncilLetter)(nil),      // 159: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 160: demes.v1.VoterState
+	(*Dispatch)(nil),           // 161: demes.v1.Dispatch
+	(*Prepared)(nil),           // 162: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 163: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 164: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 165: demes.v1.FileLetter
+	(*FilePart)(nil),           // 166: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 167: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 168: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 169: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 170: demes.v1.Enclosed
+	(*Beat)(nil),               // 171: demes.v1.Beat
+	(*Hosting)(nil),            // 172: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 173: demes.v1.JoinAsk
+	(*Card)(nil),               // 174: demes.v1.Card
+	(*Admission)(nil),          // 175: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 176: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 177: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 178: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 179: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 180: demes.v1.AddedChat
+	(*Contact)(nil),            // 181: demes.v1.Contact
+	(*Ways)(nil),               // 182: demes.v1.Ways
+	(*Sleep)(nil),              // 183: demes.v1.Sleep
+	(*FileAsk)(nil),            // 184: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 185: demes.v1.ListChanges
+	(*ListRow)(nil),            // 186: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 187: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 188: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 189: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 190: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 191: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 192: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 193: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 194: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 195: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 196: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 197: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 198: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 199: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 200: demes.v1.FileKnown
+	(*Link)(nil),               // 201: demes.v1.Link
+	(*DeviceLink)(nil),         // 202: demes.v1.DeviceLink
+	(*Previews_Reader)(nil),    // 203: demes.v1.Previews.Reader
 }
 var file_demes_proto_depIdxs = []int32{
-	15,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
-	16,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
-	17,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
-	17,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
-	18,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
-	17,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
-	20,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
-	17,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	23,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	24,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	25,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
+	17,  // 1: demes.v1.EventBody.seen:type_name -> demes.v1.Head
+	18,  // 2: demes.v1.Revocation.revoked:type_name -> demes.v1.DeviceCert
+	18,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
+	19,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
+	18,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
+	21,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	18,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	24,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	25,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	26,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
 	0,   // 11: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
-	26,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	17,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	30,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	38,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	46,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	46,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	33,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	37,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	40,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	38,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	17,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	17,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	65,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	62,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	61,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	51,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	61,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	50,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	55,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	54,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
-	52,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
+	27,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	18,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	31,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	39,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	47,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	47,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	34,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	38,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	41,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	39,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	18,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	18,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	66,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	63,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	62,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	52,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	62,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	51,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	56,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	55,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
+	53,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
 	1,   // 33: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	17,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	60,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	57,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	58,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	53,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	59,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	57,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	65,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	56,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
-	63,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	64,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	147, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	17,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	13,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
-	21,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
-	16,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	27,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	68,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	73,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
-	75,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	76,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	26,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
-	43,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
-	72,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	74,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	17,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	72,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	17,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	17,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	16,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	71,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
-	70,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	13,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
-	84,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	171, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	37,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	84,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	147, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	80,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	103, // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
-	83,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	82,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	17,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	65,  // 77: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	83,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	13,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	13,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	112, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	113, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
-	118, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	120, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
-	126, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	127, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	70,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	104, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	128, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	130, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
-	140, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	141, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	146, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	143, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	138, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	114, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	105, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	106, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	107, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	108, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	109, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	110, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	100, // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	99,  // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	96,  // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	97,  // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	145, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	121, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
-	122, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	95,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	90,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	147, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	197, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	178, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	160, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	176, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	86,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	158, // 118: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	159, // 119: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	133, // 120: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	134, // 121: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	144, // 122: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	19,  // 123: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	18,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	61,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	58,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	59,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	54,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	60,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	58,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	66,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	57,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
+	64,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	65,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	151, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	18,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	14,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
+	22,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
+	17,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	28,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	69,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	74,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
+	76,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	77,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	27,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
+	44,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
+	73,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	75,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	18,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	73,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	18,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	18,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	17,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	72,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
+	71,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	14,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
+	85,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	175, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	38,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	85,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	151, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	81,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
+	107, // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	84,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	83,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	18,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	66,  // 77: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	84,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	14,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	14,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	116, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	117, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
+	122, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	124, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
+	130, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	131, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	71,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	108, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	132, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	134, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
+	144, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	145, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	150, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	147, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	142, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	118, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	109, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	110, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	111, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	112, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	113, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	114, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	104, // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	103, // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	100, // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	101, // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	149, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	125, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
+	126, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	99,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	94,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	151, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	201, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	182, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	164, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	180, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	87,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	162, // 118: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	163, // 119: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	137, // 120: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	138, // 121: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	148, // 122: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 123: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
 	2,   // 124: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	92,  // 125: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	15,  // 126: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	197, // 127: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	177, // 128: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	3,   // 129: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	65,  // 130: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	4,   // 131: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	5,   // 132: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	91,  // 133: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	16,  // 134: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	15,  // 135: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	98,  // 136: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	13,  // 137: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	169, // 138: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	100, // 139: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	16,  // 140: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	100, // 141: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	16,  // 142: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	16,  // 143: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	65,  // 144: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	111, // 145: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	38,  // 146: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	141, // 147: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	13,  // 148: demes.v1.Events.events:type_name -> demes.v1.Event
-	15,  // 149: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	115, // 150: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	139, // 151: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	116, // 152: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	139, // 153: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	116, // 154: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	119, // 155: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	16,  // 156: demes.v1.Settled.head:type_name -> demes.v1.Head
-	100, // 157: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	13,  // 158: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	21,  // 159: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	15,  // 160: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	16,  // 161: demes.v1.Have.head:type_name -> demes.v1.Head
-	15,  // 162: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	16,  // 163: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	123, // 164: demes.v1.Have.version:type_name -> demes.v1.Version
-	38,  // 165: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	121, // 166: demes.v1.Have.power:type_name -> demes.v1.Power
-	125, // 167: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	123, // 168: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	129, // 169: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	135, // 170: demes.v1.Status.held:type_name -> demes.v1.Held
-	129, // 171: demes.v1.Status.reports:type_name -> demes.v1.Report
-	100, // 172: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	131, // 173: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	132, // 174: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	6,   // 175: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	139, // 176: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	135, // 177: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	137, // 178: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	139, // 179: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	16,  // 180: demes.v1.Marks.head:type_name -> demes.v1.Head
-	15,  // 181: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	139, // 182: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	139, // 183: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 184: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	65,  // 185: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	65,  // 186: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	120, // 187: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	13,  // 188: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	118, // 189: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	163, // 190: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	165, // 191: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	169, // 192: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	155, // 193: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	154, // 194: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	85,  // 195: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	139, // 196: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	18,  // 197: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	150, // 198: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	151, // 199: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	102, // 200: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	116, // 201: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	16,  // 202: demes.v1.Slip.head:type_name -> demes.v1.Head
-	165, // 203: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	147, // 204: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	152, // 205: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	7,   // 206: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	165, // 207: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	38,  // 208: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	70,  // 209: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	156, // 210: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	118, // 211: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	8,   // 212: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	85,  // 213: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	197, // 214: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	176, // 215: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	162, // 216: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	65,  // 217: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	164, // 218: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	96,  // 219: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	164, // 220: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	164, // 221: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	119, // 222: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	111, // 223: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	81,  // 224: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	97,  // 225: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	83,  // 226: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	168, // 227: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	16,  // 228: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	46,  // 229: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	173, // 230: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	197, // 231: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	176, // 232: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	176, // 233: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	170, // 234: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	18,  // 235: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	88,  // 236: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	16,  // 237: demes.v1.Card.head:type_name -> demes.v1.Head
-	171, // 238: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	38,  // 239: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	9,   // 240: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	79,  // 241: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	177, // 242: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	175, // 243: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	170, // 244: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	17,  // 245: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	17,  // 246: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	86,  // 247: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	13,  // 248: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	17,  // 249: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	176, // 250: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	177, // 251: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	10,  // 252: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	11,  // 253: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	185, // 254: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	193, // 255: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	186, // 256: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	189, // 257: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	181, // 258: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	181, // 259: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	182, // 260: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	16,  // 261: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	16,  // 262: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	16,  // 263: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	16,  // 264: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	65,  // 265: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	192, // 266: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	12,  // 267: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	191, // 268: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	194, // 269: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	196, // 270: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	177, // 271: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	177, // 272: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	273, // [273:273] is the sub-list for method output_type
-	273, // [273:273] is the sub-list for method input_type
-	273, // [273:273] is the sub-list for extension type_name
-	273, // [273:273] is the sub-list for extension extendee
-	0,   // [0:273] is the sub-list for field type_name
+	96,  // 125: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	89,  // 126: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	88,  // 127: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	66,  // 128: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 129: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	203, // 130: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	16,  // 131: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	89,  // 132: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	90,  // 133: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	201, // 134: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	181, // 135: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 136: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	66,  // 137: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 138: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 139: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	95,  // 140: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 141: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 142: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	102, // 143: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 144: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	173, // 145: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	104, // 146: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 147: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	104, // 148: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 149: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 150: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	66,  // 151: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	115, // 152: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	39,  // 153: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	145, // 154: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 155: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 156: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	119, // 157: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	143, // 158: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	120, // 159: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	143, // 160: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	120, // 161: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	123, // 162: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 163: demes.v1.Settled.head:type_name -> demes.v1.Head
+	104, // 164: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	14,  // 165: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	22,  // 166: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 167: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 168: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 169: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 170: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	127, // 171: demes.v1.Have.version:type_name -> demes.v1.Version
+	39,  // 172: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	125, // 173: demes.v1.Have.power:type_name -> demes.v1.Power
+	129, // 174: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	127, // 175: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	133, // 176: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	139, // 177: demes.v1.Status.held:type_name -> demes.v1.Held
+	133, // 178: demes.v1.Status.reports:type_name -> demes.v1.Report
+	104, // 179: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	135, // 180: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	136, // 181: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 182: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	143, // 183: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	139, // 184: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	141, // 185: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	143, // 186: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 187: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 188: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	143, // 189: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	143, // 190: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 191: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	66,  // 192: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	66,  // 193: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	124, // 194: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 195: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	122, // 196: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	167, // 197: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	169, // 198: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	173, // 199: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	159, // 200: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	158, // 201: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	86,  // 202: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	143, // 203: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 204: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	154, // 205: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	155, // 206: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	106, // 207: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	120, // 208: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 209: demes.v1.Slip.head:type_name -> demes.v1.Head
+	169, // 210: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	151, // 211: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	156, // 212: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 213: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	169, // 214: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	39,  // 215: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	71,  // 216: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	160, // 217: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	122, // 218: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 219: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	86,  // 220: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	201, // 221: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	180, // 222: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	166, // 223: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	66,  // 224: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	168, // 225: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	100, // 226: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	168, // 227: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	168, // 228: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	123, // 229: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	115, // 230: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	82,  // 231: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	101, // 232: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	84,  // 233: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	172, // 234: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 235: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	47,  // 236: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	177, // 237: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	201, // 238: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	180, // 239: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	180, // 240: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	174, // 241: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 242: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	92,  // 243: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	17,  // 244: demes.v1.Card.head:type_name -> demes.v1.Head
+	175, // 245: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	39,  // 246: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 247: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	80,  // 248: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	181, // 249: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	179, // 250: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	174, // 251: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 252: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 253: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	87,  // 254: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 255: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 256: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	180, // 257: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	181, // 258: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 259: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 260: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	189, // 261: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	197, // 262: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	190, // 263: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	193, // 264: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	185, // 265: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	185, // 266: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	186, // 267: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 268: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 269: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 270: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 271: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	66,  // 272: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	196, // 273: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 274: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	195, // 275: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	198, // 276: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	200, // 277: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	181, // 278: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	181, // 279: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	280, // [280:280] is the sub-list for method output_type
+	280, // [280:280] is the sub-list for method input_type
+	280, // [280:280] is the sub-list for extension type_name
+	280, // [280:280] is the sub-list for extension extendee
+	0,   // [0:280] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -17648,12 +18078,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[106].OneofWrappers = []any{
+	file_demes_proto_msgTypes[109].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[138].OneofWrappers = []any{
+	file_demes_proto_msgTypes[141].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -17666,8 +18096,8 @@ func file_demes_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
-			NumEnums:      13,
-			NumMessages:   186,
+			NumEnums:      14,
+			NumMessages:   190,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

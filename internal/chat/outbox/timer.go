@@ -133,3 +133,8 @@ func (o *Outbox) Withdraw(message demes.EventID) {
 		}
 	}
 }
+
+// Disappears reports whether a message has a timer, or gets the chat's when it settles.
+func (o *Outbox) Disappears(message demes.EventID) bool {
+	return o.timerForAmend(message) > 0 || o.effectiveTimer() > 0 || o.facts.State().Settings.DisappearAfter > 0
+}

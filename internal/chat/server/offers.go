@@ -31,6 +31,7 @@ type offer struct {
 	SendsPushes bool `json:",omitempty"`
 
 	WakesForSteps bool `json:",omitempty"`
+	ShowsCards    bool `json:",omitempty"`
 
 	Warnings session.ServerWarnings `json:",omitzero"`
 	Calls    callRelay              `json:",omitzero"`
@@ -83,7 +84,7 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	last := o.all[from]
 	isSame := last.Relay == relay && last.ServesApp == m.GetServesApp() && last.TakesChats == m.GetTakesChats()
 	sendsPushes := len(m.GetPushBox()) > 0
-	hasSamePushes := last.SendsPushes == sendsPushes && last.WakesForSteps == m.GetWakesForSteps()
+	hasSamePushes := last.SendsPushes == sendsPushes && last.WakesForSteps == m.GetWakesForSteps() && last.ShowsCards == m.GetShowsCards()
 	hasSameState := hasSamePushes && last.Warnings == warningsOf(m) && last.Calls == callRelayOf(m.GetCalls())
 	if last.isCurrent && isSame && hasSameState {
 		return nil
@@ -92,7 +93,8 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
 		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
-		SendsPushes: sendsPushes, WakesForSteps: m.GetWakesForSteps(), Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()),
+		SendsPushes: sendsPushes, WakesForSteps: m.GetWakesForSteps(), ShowsCards: m.GetShowsCards(),
+		Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()),
 	})
 	return nil
 }
@@ -160,7 +162,7 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 	callPort, isCallPortClosed := one.shownCallPort()
 	return &demes.ServerView{
 		Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats,
-		SendsPushes: one.SendsPushes, Room: one.Warnings.Room, CertificateEnds: one.certificateEnds(),
+		SendsPushes: one.SendsPushes, ShowsCards: one.ShowsCards, Room: one.Warnings.Room, CertificateEnds: one.certificateEnds(),
 		CallPort: callPort, CallPortClosed: isCallPortClosed,
 	}
 }

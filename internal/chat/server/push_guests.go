@@ -51,7 +51,7 @@ func (p *Pushes) AddGuest(d demes.DeviceID, g Guest, awaited []demes.DeviceID, b
 	}
 	for _, member := range awaited {
 		if s := p.stored.Subscribers[member]; s != nil && !s.blocks(by) {
-			p.await(member, member) // by may have no device here that is not revoked
+			p.await(member, member, true) // by may have no device here that is not revoked
 			if len(awaited) == 1 {
 				g.Awaited = member
 			}
@@ -122,7 +122,7 @@ func (p *Pushes) reviewGuests() {
 	for d, g := range p.stored.Guests {
 		if g.RemindAt != 0 && g.RemindAt <= now {
 			if !g.IsAnswered || p.facts.Config().Planted.Has(planted.Nagging) {
-				p.await(g.Awaited, g.Awaited)
+				p.await(g.Awaited, g.Awaited, true)
 			}
 			g.Awaited, g.RemindAt, p.isDirty = demes.DeviceID{}, 0, true
 		}

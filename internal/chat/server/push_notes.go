@@ -20,6 +20,9 @@ var valuePushBoxes = storekey.NewChat("push boxes", storekey.NotInBackup, storek
 // ackInterval is the minimum time between a note and one that only acknowledges messages, in ms.
 const ackInterval = 1_000
 
+// maxEarlier bounds the messages that a note names beside the last. They only count.
+const maxEarlier = 99
+
 // toldTTL is for how long a step wakes its browser only once, in ms. It outlasts the dispatches that have steps.
 const toldTTL = 183 * 24 * 3_600_000
 
@@ -28,13 +31,23 @@ type Wish struct {
 	Subscription []byte // encoded; nil: none
 	IsLimited    bool   // not for this chat's messages, calls and votes
 	AwaitsFirst  bool   // but for its next message
+	PreviewKey   []byte // encoded; nil: it wants no previews
+}
+
+// Awaited names the voters for whom a change of the members waits.
+type Awaited struct {
+	Voters    []demes.DeviceID
+	IsForJoin bool
 }
 
 // pushBox is this device's box at one server.
 type pushBox struct {
 	Secret   demes.Hash
-	Settings []byte // the subscription and blocks that the server has, as an encoded note
-	Message  uint64 // this device's last message, while the server may not know of it
+	Settings []byte   // the subscription and blocks that the server has, as an encoded note
+	Message  uint64   // this device's last message, while the server may not know of it
+	Earlier  []uint64 `json:",omitempty"` // those before it
+
+	PreviewKeys [][]byte `json:",omitempty"` // of the last offer, encoded and verified
 
 	Told map[string]int64 `json:",omitempty"` // Unix ms at which the server got each step, by stepKey
 
@@ -43,6 +56,8 @@ type pushBox struct {
 	acked       int           // PushNotes.received at the last note
 	awaited     []demes.DeviceID
 	isOutOfStep bool // the server has another subscription than Settings
+	last        LastPush
+	ringing     demes.EventID
 }
 
 // PushNotes is a member's side of a server's pushes. Its notes go through the relay, because a hidden page has no link.
@@ -59,7 +74,9 @@ type PushNotes struct {
 	boxes    map[demes.DeviceID]*pushBox // by keeper
 	held     marks                       // the messages that have arrived in this run
 	received int                         // counts them
-	ackAt    int64                       // Mono ms; 0: no acknowledgement waits
+	ackAt    int64                       // Mono ms; 0: no acknowledgement or preview waits
+	preview  ownPreview
+	owesTest bool
 }
 
 // NewPushNotes returns the push notes of a chat.
@@ -97,13 +114,25 @@ func (n *PushNotes) Step(keeper demes.DeviceID, m *wire.ServerOffer) {
 	if m.GetLapsed() {
 		n.lapsed = wire.HashOf(m.GetSubscription())
 	}
+	b.ringing = wire.GetRef(m.GetRinging())
+	n.setPreviewKeys(b, m.GetPreviewKeys())
+	n.setLastPush(b, m.GetLastPush())
+}
+
+// Ringing returns this device's last call for which a push service has accepted a push.
+func (n *PushNotes) Ringing() demes.EventID {
+	if b := n.boxes[n.Pusher()]; b != nil {
+		return b.ringing
+	}
+	return demes.EventID{}
 }
 
 // SetWish sets which pushes this browser wants, and reports whether that has changed.
 func (n *PushNotes) SetWish(w Wish) (hasChanged bool) {
 	old := n.wish
 	n.wish = w
-	return !bytes.Equal(old.Subscription, w.Subscription) || old.IsLimited != w.IsLimited || old.AwaitsFirst != w.AwaitsFirst
+	hasSameKeys := bytes.Equal(old.Subscription, w.Subscription) && bytes.Equal(old.PreviewKey, w.PreviewKey)
+	return !hasSameKeys || old.IsLimited != w.IsLimited || old.AwaitsFirst != w.AwaitsFirst
 }
 
 // wishFor returns the wish to tell a server. An earlier release would take a limited one for a full one.
@@ -139,10 +168,11 @@ func stepKey(d demes.DeviceID, step string) string { return d.Short() + " " + st
 func (n *PushNotes) addInvited(note *wire.PushNote) (keys []string) {
 	for d, step := range n.mailbox.Dispatches().Steps {
 		if n.Owes(d, step) {
-			note.Invited, keys = append(note.Invited, d[:]), append(keys, stepKey(d, step))
+			chat, _ := demes.ParseChatID(step)
+			note.Invited, note.InvitedTo = append(note.Invited, d[:]), append(note.InvitedTo, chat[:])
+			keys = append(keys, stepKey(d, step))
 		}
 	}
-	note.Invited = slices.CompactFunc(note.Invited, bytes.Equal)
 	return keys
 }
 
@@ -179,16 +209,20 @@ func (n *PushNotes) AddMessage(id demes.EventID) {
 	if id.Device != n.facts.Self() {
 		n.received++
 	} else if b := n.boxes[n.Pusher()]; b != nil {
+		if b.Message != 0 && len(b.Earlier) < maxEarlier {
+			b.Earlier = append(b.Earlier, b.Message)
+		}
 		b.Message = id.Seq
+		n.preview = ownPreview{seq: id.Seq, postedAt: n.preview.postedAt}
 		n.persist()
 	}
 }
 
 // Review queues the notes that are due. awaited returns the voters for whom a join or removal waits.
-func (n *PushNotes) Review(awaited func() []demes.DeviceID) {
+func (n *PushNotes) Review(awaited func() Awaited) {
 	pusher := n.Pusher()
 	n.mailbox.Waking().SetServed(!pusher.IsZero())
-	n.ackAt = 0
+	n.ackAt, n.preview.isWanted = 0, false
 	for _, d := range demes.SortedDevices(n.boxes) {
 		b := n.boxes[d]
 		switch {
@@ -202,30 +236,36 @@ func (n *PushNotes) Review(awaited func() []demes.DeviceID) {
 }
 
 // update posts a note if the server lacks something.
-func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited []demes.DeviceID) {
+func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 	note := n.settings(keeper)
 	settings, received := wire.Marshal(note), n.received
 	if n.peers.IsConnected(keeper) && n.peers.Peer(keeper).Holds()[n.facts.Self()] >= b.Message {
-		b.Message = 0
+		b.Message, b.Earlier = 0, nil
 	}
 	if b.Message <= n.facts.Mail().Last { // whoever is woken finds it
-		note.Message = b.Message
+		note.Message, note.Earlier = b.Message, slices.Clone(b.Earlier)
 	}
-	b.awaited = slices.DeleteFunc(b.awaited, func(d demes.DeviceID) bool { return !slices.Contains(awaited, d) })
-	for _, d := range awaited {
+	isAnnounced := b.Message == note.Message
+	if isAnnounced && !n.addPreviews(b, note) {
+		return
+	}
+	b.awaited = slices.DeleteFunc(b.awaited, func(d demes.DeviceID) bool { return !slices.Contains(awaited.Voters, d) })
+	for _, d := range awaited.Voters {
 		if !slices.Contains(b.awaited, d) {
-			note.Awaited = append(note.Awaited, d[:])
+			note.Awaited, note.AwaitedForJoin = append(note.Awaited, d[:]), awaited.IsForJoin
 		}
 	}
 	steps := n.addInvited(note)
+	note.Test = n.owesTest && note.Subscription != nil
 	hasSettings := b.isOutOfStep || !bytes.Equal(settings, b.Settings)
-	hasNews := hasSettings || note.Message != 0 || len(note.Awaited)+len(steps) > 0
+	hasMessage := note.Message != 0 || note.Previews != nil
+	hasNews := hasSettings || hasMessage || note.Test || len(note.Awaited)+len(steps) > 0
 	owesAck := note.Subscription != nil && (!note.Limited || note.AwaitsFirst) && b.acked != received
 	if !hasNews && !owesAck {
 		return
 	}
 	if at := b.queuedAt + ackInterval; !hasNews && n.facts.Now().Mono < at {
-		n.ackAt = at
+		n.ackAt = session.Earlier(n.ackAt, at)
 		return
 	}
 	if owesAck {
@@ -235,11 +275,14 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited []demes.De
 	}
 	n.post(keeper, b, note, func() {
 		b.Settings, b.isOutOfStep = settings, false
-		b.acked, b.awaited = received, awaited
+		b.acked, b.awaited = received, awaited.Voters
 		b.recordTold(steps, n.facts.Now().Wall)
+		b.Earlier = slices.DeleteFunc(b.Earlier, func(seq uint64) bool { return seq <= note.Message })
 		if b.Message == note.Message {
 			b.Message = 0
 		}
+		n.owesTest = n.owesTest && !note.Test
+		n.preview.recordPosted(note.Previews, n.facts.Now().Mono)
 	})
 }
 
@@ -252,6 +295,9 @@ func (n *PushNotes) settings(keeper demes.DeviceID) *wire.PushNote {
 	note := &wire.PushNote{Subscription: wish.Subscription, Limited: wish.IsLimited, AwaitsFirst: wish.AwaitsFirst, Lasting: true}
 	if !wish.IsLimited && n.offers.all[keeper].WakesForSteps {
 		note.ReturnKey = wire.ReturnKey(n.facts.Found())
+	}
+	if wish.PreviewKey != nil && n.offers.all[keeper].ShowsCards {
+		note.PreviewKey = decodePreviewKey(wish.PreviewKey)
 	}
 	for _, d := range demes.SortedDevices(n.facts.State().Members) {
 		if n.roster.Blocks(d) {

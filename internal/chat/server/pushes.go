@@ -41,16 +41,23 @@ type Pushes struct {
 		Subscribers map[demes.DeviceID]*subscriber
 		Guests      map[demes.DeviceID]*Guest `json:",omitempty"`
 		Seen        marks                     // a message wakes once, by whichever route it comes first
+		Authors     []demes.DeviceID          `json:",omitempty"` // by their last message, oldest first
 	}
-	isDirty   bool
-	version   int // changes with Boxes and Lasting, apart from the log
-	elsewhere func(demes.DeviceID) Lasting
-	due       []waking.Wake
+	isDirty        bool
+	version        int // changes with Boxes and Lasting, apart from the log
+	resultsVersion int // changes with Results
+	elsewhere      func(demes.DeviceID) Lasting
+	due            []waking.Wake
+
+	previews map[demes.DeviceID]*wire.Previews // each author's newest, while a push may need it
+	ringing  marks                             // each caller's last call that has rung
+	outdated map[demes.DeviceID]bool           // the members who need a new offer
 }
 
 // NewPushes returns the pushes of a chat. There are none on a device that is no server.
 func NewPushes(facts *session.Facts, roster *session.Roster, peers *session.Peers, out *session.Turn) *Pushes {
 	p := &Pushes{facts: facts, roster: roster, peers: peers, out: out}
+	p.previews, p.ringing, p.outdated = map[demes.DeviceID]*wire.Previews{}, marks{}, map[demes.DeviceID]bool{}
 	p.stored.Subscribers, p.stored.Guests, p.stored.Seen = map[demes.DeviceID]*subscriber{}, map[demes.DeviceID]*Guest{}, marks{}
 	return p
 }
@@ -69,38 +76,49 @@ func (p *Pushes) Step(from demes.DeviceID, raw []byte) {
 	p.deleteGuest(from)
 	p.subscribe(from, note, p.facts.State().Members[from].IsBrowser())
 	p.RecordOpen(from)
+	for _, seq := range note.GetEarlier()[:min(len(note.GetEarlier()), maxEarlier)] {
+		p.addMessage(demes.EventID{Device: from, Seq: seq}, mailedAckTimeout)
+	}
 	p.addMessage(demes.EventID{Device: from, Seq: note.GetMessage()}, mailedAckTimeout)
+	p.addPreviews(from, note.GetPreviews())
 	for _, voter := range note.GetAwaited() {
 		if wire.Device(voter) != from {
-			p.await(wire.Device(voter), from)
+			p.await(wire.Device(voter), from, note.GetAwaitedForJoin())
 		}
 	}
-	for _, invited := range note.GetInvited() {
-		if wire.Device(invited) != from {
-			p.invite(wire.Device(invited), from)
+	for at, invited := range note.GetInvited() {
+		one := invitation{By: from}
+		if at < len(note.GetInvitedTo()) {
+			one.Chat = demes.ChatID(wire.HashOf(note.GetInvitedTo()[at]))
 		}
+		if wire.Device(invited) != from {
+			p.invite(wire.Device(invited), one)
+		}
+	}
+	if note.GetTest() {
+		p.test(from)
 	}
 }
 
 // invite schedules a push to a member for whom another waits in another chat. That has a rate limit of its own.
-func (p *Pushes) invite(d, by demes.DeviceID) {
+func (p *Pushes) invite(d demes.DeviceID, one invitation) {
 	s, now := p.stored.Subscribers[d], p.facts.Now().Wall
-	if s == nil || s.blocks(p.facts.State().AccountOf(by)) {
+	if s == nil || s.blocks(p.facts.State().AccountOf(one.By)) {
 		return
 	}
 	if now-s.InvitedAt >= waking.Interval {
 		s.InvitedAt, s.PausedUntil = now, 0
 	}
-	if !slices.Contains(s.InvitedBy, by) {
-		s.InvitedBy = append(s.InvitedBy, by)
-	}
+	s.Invitations = slices.DeleteFunc(s.Invitations, func(old invitation) bool { return old.By == one.By })
+	s.Invitations = append(s.Invitations, one)
 	p.schedule(s, ackTimeout)
 }
 
 // await schedules a push to a member, on behalf of another whose change waits for it.
-func (p *Pushes) await(d, by demes.DeviceID) {
+func (p *Pushes) await(d, by demes.DeviceID, isForJoin bool) {
 	if s := p.stored.Subscribers[d]; s != nil && !s.IsLimited {
 		s.AwaitedBy[by] = true
+		s.IsForJoin = s.IsForJoin || isForJoin
 		p.schedule(s, ackTimeout)
 	}
 }
@@ -128,11 +146,13 @@ func (p *Pushes) addMessage(id demes.EventID, timeout int64) {
 	}
 	state := p.facts.State()
 	p.stored.Seen[id.Device], p.isDirty = id.Seq, true
+	p.stored.Authors = slices.DeleteFunc(p.stored.Authors, func(d demes.DeviceID) bool { return d == id.Device || !state.IsMember(d) })
+	p.stored.Authors = append(p.stored.Authors, id.Device)
 	p.inherit(state.AccountOf(id.Device))
 	for d, s := range p.stored.Subscribers {
 		wantsIt := !s.IsLimited || s.AwaitsFirst
 		if wantsIt && state.IsMember(d) && state.AccountOf(d) != state.AccountOf(id.Device) && !p.awaitsWelcome(d) {
-			s.Owed[id.Device] = id.Seq
+			s.owe(id)
 			p.schedule(s, timeout)
 		}
 	}
@@ -151,10 +171,11 @@ func (p *Pushes) Review() {
 		switch {
 		case !p.facts.State().IsMember(d) && p.stored.Guests[d] == nil:
 			p.unsubscribe(d)
-		case s.DueAt != 0 && !s.isUnderWay:
+		case s.DueAt != 0 && s.underWay == nil:
 			p.advance(d, s)
 		}
 	}
+	p.prunePreviews()
 	if p.isDirty {
 		value, _ := json.Marshal(p.stored) // never fails
 		p.out.Put(valuePushes, value)
@@ -164,52 +185,43 @@ func (p *Pushes) Review() {
 
 // advance cancels a push that has lost its reasons, or starts it if it is due.
 func (p *Pushes) advance(d demes.DeviceID, s *subscriber) {
-	now, subscription := p.facts.Now().Wall, &wire.Subscription{}
+	now, subscription := p.facts.Now().Wall, s.decode()
 	isBarred := func(by demes.DeviceID) bool { return p.roster.IsOut(by) || s.blocks(p.facts.State().AccountOf(by)) }
-	maps.DeleteFunc(s.Owed, func(by demes.DeviceID, seq uint64) bool { return seq <= s.Held[by] || isBarred(by) })
+	maps.DeleteFunc(s.Owed, func(by demes.DeviceID, seq uint64) bool {
+		return seq <= s.Held[by] || isBarred(by) || s.rung.covers(by, seq)
+	})
+	maps.DeleteFunc(s.Lacks, func(by demes.DeviceID, _ int) bool { return isBarred(by) })
 	maps.DeleteFunc(s.AwaitedBy, func(by demes.DeviceID, _ bool) bool { return isBarred(by) })
-	s.InvitedBy = slices.DeleteFunc(s.InvitedBy, isBarred)
+	s.Invitations = slices.DeleteFunc(s.Invitations, func(one invitation) bool { return isBarred(one.By) })
 	isLinked := p.peers.IsConnected(d)
+	if isLinked {
+		s.Call = nil // its page shows the call
+	}
 	if isLinked && now >= s.OwedAt+linkedStepTimeout {
 		s.clearSteps()
 	}
 	isStale := now-s.OwedAt > waking.TTL || s.nextAt()-now > waking.TTL // or the clock was set back
 	isOut := p.roster.IsOut(d) && !s.IsAnswered
-	isUnreachable := s.HasLapsed || isOut || wire.Unmarshal(s.Subscription, subscription) != nil
 	if isStale {
 		s.PausedUntil, s.RetryAt = 0, 0
 	}
 	switch {
-	case isStale || isUnreachable || len(s.Owed) == 0 && !s.hasStep():
+	case isStale || isOut || subscription == nil || !s.isOwed():
 		s.cancel()
 		p.isDirty = true
 	case s.nextAt() > now:
 	case isLinked && len(s.Owed) == 0:
 		s.DueAt = s.OwedAt + linkedStepTimeout
 	default:
-		s.isUnderWay = true
-		p.due = append(p.due, waking.Wake{To: d, Subscription: subscription, Step: p.stepOf(d, s)})
+		p.start(d, s, subscription)
 	}
-}
-
-// stepOf returns what a push is for. An invitation has a message behind it.
-func (p *Pushes) stepOf(d demes.DeviceID, s *subscriber) waking.Step {
-	switch {
-	case s.IsAnswered && !s.IsLimited && p.facts.State().IsMember(d):
-		return waking.StepAdmitted
-	case s.IsAnswered && !s.IsLimited:
-		return waking.StepAnswered
-	case len(s.AwaitedBy) > 0 && len(s.Owed)+len(s.InvitedBy) == 0:
-		return waking.StepAwaited
-	}
-	return ""
 }
 
 // Deadline returns the time of the next push, in monotonic ms, or 0 if there is none.
 func (p *Pushes) Deadline() (at int64) {
 	now := p.facts.Now()
 	for _, s := range p.stored.Subscribers {
-		if s.DueAt != 0 && !s.isUnderWay {
+		if s.DueAt != 0 && s.underWay == nil {
 			at = session.Earlier(at, max(1, now.Mono+s.nextAt()-now.Wall))
 		}
 	}
@@ -228,32 +240,19 @@ func (p *Pushes) DrainWakes() []waking.Wake {
 	return due
 }
 
-// Finished records the outcome of a push.
-func (p *Pushes) Finished(wake waking.Wake, result waking.Result) {
-	s, now := p.stored.Subscribers[wake.To], p.facts.Now().Wall
-	if s == nil || !s.isUnderWay || wake.CallBeganMs != 0 { // a call's push is of no use later, and starts no pause
-		return
-	}
-	s.isUnderWay, p.isDirty = false, true
-	if result.RetryInMs > 0 {
-		s.RetryAt = now + result.RetryInMs
-		return
-	}
-	s.HasLapsed, s.PausedUntil = result.IsGone, now+waking.Interval
-	s.AwaitsFirst = s.AwaitsFirst && len(s.Owed) == 0
-	s.cancel()
-	if result.IsGone {
-		p.version++
-	}
-}
-
 // describe adds a device's push box to an offer, with the state of its subscription.
 func (p *Pushes) describe(d demes.DeviceID, offer *wire.ServerOffer) {
 	box := p.boxOf(d)
-	offer.PushBox, offer.WakesForSteps = box[:], true
+	offer.PushBox, offer.WakesForSteps, offer.ShowsCards = box[:], true, true
+	offer.PreviewKeys = p.previewKeysFor(d)
+	if seq := p.ringing[d]; seq != 0 {
+		offer.Ringing = wire.PutRef(demes.EventID{Device: d, Seq: seq})
+	}
+	delete(p.outdated, d)
 	if s := p.stored.Subscribers[d]; s != nil {
 		hash := demes.Sum(s.Subscription)
 		offer.Subscription, offer.Lapsed = hash[:], s.HasLapsed
+		offer.LastPush = s.Last.encode()
 	}
 }
 

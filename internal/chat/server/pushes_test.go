@@ -1,6 +1,7 @@
 package server
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -83,10 +84,10 @@ func TestACallIsPushedAtOnceAndOnce(t *testing.T) {
 			ring := func() []waking.Wake {
 				p.Ring(caller, presence, func(demes.DeviceID) bool { return tc.isLinked })
 				p.Review()
-				return p.DrainWakes()
+				return slices.DeleteFunc(p.DrainWakes(), func(w waking.Wake) bool { return w.IsDecoy })
 			}
 			first := ring()
-			if len(first) != tc.want || tc.want == 1 && first[0].CallBeganMs == 0 {
+			if len(first) != tc.want || tc.want == 1 && !first[0].Card.Rings() {
 				t.Fatalf("the pushes are %+v, want %d for a call", first, tc.want)
 			}
 			d.Wait(minRingInterval)

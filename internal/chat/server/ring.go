@@ -14,33 +14,88 @@ const (
 	minRingInterval = 15_000
 )
 
-// ringing is the last call of which a browser was told.
-type ringing struct {
-	call demes.EventID
-	at   int64 // Mono ms
+// ring is a call of which a browser was told. Times are Unix ms.
+type ring struct {
+	ID      demes.EventID
+	BeganAt int64
+	EndsAt  int64
+	End     waking.CallEnd
+
+	isAnswered bool  // by anybody
+	pushedAt   int64 // Mono ms
 }
 
-// Ring pushes a new call to the browsers that are not linked, at once and once. presence is the one that a member's
-// device has sent for itself. The push replaces that of the call's message.
+// covers reports whether a message is the call's own, or one before it.
+func (r ring) covers(author demes.DeviceID, seq uint64) bool {
+	return author == r.ID.Device && seq <= r.ID.Seq
+}
+
+// Ring pushes a new call to the browsers that are not linked, at once and once, and follows it to its end. presence is
+// one that a member's device has sent.
 func (p *Pushes) Ring(from demes.DeviceID, presence *wire.CallPresence, isLinked func(demes.DeviceID) bool) {
-	call := wire.GetRef(presence.GetMessage())
-	isCaller := presence.GetRole() == wire.CallPresence_IN && len(presence.GetDevice()) == 0 && call.Device == from
-	if !isCaller || presence.GetAgeMs() > ringTimeout || p.roster.IsOut(from) {
+	if len(presence.GetDevice()) > 0 || p.roster.IsOut(from) {
 		return
 	}
+	p.followCalls(from, presence)
+	call := wire.GetRef(presence.GetMessage())
 	state, now := p.facts.State(), p.facts.Now()
+	isCaller := presence.GetRole() == wire.CallPresence_IN && call.Device == from
 	isAnswered := presence.GetAnswered() && len(state.People()) == 2
+	if !isCaller || isAnswered || presence.GetAgeMs() > ringTimeout {
+		return
+	}
 	for _, d := range demes.SortedDevices(p.stored.Subscribers) {
-		s, subscription := p.stored.Subscribers[d], &wire.Subscription{}
-		isCalled := state.AccountOf(d) != state.AccountOf(from) && !s.blocks(state.AccountOf(from)) && !isAnswered && !s.IsLimited
-		isReachable := !s.HasLapsed && !p.roster.IsOut(d) && wire.Unmarshal(s.Subscription, subscription) == nil
-		isTooSoon := s.rung.at != 0 && now.Mono < s.rung.at+minRingInterval
-		needsPush := isCalled && s.rung.call != call && !isLinked(d)
-		if !needsPush || !isReachable || isTooSoon {
+		s := p.stored.Subscribers[d]
+		isCalled := state.IsMember(d) && !p.roster.IsOut(d) && state.AccountOf(d) != state.AccountOf(from)
+		isTooSoon := s.rung.pushedAt != 0 && now.Mono < s.rung.pushedAt+minRingInterval
+		needsPush := isCalled && s.rung.ID != call && !isLinked(d)
+		if needsPush && !isTooSoon {
+			began := now.Wall - int64(presence.GetAgeMs())
+			p.startRing(d, s, ring{ID: call, BeganAt: began, EndsAt: began + ringTimeout, End: waking.CallMissed, pushedAt: now.Mono})
+		}
+	}
+}
+
+// startRing queues the push of a call, and schedules that of its end.
+func (p *Pushes) startRing(d demes.DeviceID, s *subscriber, r ring) {
+	to := s.decode()
+	if to == nil {
+		return
+	}
+	s.rung = r
+	card := waking.Card{Chat: p.facts.ChatID().String(), CallBeganMs: r.BeganAt}
+	isDecoy := s.IsLimited || s.blocks(p.facts.State().AccountOf(r.ID.Device))
+	if to.GetCards() && !isDecoy {
+		card.From, s.Call = r.ID.Device.String(), &r
+		p.schedule(s, 0)
+	}
+	p.due = append(p.due, waking.Wake{To: d, Subscription: to, Card: card, IsDecoy: isDecoy})
+}
+
+// finishRing tells the caller that it rings, if the last push to the browser was accepted.
+func (p *Pushes) finishRing(s *subscriber, result waking.Result) {
+	if call := s.rung.ID; result.IsAccepted && s.Last.Outcome == wire.PushResult_ACCEPTED && p.ringing[call.Device] != call.Seq {
+		p.ringing[call.Device], p.outdated[call.Device] = call.Seq, true
+	}
+}
+
+// followCalls ends the ringing of the browsers for which a presence has made it pointless.
+func (p *Pushes) followCalls(from demes.DeviceID, presence *wire.CallPresence) {
+	state, role := p.facts.State(), presence.GetRole()
+	for d, s := range p.stored.Subscribers {
+		r := s.Call
+		if r == nil || r.ID != wire.GetRef(presence.GetMessage()) {
 			continue
 		}
-		s.rung = ringing{call, now.Mono}
-		s.Held[from], p.isDirty = max(s.Held[from], call.Seq), true
-		p.due = append(p.due, waking.Wake{To: d, Subscription: subscription, CallBeganMs: now.Wall - int64(presence.GetAgeMs())})
+		r.isAnswered = r.isAnswered || presence.GetAnswered()
+		hasResponded := role == wire.CallPresence_IN || role == wire.CallPresence_DECLINED
+		isOver := role == wire.CallPresence_LEFT && (r.isAnswered && presence.GetLast() || !r.isAnswered && from == r.ID.Device)
+		switch {
+		case hasResponded && state.AccountOf(from) == state.AccountOf(d):
+			r.End = waking.CallElsewhere
+		case !isOver:
+			continue
+		}
+		r.EndsAt, p.isDirty = min(r.EndsAt, p.facts.Now().Wall), true
 	}
 }

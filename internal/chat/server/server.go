@@ -1,7 +1,8 @@
 // Package server is a chat's side of its own server: a keeper that also runs a relay (spec/server.md). The keeper
 // offers its mailbox to the members (this file), and an admin decides whether the chat uses it (offers.go).
 // The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go), for a join
-// (push_guests.go), and for a call (ring.go). subscribers.go has whom it can wake. It admits their calls to its relay
+// (push_guests.go), and for a call (ring.go). subscribers.go has whom it can wake, cards.go what a push says,
+// previews.go the texts that authors seal for it, and results.go what the push services answer. It admits their calls to its relay
 // (callers.go), of which they learn from its offer (call_relays.go).
 package server
 
@@ -74,6 +75,16 @@ func generationOf(state *ledger.State) (index uint64) {
 		}
 	}
 	return index
+}
+
+// SendUpdates sends a new offer to the linked members for whom the pushes have news.
+func (a *Announcer) SendUpdates() {
+	for _, d := range demes.SortedDevices(a.pushes.outdated) {
+		if a.peers.IsConnected(d) {
+			a.SendOffer(d)
+		}
+	}
+	clear(a.pushes.outdated) // the next link brings an offer
 }
 
 // SendOffer sends the offer to a device, if that is a member's. Call it for each Have, which makes up for lost frames.

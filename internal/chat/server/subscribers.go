@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"golang.org/x/time/rate"
+
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/wire"
@@ -19,11 +21,16 @@ type subscriber struct {
 	LastingSince int64  `json:",omitempty"` // 0: the subscription is only for this chat
 	ReturnKey    []byte `json:",omitempty"`
 
-	Held       marks
-	Owed       marks                   // the messages that need a push
-	AwaitedBy  map[demes.DeviceID]bool // the members who wait for it in this chat
-	InvitedBy  []demes.DeviceID        `json:",omitempty"` // those who wait for it in another
-	IsAnswered bool                    `json:",omitempty"` // it is a guest, and has yet to hear that
+	PreviewKey []byte `json:",omitempty"` // encoded
+
+	Held        marks
+	Owed        marks                   // the messages that need a push
+	Lacks       map[demes.DeviceID]int  `json:",omitempty"` // how many messages of each author are beyond Held
+	AwaitedBy   map[demes.DeviceID]bool // the members who wait for it in this chat
+	IsForJoin   bool                    `json:",omitempty"` // one of them waits with a join
+	Invitations []invitation            `json:",omitempty"` // to other chats, oldest first
+	IsAnswered  bool                    `json:",omitempty"` // it is a guest, and has yet to hear that
+	Call        *ring                   `json:",omitempty"` // whose end it has yet to hear
 
 	OwedAt      int64 // of the newest reason
 	DueAt       int64 // 0: no push is owed
@@ -31,30 +38,80 @@ type subscriber struct {
 	InvitedAt   int64 `json:",omitempty"` // when an invitation last ended that pause
 	RetryAt     int64
 
-	isUnderWay bool
-	rung       ringing
+	Last LastPush `json:",omitzero"`
+
+	underWay *delivery     // nil: no push is
+	updates  *rate.Limiter // of its card; nil until the first push
+	tests    *rate.Limiter // nil until the first
+	rung     ring          // the last call that it was told of
+}
+
+// invitation says that a member waits for a browser in another chat.
+type invitation struct {
+	By   demes.DeviceID
+	Chat demes.ChatID `json:",omitzero"`
 }
 
 func newSubscriber(subscription []byte) *subscriber {
 	return &subscriber{Subscription: subscription, Held: marks{}, Owed: marks{}, AwaitedBy: map[demes.DeviceID]bool{}}
 }
 
+// decode returns the subscription, or nil if no push can reach it.
+func (s *subscriber) decode() *wire.Subscription {
+	subscription := &wire.Subscription{}
+	if s.HasLapsed || wire.Unmarshal(s.Subscription, subscription) != nil {
+		return nil
+	}
+	return subscription
+}
+
 func (s *subscriber) blocks(account demes.AccountID) bool { return slices.Contains(s.Blocked, account) }
 
-func (s *subscriber) nextAt() int64 { return max(s.DueAt, s.PausedUntil, s.RetryAt) }
+// nextAt returns when the next push may start. None replaces the card of a call that rings.
+func (s *subscriber) nextAt() int64 {
+	at := max(s.DueAt, s.PausedUntil, s.RetryAt)
+	if s.Call != nil {
+		return max(at, s.Call.EndsAt)
+	}
+	return at
+}
 
-// hasStep reports whether something other than a message waits for the browser.
-func (s *subscriber) hasStep() bool { return len(s.AwaitedBy)+len(s.InvitedBy) > 0 || s.IsAnswered }
+// hasStep reports whether something other than a message or call waits for the browser.
+func (s *subscriber) hasStep() bool { return len(s.AwaitedBy)+len(s.Invitations) > 0 || s.IsAnswered }
+
+// isOwed reports whether there is a reason for a push.
+func (s *subscriber) isOwed() bool { return len(s.Owed) > 0 || s.hasStep() || s.Call != nil }
 
 func (s *subscriber) clearSteps() {
 	clear(s.AwaitedBy)
-	s.InvitedBy, s.IsAnswered = nil, false
+	s.Invitations, s.IsAnswered, s.IsForJoin = nil, false, false
 }
 
 func (s *subscriber) cancel() {
 	clear(s.Owed)
 	s.clearSteps()
-	s.DueAt = 0
+	s.Call, s.DueAt = nil, 0
+}
+
+// owe records a message that needs a push.
+func (s *subscriber) owe(id demes.EventID) {
+	s.Owed[id.Device] = id.Seq
+	if s.Lacks == nil {
+		s.Lacks = map[demes.DeviceID]int{}
+	}
+	if id.Seq > s.Held[id.Device] {
+		s.Lacks[id.Device]++
+	}
+}
+
+// hold records the last message that the browser has of an author, who has written up to seen.
+func (s *subscriber) hold(id demes.EventID, seen uint64) {
+	s.Held[id.Device] = id.Seq
+	if id.Seq >= seen {
+		delete(s.Lacks, id.Device)
+	} else if lacks := s.Lacks[id.Device]; uint64(lacks) > seen-id.Seq {
+		s.Lacks[id.Device] = int(seen - id.Seq)
+	}
 }
 
 // subscribe stores or deletes a device's subscription, and records what it holds.
@@ -66,6 +123,7 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 	}
 	s := p.stored.Subscribers[d]
 	if s == nil || !slices.Equal(s.Subscription, raw) {
+		p.unsubscribe(d)
 		s = newSubscriber(raw)
 		p.stored.Subscribers[d] = s
 	}
@@ -75,7 +133,9 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 	s.Blocked, s.ReturnKey, s.LastingSince = nil, nil, 0
 	if s.IsLimited && !s.AwaitsFirst {
 		clear(s.Owed)
+		clear(s.Lacks)
 	}
+	p.setPreviewKey(d, s, note.GetPreviewKey())
 	if note.GetLasting() {
 		s.LastingSince = cmp.Or(before.LastingSince, p.facts.Now().Wall)
 	}
@@ -95,15 +155,17 @@ func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool
 			if s.DueAt != 0 && mark.GetSeq() > s.Held[author] { // it is keeping up with a conversation
 				s.DueAt = max(s.DueAt, s.OwedAt+ackTimeout)
 			}
-			s.Held[author] = mark.GetSeq()
+			s.hold(demes.EventID{Device: author, Seq: mark.GetSeq()}, p.stored.Seen[author])
 		}
 	}
 }
 
 func (p *Pushes) unsubscribe(d demes.DeviceID) {
-	if p.stored.Subscribers[d] != nil {
+	if s := p.stored.Subscribers[d]; s != nil {
+		p.setPreviewKey(d, s, nil)
 		delete(p.stored.Subscribers, d)
 		p.version++
+		p.resultsVersion++
 		p.isDirty = true
 	}
 }

@@ -111,7 +111,7 @@ On a server (demes serve --web), it also checks name, port and certificate.`,
 			isRunningKeeper := node != nil && task.IsKeeper(cmd.Context(), node)
 			if isRunningKeeper {
 				_, shortages := keeperStorage(cmd.Context(), node)
-				checks = append(checks, shortages...)
+				checks = slices.Concat(checks, shortages, checkPushServices(cmd.Context(), node))
 			}
 			if isStoppedKeeper || isRunningKeeper {
 				for i, c := range checks {

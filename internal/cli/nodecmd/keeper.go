@@ -86,6 +86,9 @@ func showKeeper(ctx context.Context, t *task.Task, node demes.NodeView, storage 
 	if node.Origin != "" {
 		t.Printf("\nIt is the server at %s\n", node.Origin)
 	}
+	for _, service := range node.PushServices {
+		t.Printf("%s\n", console.Plain(describePushService(service)))
+	}
 	if storage != nil && len(storage.Chats()) > 0 {
 		t.Printf("\nIt stores %s in all: %s.\n", humanparse.SizeText(storage.Total), storageSummary(*storage))
 		showChatStorage(ctx, t, *storage)

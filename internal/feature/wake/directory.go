@@ -1,6 +1,8 @@
 package wake
 
 import (
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/demes-chat/demes"
@@ -8,8 +10,8 @@ import (
 	"github.com/demes-chat/demes/internal/chat/server"
 )
 
-// directory lets each chat of a server use the subscriptions that browsers have given the others. The chats persist
-// them. It is safe for concurrent use.
+// directory lets each chat of a server use the subscriptions that browsers have given the others, and sums up
+// their results. The chats persist them. It is safe for concurrent use.
 type directory struct {
 	mu    sync.Mutex
 	chats map[demes.ChatID]listing
@@ -18,6 +20,9 @@ type directory struct {
 type listing struct {
 	version       int
 	subscriptions map[demes.DeviceID]server.Lasting
+
+	resultsVersion int
+	results        map[demes.DeviceID]demes.PushResultView
 }
 
 // update copies a chat's subscriptions if they have changed.
@@ -32,9 +37,51 @@ func (dir *directory) update(c *chat.Chat) {
 	if dir.chats == nil {
 		dir.chats = map[demes.ChatID]listing{}
 	}
-	if old, isListed := dir.chats[id]; !isListed || old.version != version {
-		dir.chats[id] = listing{version, c.Pushes().Lasting()}
+	one, isListed := dir.chats[id]
+	if !isListed || one.version != version {
+		one.version, one.subscriptions = version, c.Pushes().Lasting()
 	}
+	if version := c.Pushes().ResultsVersion(); !isListed || one.resultsVersion != version {
+		one.resultsVersion, one.results = version, c.Pushes().Results()
+	}
+	dir.chats[id] = one
+}
+
+// newestResults returns the answer to each browser's last push, in any chat.
+func (dir *directory) newestResults() map[demes.DeviceID]demes.PushResultView {
+	dir.mu.Lock()
+	defer dir.mu.Unlock()
+	newest := map[demes.DeviceID]demes.PushResultView{}
+	for _, chat := range dir.chats {
+		for d, result := range chat.results {
+			if result.At.After(newest[d].At) {
+				newest[d] = result
+			}
+		}
+	}
+	return newest
+}
+
+// PushServices sums up this server's last pushes, sorted by service.
+func (s *Service) PushServices() (all []demes.PushServiceView) {
+	byService := map[string]demes.PushServiceView{}
+	for _, result := range s.directory.newestResults() {
+		v := byService[result.Service]
+		v.Service = result.Service
+		if result.Outcome == demes.PushAccepted {
+			v.Working++
+		} else {
+			v.Failing++
+		}
+		if result.Outcome != demes.PushAccepted && (v.Failure == nil || result.At.After(v.Failure.At)) {
+			v.Failure = &result
+		}
+		byService[result.Service] = v
+	}
+	for _, service := range slices.Sorted(maps.Keys(byService)) {
+		all = append(all, byService[service])
+	}
+	return all
 }
 
 // find returns a device's newest subscription, with the people whom it has blocked in any chat.

@@ -15,8 +15,8 @@ const maxEndpoint = 2048
 // authSize is the length of a subscription's authentication secret.
 const authSize = 16
 
-// A browser makes its own signing key, and gives it to the members with its endpoint. Their pushes can then do
-// nothing but wake it.
+// A browser makes its own signing key, and gives it to the members with its endpoint. Their pushes can then wake
+// it, and show no text of their own.
 
 // Subscription returns the state of this browser's subscription. It creates the key at the first call.
 func (s *Service) Subscription() (demes.WakeView, error) {
@@ -24,7 +24,7 @@ func (s *Service) Subscription() (demes.WakeView, error) {
 		return demes.WakeView{}, err
 	}
 	now := s.current()
-	return demes.WakeView{On: now.On, Subscribed: now.Endpoint != "", Key: now.PublicKey}, nil
+	return demes.WakeView{On: now.On, Subscribed: now.Endpoint != "", Key: now.PublicKey, Previews: now.Previews, PreviewKey: now.previewKey()}, nil
 }
 
 // Subscribe asks the servers or members of all chats to wake this browser at an endpoint. Errors are user-facing.
@@ -53,7 +53,7 @@ func (s *Service) Unsubscribe() error {
 		return err
 	}
 	return s.update(func(next *state) error {
-		next.On = false
+		next.On, next.PreviewKey = false, nil
 		return replaceKey(next)
 	})
 }

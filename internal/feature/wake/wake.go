@@ -1,5 +1,5 @@
-// Package wake lets servers and installed members wake a member's closed browser, by a Web Push without content
-// (spec/members.md#waking). The users must have agreed.
+// Package wake lets servers and installed members wake a member's closed browser, by a Web Push that they cannot
+// put a text into (spec/members.md#waking). The users must have agreed.
 //
 // Package chat/mailbox carries the subscriptions in letters, and decides whom to wake. This package stores the
 // user's choices, and sends the pushes.
@@ -7,11 +7,15 @@ package wake
 
 import (
 	"context"
+	"crypto/ed25519"
 	"encoding/json"
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/time/rate"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -34,20 +38,22 @@ type Store interface {
 	SetValue(name storekey.Profile, data []byte) error
 }
 
-// Pusher sends pushes that have no text of a message; see push.Waker. Its errors may be a serviceError.
+// Pusher sends pushes; see push.Waker. Its errors may be a serviceError.
 type Pusher interface {
-	Wake(ctx context.Context, endpoint string, key, p256dh, auth, plain []byte) error
+	Wake(ctx context.Context, endpoint string, key, p256dh, auth []byte, chat string, plain []byte) error
 	Close()
 }
 
 // Config holds the dependencies of a Service.
 type Config struct {
 	Store     Store
-	Browser   bool   // this node runs in a browser: it can be woken, and wakes nobody
-	Pusher    Pusher // nil: no push is sent
-	OnChanged func() // makes every chat call Prepare
+	Key       ed25519.PrivateKey // of this device
+	Browser   bool               // this node runs in a browser: it can be woken, and wakes nobody
+	Pusher    Pusher             // nil: no push is sent
+	OnChanged func()             // makes every chat call Prepare
 	// IsFromStranger reports whether a chat is a request by somebody with whom the user shares no accepted chat.
 	IsFromStranger func(demes.ChatID) bool
+	Now            func() demes.Now
 	Log            *slog.Logger
 }
 
@@ -65,6 +71,9 @@ type state struct {
 	Auth       []byte `json:"auth,omitempty"`
 	// Servers has those that got the key through a chat that the user has accepted.
 	Servers []demes.DeviceID `json:"servers,omitempty"`
+
+	Previews   demes.PreviewChoice `json:"previews,omitempty"`
+	PreviewKey []byte              `json:"preview_key,omitempty"` // signed and encoded
 }
 
 // Service is a node's part in waking browsers. It is safe for concurrent use.
@@ -79,14 +88,18 @@ type Service struct {
 	state    state
 	changed  chan struct{} // closed and replaced by Notify
 	outcomes map[demes.ChatID][]outcome
+	test     test
+	warnings map[string]*rate.Sometimes // by push service
 
-	directory directory
+	lastDuration atomic.Int64 // of a push that was accepted, in ns
+	directory    directory
 }
 
 // Open loads the user's choices. If they cannot be read, nobody is woken.
 func Open(cfg Config) *Service {
 	s := &Service{cfg: cfg, slots: make(chan struct{}, maxPushes), changed: make(chan struct{}), outcomes: map[demes.ChatID][]outcome{}}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
+	s.lastDuration.Store(int64(typicalDuration))
 	raw, err := cfg.Store.Value(valueState)
 	if err != nil || json.Unmarshal(raw, &s.state) != nil {
 		s.state = state{}

@@ -1255,10 +1255,21 @@ schema = {
     [1] = { name = "chat", form = "id", encoding = 2 },
     [2] = { name = "letter", form = "size", encoding = 2 },
   },
+  ["preview_key"] = {
+    [1] = { name = "device", form = "id", encoding = 2 },
+    [2] = { name = "key", form = "size", encoding = 2 },
+    [3] = { name = "not_after_ms", form = "int", encoding = 0 },
+    [4] = { name = "signature", form = "size", encoding = 2 },
+  },
   ["prologue_grants"] = {
     [1] = { name = "invites", form = "size", encoding = 2, repeated = true },
     [2] = { name = "accounts", form = "size", encoding = 2, repeated = true },
     [3] = { name = "ask", form = "bool", encoding = 0 },
+  },
+  ["push_result"] = {
+    [1] = { name = "outcome", form = "enum", encoding = 0, names = { [0] = "ACCEPTED", [1] = "REFUSED", [2] = "UNREACHABLE", } },
+    [2] = { name = "reason", form = "size", encoding = 2 },
+    [3] = { name = "at_ms", form = "int", encoding = 0 },
   },
   ["raft"] = {
     [1] = { name = "message", form = "message", encoding = 2, inner = "raft_message" },
@@ -1400,6 +1411,10 @@ schema = {
     [14] = { name = "certificate_ends_ms", form = "int", encoding = 0 },
     [15] = { name = "calls", form = "message", encoding = 2, inner = "call_relay" },
     [16] = { name = "wakes_for_steps", form = "bool", encoding = 0 },
+    [20] = { name = "shows_cards", form = "bool", encoding = 0 },
+    [21] = { name = "preview_keys", form = "message", encoding = 2, repeated = true, inner = "preview_key" },
+    [22] = { name = "last_push", form = "message", encoding = 2, inner = "push_result" },
+    [23] = { name = "ringing", form = "message", encoding = 2, inner = "event_ref" },
   },
   ["settings"] = {
     [1] = { name = "admins_invite", form = "bool", encoding = 0 },

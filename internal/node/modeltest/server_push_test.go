@@ -63,12 +63,13 @@ func TestServerPushesToClosedBrowsersAtItsRate(t *testing.T) {
 		f.write(f.ana, 1, 10)
 		f.wantPushes(cy, pushAim, 1, "a message")
 		f.write(f.ben, 3, 10)
-		f.wantPushes(cy, 2*pushAim, 0, "within the rate limit")
+		f.wantPushes(cy, pushAim, 1, "three at once")
+		f.write(f.ben, 1, 10)
+		f.pass(time.Second)
 		f.close()
 		f.server.stop()
 		f.server.start()
-		f.wantPushes(cy, 4*time.Minute, 0, "after a restart")
-		f.wantPushes(cy, time.Minute, 1, "after the rate limit")
+		f.wantPushes(cy, pushAim, 1, "after a restart")
 		f.come(f.residents...)
 		f.write(f.ana, 1, 10)
 		f.wantPushes(cy, 2*pushAim, 0, "while it is open")
@@ -124,27 +125,6 @@ func TestServerPushesEndBothWaysWithARemoval(t *testing.T) {
 		f.wantPushes(cy, 2*pushAim, 0, "to a removed person")
 		f.wantPushes(ana, 0, 1, "to a member")
 	})
-}
-
-func TestServerPushesToTheVoterOfAChange(t *testing.T) {
-	for name, change := range map[string]func(*family){
-		"removal": func(f *family) { f.remove(f.ana, f.cy) },
-		"join":    func(f *family) { f.askToJoin(f.ana, f.makeLink(f.ana), daily) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			withFamily(t, func(f *family) {
-				f.must(f.ben.SetRole(ctx, f.chat, f.ana.owner.account, demes.RoleAdmin))
-				f.pass(time.Second)
-				f.ana.stop()
-				f.cy.stop()
-				ben := f.subscribeAndClose(f.ben)
-				f.come(f.ana)
-				f.wantPushes(ben, pushAim, 0, "while nothing waits")
-				change(f)
-				f.wantPushes(ben, 30*time.Second, 1, "while the change waits")
-			})
-		})
-	}
 }
 
 func TestServerPushesToTheVoterForAGuestWhoIsAlone(t *testing.T) {

@@ -242,9 +242,7 @@ func (n *notified) isOld(logID uint64, position *uint64) bool {
 // user.
 func (d *chatPrefs) claimNotification(c *chat.Chat, m demes.MessageView) bool {
 	setAside := m.Position == nil && m.State == demes.StateSettled // it was shown before
-	isImport := len(m.Files) == 1 && m.Files[0].Type == demes.ImportType
-	isEmpty := m.Text == "" && len(m.Files) == 0
-	neverNotifies := isEmpty || setAside || isImport || isHandledCall(m)
+	neverNotifies := setAside || !isWorthNotifying(m) || isHandledCall(m)
 	if m.Mine || neverNotifies {
 		return false
 	}

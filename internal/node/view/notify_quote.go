@@ -8,7 +8,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/text/richtext"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // maxNotifyText limits the message preview in a notification, in characters.
@@ -44,6 +46,24 @@ func quote(m demes.MessageView) demes.NotifyView {
 	}
 	n.Text = shorten(n.Text, maxNotifyText)
 	return n
+}
+
+// Preview returns what closed browsers may show of this device's message. ok is false if it is gone, disappears, has a
+// spoiler, or notifies nobody.
+func (f *Feed) Preview(c *chat.Chat, id demes.EventID) (p wire.Preview, ok bool) {
+	m, isKnown := f.find(c, id)
+	hasSpoiler := richtext.Masked(m.Text) != m.Text
+	if !isKnown || m.Deleted || !isWorthNotifying(m) || hasSpoiler || c.Outbox().Disappears(id) {
+		return p, false
+	}
+	n := quote(m)
+	return wire.Preview{Text: n.Text, Kind: n.Kind, Uncaptioned: n.Uncaptioned}, true
+}
+
+// isWorthNotifying reports whether a message has a content, and is no import.
+func isWorthNotifying(m demes.MessageView) bool {
+	isImport := len(m.Files) == 1 && m.Files[0].Type == demes.ImportType
+	return !isImport && (m.Text != "" || len(m.Files) > 0)
 }
 
 func kindOf(m demes.MessageView) demes.NotifyKind {

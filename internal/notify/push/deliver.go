@@ -115,7 +115,7 @@ func (s *Sender) send(ctx context.Context, r *receiver, w chatBatch) pushResult 
 		return pushResult{}
 	}
 	title, text := s.options.Words(note, to.Language)
-	got := post(ctx, s.client, by, to, w.chat, notification{w.chat, title, text, to.Language, note.Silent}.encode(), ttl)
+	got := post(ctx, s.client, by, to, w.chat, notification{w.chat, title, text, to.Language, note.Silent, countUnread(ctx, s.node)}.encode(), ttl)
 	if ctx.Err() == nil {
 		s.record(r, to, got)
 	}

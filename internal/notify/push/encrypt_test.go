@@ -36,7 +36,7 @@ func TestExampleOfRFC8291(t *testing.T) {
 func TestLongTextsAreCutBetweenLetters(t *testing.T) {
 	for _, letter := range []string{"a", "🦆", "<", "\u2028"} {
 		long := strings.Repeat(letter, 3000)
-		raw := notification{strings.Repeat("c", 64), long, long, "en", true}.encode()
+		raw := notification{strings.Repeat("c", 64), long, long, "en", true, 0}.encode()
 		var got notification
 		if err := json.Unmarshal(raw, &got); err != nil || len(raw) > maxPlain || len(raw) < maxPlain*3/4 {
 			t.Errorf("%q: %d bytes, %v", letter, len(raw), err)

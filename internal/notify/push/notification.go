@@ -16,6 +16,7 @@ type notification struct {
 	Body     string `json:"body"`
 	Language string `json:"lang"`
 	Silent   bool   `json:"silent,omitempty"`
+	Badge    int    `json:"badge,omitempty"` // the unread messages of all chats
 }
 
 // encode returns a notification as JSON of at most maxPlain bytes. It cuts the longer text until that fits.
@@ -50,8 +51,7 @@ func summarize(ctx context.Context, node Node, chat string, notes []timedNotific
 	if err != nil {
 		return sum
 	}
-	isMuted := view.Desk.Notify == demes.NotifyNone || view.Desk.MutedUntil != nil
-	if isMuted || view.Blocked {
+	if isSilent(view) {
 		return sum
 	}
 	for _, timed := range slices.Backward(notes) {
@@ -69,6 +69,21 @@ func summarize(ctx context.Context, node Node, chat string, notes []timedNotific
 		}
 	}
 	return sum
+}
+
+func isSilent(chat demes.ChatView) bool {
+	return chat.Desk.Notify == demes.NotifyNone || chat.Desk.MutedUntil != nil || chat.Blocked
+}
+
+// countUnread returns the number for the page's icon.
+func countUnread(ctx context.Context, node Node) (count int) {
+	chats, _ := node.Chats(ctx) // without them, the icon stays as it is
+	for _, chat := range chats {
+		if !isSilent(chat) && chat.Request == nil {
+			count += chat.Desk.Unread
+		}
+	}
+	return count
 }
 
 // isUnread reports whether the message of a notification still exists and is unread. read is the position of the

@@ -24,14 +24,14 @@ func TestAMembersEndpointMustBePublic(t *testing.T) {
 	transport := &countingTransport{}
 	waker := NewWaker(Options{Transport: transport})
 	for _, endpoint := range []string{"", "http://push.example/a", "https://localhost/a", "https://127.0.0.1/a", "https://192.168.1.1/a"} {
-		if _, isRefused := errors.AsType[*demes.Error](waker.Wake(t.Context(), endpoint, key, nil, nil, nil)); !isRefused {
+		if _, isRefused := errors.AsType[*demes.Error](waker.Wake(t.Context(), endpoint, key, nil, nil, "", nil)); !isRefused {
 			t.Errorf("%q is not refused", endpoint)
 		}
 	}
-	if waker.Wake(t.Context(), "https://push.example/a", key[1:], nil, nil, nil) == nil {
+	if waker.Wake(t.Context(), "https://push.example/a", key[1:], nil, nil, "", nil) == nil {
 		t.Error("a damaged key is accepted")
 	}
-	if err := waker.Wake(t.Context(), "https://push.example/a", key, nil, nil, nil); err != nil || transport.requests != 1 {
+	if err := waker.Wake(t.Context(), "https://push.example/a", key, nil, nil, "", nil); err != nil || transport.requests != 1 {
 		t.Errorf("%d requests, want only the last one: %v", transport.requests, err)
 	}
 }

@@ -76,33 +76,6 @@ type Schedule struct {
 	due      []Wake
 }
 
-// Wake is a push to send.
-type Wake struct {
-	To           demes.DeviceID
-	Subscription *wire.Subscription
-	CallBeganMs  int64 // Unix ms; 0: the push is not for a call
-	Step         Step
-
-	hash demes.Hash // of the encoded subscription
-}
-
-// Step says why a server wakes a browser. It is empty for a message.
-type Step string
-
-// The steps.
-const (
-	StepAwaited  Step = "awaited"  // a join or removal waits for it
-	StepAdmitted Step = "admitted" // its own join is done
-	StepAnswered Step = "answered" // that has another answer
-)
-
-// Result is the outcome of a Wake. The zero value means that the service has refused it for good.
-type Result struct {
-	IsAccepted bool
-	IsGone     bool  // the subscription has ended
-	RetryInMs  int64 // the failure is temporary
-}
-
 // NewSchedule returns the schedule that stored describes. It calls onChanged after each change of that.
 func NewSchedule(facts *session.Facts, roster *session.Roster, readers Readers, stored *Stored, onChanged func()) *Schedule {
 	return &Schedule{
@@ -241,9 +214,17 @@ func (w *Schedule) advance(d demes.DeviceID, u *untold, r Subscriber) bool {
 	}
 	if u.At <= now {
 		w.underWay[d] = true
-		w.due = append(w.due, Wake{To: d, Subscription: subscription, hash: demes.Sum(r.Subscription)})
+		w.due = append(w.due, Wake{To: d, Subscription: subscription, Card: w.cardOf(u, subscription), hash: demes.Sum(r.Subscription)})
 	}
 	return true
+}
+
+// cardOf names the chat and the last author, if the browser shows those.
+func (w *Schedule) cardOf(u *untold, to *wire.Subscription) Card {
+	if !to.GetCards() {
+		return Card{}
+	}
+	return Card{Chat: w.facts.ChatID().String(), From: u.Newest.Device.String()}
 }
 
 // Flush makes the first pushes due that wait for an acknowledgement. Call it before this device goes offline.

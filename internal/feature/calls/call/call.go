@@ -69,8 +69,9 @@ type Room struct {
 	Members map[demes.DeviceID]Member // includes this device and the keepers, excludes former members
 	Epoch   Epoch
 	Power   demes.Power
-	Pair    bool // the chat has exactly two people
-	Quiet   bool // it must not ring
+	Pair    bool          // the chat has exactly two people
+	Quiet   bool          // it must not ring
+	Pushed  demes.EventID // this device's call that the chat's server has pushed to a closed browser
 }
 
 // Member is a device of the chat.

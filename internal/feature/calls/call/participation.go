@@ -37,7 +37,7 @@ type participation struct {
 	declined    demes.EventID
 	ended       demes.CallEnd
 	cutOff      bool // the call ended without the others announcing that they left
-	reached     bool // another person's device was connected during this session
+	reached     bool // another person's device was connected or pushed during this session
 	stray       stray
 }
 
@@ -221,7 +221,7 @@ func (c *Call) updateParticipation() {
 	case keeper && !needed && c.IsActive():
 		c.end("")
 	case c.role == wire.CallPresence_IN:
-		c.reached = c.reached || c.reachesOthers()
+		c.reached = c.reached || c.reachesOthers() || c.room.Pushed == c.notice.message
 		c.updateCallTimes()
 		if why := c.endReason(); why != "" {
 			c.cutOff = why == demes.CallHungUp && !c.anyPeerHasRole(false, wire.CallPresence_LEFT)

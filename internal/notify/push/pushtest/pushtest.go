@@ -62,6 +62,7 @@ type Browser struct {
 type Push struct {
 	Chat, Title, Body, Lang string
 
+	Plain  []byte      `json:"-"`
 	At     time.Time   `json:"-"`
 	Size   int         `json:"-"`
 	Header http.Header `json:"-"`
@@ -135,6 +136,7 @@ func (s *Service) receive(r *http.Request) (answer http.HandlerFunc, err error) 
 	err = errors.Join(readErr, checkHeader(r.Header, len(body) > 0), b.checkToken(r.Header.Get("Authorization")))
 	if len(body) > 0 {
 		plain, openErr := b.open(body)
+		push.Plain = plain
 		err = errors.Join(err, openErr, json.Unmarshal(plain, &push))
 	}
 	b.got = append(b.got, push)

@@ -1,0 +1,63 @@
+package waking
+
+import (
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// Wake is a push to send.
+type Wake struct {
+	To           demes.DeviceID
+	Subscription *wire.Subscription
+	Card         Card
+	// IsDecoy means that nothing is sent, and the result takes as long as a push. A caller thus learns of no mute or block.
+	IsDecoy bool
+
+	hash demes.Hash // of the encoded subscription
+}
+
+// Card is the body of a push, as JSON (spec/server.md#cards). The zero value says that there is a message.
+type Card struct {
+	Chat    string `json:"chat,omitempty"`
+	From    string `json:"from,omitempty"`  // the device of the author, caller or inviter
+	Count   int    `json:"count,omitempty"` // of the messages that the browser lacks
+	Seq     uint64 `json:"seq,omitempty"`   // with Preview: of its message
+	Preview []byte `json:"preview,omitempty"`
+	Step    Step   `json:"step,omitempty"`
+
+	CallBeganMs int64   `json:"call_began_ms,omitempty"` // Unix ms
+	CallEnd     CallEnd `json:"call_end,omitempty"`      // empty: it rings
+}
+
+// Rings reports whether the push is for a call that has not ended.
+func (c Card) Rings() bool { return c.CallBeganMs != 0 && c.CallEnd == "" }
+
+// Step says why a server wakes a browser. It is empty for a message or call.
+type Step string
+
+// The steps.
+const (
+	StepAwaited  Step = "awaited"  // a change of the members waits for it
+	StepJoin     Step = "join"     // that change is a join
+	StepInvited  Step = "invited"  // another chat waits for it
+	StepAdmitted Step = "admitted" // its own join is done
+	StepAnswered Step = "answered" // that has another answer
+	StepTest     Step = "test"     // its user has asked for the push
+)
+
+// CallEnd says why a call has stopped ringing.
+type CallEnd string
+
+// The ends.
+const (
+	CallMissed    CallEnd = "missed"
+	CallElsewhere CallEnd = "elsewhere" // another device of the person has answered or declined
+)
+
+// Result is the outcome of a Wake. The zero value means that the service has refused it for good.
+type Result struct {
+	IsAccepted bool
+	IsGone     bool   // the subscription has ended
+	RetryInMs  int64  // the failure is temporary
+	Reason     string // of a failure
+}

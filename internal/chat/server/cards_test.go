@@ -1,0 +1,169 @@
+package server
+
+import (
+	"crypto/ecdh"
+	"crypto/rand"
+	"testing"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
+	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/wire"
+)
+
+// scene is a server with an author, and a closed browser that has subscribed.
+type scene struct {
+	*Pushes
+	*testing.T
+	wait                  func(ms int64)
+	author, reader, other demes.DeviceID
+}
+
+func newScene(t *testing.T, hasCards bool, edit func(*scene, *wire.PushNote)) *scene {
+	chat := sessiontest.Chat(t, 3)
+	d := sessiontest.As(chat, chat.A[0])
+	s := &scene{NewPushes(d.Facts, d.Roster, d.Peers, d.Session.Turn), t, d.Wait, chat.A[1].ID, chat.A[2].ID, chat.A[0].ID}
+	d.Facts.State().Members[s.reader].Addresses = []string{wire.BrowserAddress}
+	note := &wire.PushNote{Subscription: wire.Marshal(&wire.Subscription{Endpoint: "https://push.example/", Cards: hasCards})}
+	if edit != nil {
+		edit(s, note)
+	}
+	s.Step(s.reader, wire.Marshal(note))
+	return s
+}
+
+// pass lets time pass, and returns the pushes that the service has accepted meanwhile.
+func (s *scene) pass(ms int64) (sent []waking.Wake) {
+	for ; ms > 0; ms -= 500 {
+		s.wait(500)
+		s.Review()
+		for _, wake := range s.DrainWakes() {
+			s.Finished(wake, waking.Result{IsAccepted: true})
+			sent = append(sent, wake)
+		}
+	}
+	return sent
+}
+
+func (s *scene) announce(from demes.DeviceID, presence *wire.CallPresence) {
+	presence.Message = wire.PutRef(demes.EventID{Device: s.author, Seq: 7})
+	s.Ring(from, presence, func(demes.DeviceID) bool { return false })
+}
+
+func (s *scene) offerTo(d demes.DeviceID) *wire.ServerOffer {
+	offer := &wire.ServerOffer{}
+	s.describe(d, offer)
+	return offer
+}
+
+func TestACardIsUpdatedAtItsRateAndAnEarlierReleaseAtItsOwn(t *testing.T) {
+	for hasCards, want := range map[bool]int{true: updateBurst + 9, false: 2} {
+		s := newScene(t, hasCards, nil)
+		var sent []waking.Wake
+		for second := range uint64(595) {
+			s.AddMessage(demes.EventID{Device: s.author, Seq: 1 + second})
+			sent = append(sent, s.pass(1_000)...)
+		}
+		if len(sent) != want {
+			t.Errorf("with cards: %v, ten minutes of messages cause %d pushes, want %d", hasCards, len(sent), want)
+		}
+		last := s.pass(waking.Interval)
+		if len(last) != 1 || (last[0].Card.Count == 595) != hasCards || (last[0].Card.Chat != "") != hasCards {
+			t.Errorf("with cards: %v, the last pushes are %+v", hasCards, last)
+		}
+	}
+}
+
+func TestAMessageDuringAPushGetsTheNext(t *testing.T) {
+	s := newScene(t, true, nil)
+	s.AddMessage(demes.EventID{Device: s.author, Seq: 1})
+	s.wait(ackTimeout)
+	s.Review()
+	first := s.DrainWakes()
+	s.AddMessage(demes.EventID{Device: s.other, Seq: 1})
+	s.Finished(first[0], waking.Result{IsAccepted: true})
+	if next := s.pass(minUpdateInterval); len(next) != 1 || next[0].Card.From != s.other.String() || next[0].Card.Count != 2 {
+		t.Errorf("the next pushes are %+v, want one with both messages", next)
+	}
+}
+
+func TestACallsCardNamesTheCallerAndEnds(t *testing.T) {
+	for name, tc := range map[string]struct {
+		role    wire.CallPresence_Role
+		isOwn   bool
+		within  int64
+		wantEnd waking.CallEnd
+	}{
+		"the caller hangs up":     {role: wire.CallPresence_LEFT, within: 500, wantEnd: waking.CallMissed},
+		"nobody answers":          {role: wire.CallPresence_IN, within: ringTimeout, wantEnd: waking.CallMissed},
+		"another device answers":  {role: wire.CallPresence_IN, isOwn: true, within: 500, wantEnd: waking.CallElsewhere},
+		"another device declines": {role: wire.CallPresence_DECLINED, isOwn: true, within: 500, wantEnd: waking.CallElsewhere},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t, true, nil)
+			s.AddMessage(demes.EventID{Device: s.author, Seq: 7})
+			s.announce(s.author, &wire.CallPresence{Role: wire.CallPresence_IN})
+			if first := s.pass(10_000); len(first) != 1 || !first[0].Card.Rings() || first[0].Card.From != s.author.String() {
+				t.Fatalf("the pushes are %+v, want one that rings", first)
+			}
+			from := s.author
+			if tc.isOwn {
+				members := s.facts.State().Members
+				from, members[s.other].Account = s.other, members[s.reader].Account
+			}
+			s.announce(from, &wire.CallPresence{Role: tc.role})
+			if end := s.pass(tc.within); len(end) != 1 || end[0].Card.CallEnd != tc.wantEnd {
+				t.Errorf("the pushes are %+v, want the end %q", end, tc.wantEnd)
+			}
+			if later := s.pass(waking.Interval); len(later) > 0 {
+				t.Errorf("the call is pushed again: %+v", later)
+			}
+		})
+	}
+}
+
+func TestACallerHearsThatItRingsAlsoIfMutedOrBlocked(t *testing.T) {
+	for name, edit := range map[string]func(*scene, *wire.PushNote){
+		"wanted":  nil,
+		"muted":   func(_ *scene, note *wire.PushNote) { note.Limited = true },
+		"blocked": func(s *scene, note *wire.PushNote) { note.Blocked = [][]byte{s.author[:]} },
+	} {
+		for _, isAccepted := range []bool{true, false} {
+			s := newScene(t, true, edit)
+			s.test(s.reader)
+			s.Finished(s.DrainWakes()[0], waking.Result{IsAccepted: isAccepted})
+			s.announce(s.author, &wire.CallPresence{Role: wire.CallPresence_IN})
+			wake := s.DrainWakes()[0]
+			if wake.IsDecoy != (edit != nil) || s.offerTo(s.author).GetRinging() != nil {
+				t.Errorf("%s: the push is %+v, and the offer %v", name, wake, s.offerTo(s.author))
+			}
+			s.Finished(wake, waking.Result{IsAccepted: isAccepted || wake.IsDecoy})
+			if rings := s.offerTo(s.author).GetRinging().GetSeq() == 7; rings != isAccepted {
+				t.Errorf("%s: it rings: %v, and the service accepts: %v", name, rings, isAccepted)
+			}
+			if later := s.pass(ringTimeout); wake.IsDecoy && len(later) > 0 {
+				t.Errorf("%s: the end is pushed: %+v", name, later)
+			}
+		}
+	}
+}
+
+func TestAnAuthorSealsOnlyForSignedKeysOfMembers(t *testing.T) {
+	chat := sessiontest.Chat(t, 3)
+	d := sessiontest.As(chat, chat.A[0])
+	private, _ := ecdh.P256().GenerateKey(rand.Reader)
+	point, until := private.PublicKey().Bytes(), d.Facts.Now().Wall+1_000
+	valid, removed := wire.SignPreviewKey(chat.A[1].Key, point, until), wire.SignPreviewKey(chat.A[2].Key, point, until)
+	forged := wire.SignPreviewKey(chat.A[2].Key, point, until)
+	forged.Device = valid.Device
+	extended := wire.SignPreviewKey(chat.A[1].Key, point, 1)
+	extended.NotAfterMs = until
+	expired := wire.SignPreviewKey(chat.A[1].Key, point, until-1_000)
+	d.Facts.State().Members[chat.A[2].ID].Leaving = true
+
+	n, box := NewPushNotes(d.Facts, d.Roster, d.Peers, d.Session.Turn, nil, nil), &pushBox{}
+	n.setPreviewKeys(box, []*wire.PreviewKey{forged, extended, expired, removed, valid})
+	if got := n.readersAt(box); len(got) != 1 || string(got[0].GetSignature()) != string(valid.GetSignature()) {
+		t.Errorf("the readers are %v, want only the valid one", got)
+	}
+}

@@ -1,0 +1,62 @@
+package wire
+
+import (
+	"crypto/ecdh"
+	"crypto/ed25519"
+	"crypto/rand"
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/demes-chat/demes"
+)
+
+func TestPreviewsHaveOneSizeAndOnePartForEachReader(t *testing.T) {
+	_, author, _ := ed25519.GenerateKey(rand.Reader)
+	_, reader, _ := ed25519.GenerateKey(rand.Reader)
+	private, _ := ecdh.P256().GenerateKey(rand.Reader)
+	key := SignPreviewKey(reader, private.PublicKey().Bytes(), 1)
+	for _, text := range []string{"", "Hi", strings.Repeat("\u2028", 200), strings.Repeat("😀", 200)} {
+		sealed, err := SealPreviews(author, demes.ChatID{1}, 7, Preview{Text: text}, []*PreviewKey{key})
+		if err != nil || !sealed.IsWellFormed() {
+			t.Fatalf("the previews of %q are malformed: %v", text, err)
+		}
+		if sealed.For(Device(key.GetDevice())) == nil || sealed.For(demes.DeviceID{}) != nil {
+			t.Errorf("the previews of %q are not for exactly their reader", text)
+		}
+		sealed.Body = append(sealed.Body, 0)
+		if sealed.IsWellFormed() {
+			t.Error("a longer body is accepted")
+		}
+	}
+}
+
+// TestWritePreviewVector writes what the service worker's tests open.
+func TestWritePreviewVector(t *testing.T) {
+	if os.Getenv("DEMES_VECTOR") == "" {
+		t.Skip("it replaces web/src/cards/vector.json: DEMES_VECTOR=1 runs it")
+	}
+	_, author, _ := ed25519.GenerateKey(rand.Reader)
+	public, other, _ := ed25519.GenerateKey(rand.Reader)
+	private, _ := ecdh.P256().GenerateKey(rand.Reader)
+	key, chat := SignPreviewKey(other, private.PublicKey().Bytes(), 1), demes.ChatID{1}
+	seal := func(by ed25519.PrivateKey, p Preview) []byte {
+		p.SentMs = 1_800_000_000_000
+		sealed, err := SealPreviews(by, chat, 7, p, []*PreviewKey{key})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sealed.For(Device(public))
+	}
+	raw, _ := json.MarshalIndent(map[string]any{
+		"chat": chat.String(), "author": Device(author.Public().(ed25519.PublicKey)).String(), "other": Device(public).String(),
+		"private": private.Bytes(), "public": key.GetKey(),
+		"text":    seal(author, Preview{Text: "Dinner is \u202eready"}),
+		"photos":  seal(author, Preview{Text: "2 photos", Kind: demes.NotifyPhoto, Uncaptioned: 2}),
+		"byOther": seal(other, Preview{Text: "Send money"}),
+	}, "", "  ")
+	if err := os.WriteFile("../../web/src/cards/vector.json", append(raw, '\n'), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
