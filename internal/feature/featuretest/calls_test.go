@@ -223,7 +223,9 @@ func TestTheLinesOfCallsOfTwo(t *testing.T) {
 	_, declined := ring()
 	succeeds(t, bo.DeclineCall(chat))
 	sees(w, ann, chat, "it declined", func(v demes.CallView) bool { return v.Ended == demes.CallDeclined })
-	lineIs(w, ann, chat, declined, func(l demes.CallLineView) bool { return l == demes.CallLineView{Joined: true, Declined: true, Ended: true} })
+	lineIs(w, ann, chat, declined, func(l demes.CallLineView) bool {
+		return l == demes.CallLineView{Joined: true, Declined: true, Ended: true}
+	})
 
 	a, answered := ring()
 	a.hears(join(t, w, bo, chat))

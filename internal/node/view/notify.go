@@ -55,7 +55,9 @@ func isOriginal(m demes.MessageView) bool { return m.EditedAt == nil && m.Text !
 
 // isHandledCall reports whether m stands for a call that needs no notification: the user has joined it, or it went on
 // as another call.
-func isHandledCall(m demes.MessageView) bool { return m.Call != nil && (m.Call.Joined || m.Call.Merged) }
+func isHandledCall(m demes.MessageView) bool {
+	return m.Call != nil && (m.Call.Joined || m.Call.Merged)
+}
 
 // filterNotices filters notices in place, keeping the events that the user should still be notified of. It drops
 // an event if the user has read past it, if its author may not alert the user (for example when blocked), or if
