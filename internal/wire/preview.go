@@ -7,7 +7,6 @@ import (
 	"crypto/ecdh"
 	"crypto/ed25519"
 	"crypto/hpke"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -72,13 +71,12 @@ func (x *PreviewKey) IsSigned() bool {
 	return err == nil && Verify(x.GetDevice(), LabelPreviewKey, previewKeyBody(x), x.GetSignature())
 }
 
-// SealPreviews signs the preview of this device's message, and encrypts it for readers whose keys are verified.
-func SealPreviews(own ed25519.PrivateKey, chat demes.ChatID, seq uint64, p Preview, readers []*PreviewKey) (*Previews, error) {
+// SealPreviews signs the preview of this device's message, and encrypts it for readers whose keys are verified. key must
+// be random, and never be used again.
+func SealPreviews(own ed25519.PrivateKey, key [previewKeySize]byte, chat demes.ChatID, seq uint64, p Preview, readers []*PreviewKey) (*Previews, error) {
 	id, plain := demes.EventID{Device: Device(own.Public().(ed25519.PublicKey)), Seq: seq}, p.encode()
 	signature := Sign(own, LabelPreview, fmt.Appendf(nil, "%s/%s\x00%s", chat, id, plain))
-	key := make([]byte, previewKeySize)
-	_, _ = rand.Read(key) // never fails
-	block, err := aes.NewCipher(key)
+	block, err := aes.NewCipher(key[:])
 	if err != nil {
 		return nil, err
 	}
@@ -86,10 +84,10 @@ func SealPreviews(own ed25519.PrivateKey, chat demes.ChatID, seq uint64, p Previ
 	if err != nil {
 		return nil, err
 	}
-	zeroNonce := make([]byte, aead.NonceSize()) // the key is used once
+	zeroNonce := make([]byte, aead.NonceSize())
 	all := &Previews{Seq: seq, Body: aead.Seal(nil, zeroNonce, slices.Concat(signature, plain), nil)}
 	for _, reader := range readers {
-		sealed, err := sealPreviewKey(reader.GetKey(), key)
+		sealed, err := sealPreviewKey(reader.GetKey(), key[:])
 		if err != nil {
 			return nil, fmt.Errorf("encrypt a preview: %w", err)
 		}

@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,12 +19,16 @@ func TestPreviewsHaveOneSizeAndOnePartForEachReader(t *testing.T) {
 	private, _ := ecdh.P256().GenerateKey(rand.Reader)
 	key := SignPreviewKey(reader, private.PublicKey().Bytes(), 1)
 	for _, text := range []string{"", "Hi", strings.Repeat("\u2028", 200), strings.Repeat("😀", 200)} {
-		sealed, err := SealPreviews(author, demes.ChatID{1}, 7, Preview{Text: text}, []*PreviewKey{key})
+		sealed, err := SealPreviews(author, [16]byte{}, demes.ChatID{1}, 7, Preview{Text: text}, []*PreviewKey{key})
 		if err != nil || !sealed.IsWellFormed() {
 			t.Fatalf("the previews of %q are malformed: %v", text, err)
 		}
 		if sealed.For(Device(key.GetDevice())) == nil || sealed.For(demes.DeviceID{}) != nil {
 			t.Errorf("the previews of %q are not for exactly their reader", text)
+		}
+		crowd := &Previews{Body: sealed.Body, Readers: slices.Repeat(sealed.Readers, MaxPreviewReaders+1)}
+		if crowd.IsWellFormed() {
+			t.Error("too many readers are accepted")
 		}
 		sealed.Body = append(sealed.Body, 0)
 		if sealed.IsWellFormed() {
@@ -43,7 +48,7 @@ func TestWritePreviewVector(t *testing.T) {
 	key, chat := SignPreviewKey(other, private.PublicKey().Bytes(), 1), demes.ChatID{1}
 	seal := func(by ed25519.PrivateKey, p Preview) []byte {
 		p.SentMs = 1_800_000_000_000
-		sealed, err := SealPreviews(by, chat, 7, p, []*PreviewKey{key})
+		sealed, err := SealPreviews(by, [16]byte([]byte(rand.Text())), chat, 7, p, []*PreviewKey{key})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -2,6 +2,7 @@ package wake
 
 import (
 	"crypto/ecdh"
+	"crypto/rand"
 	"encoding/base64"
 
 	"github.com/demes-chat/demes"
@@ -55,7 +56,9 @@ func (s *Service) SealPreview(c *chat.Chat, previewOf func(*chat.Chat, demes.Eve
 		return true
 	}
 	preview.SentMs = s.cfg.Now().Wall
-	sealed, err := wire.SealPreviews(s.cfg.Key, c.Facts().ChatID(), id.Seq, preview, readers)
+	var key [16]byte
+	_, _ = rand.Read(key[:]) // never fails
+	sealed, err := wire.SealPreviews(s.cfg.Key, key, c.Facts().ChatID(), id.Seq, preview, readers)
 	if err != nil {
 		s.cfg.Log.Warn("a message has no preview", "chat", c.Facts().ChatID().Short(), "err", err)
 	}
