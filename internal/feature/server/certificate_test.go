@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,6 +21,7 @@ const testName, day = "chat.example.org", 24 * time.Hour
 
 // fakeAuthority issues certificates, unless it has a refusal.
 type fakeAuthority struct {
+	mu       sync.Mutex
 	dir      string
 	refusal  error
 	lifetime time.Duration // 0: 90 days
@@ -30,6 +32,8 @@ type fakeAuthority struct {
 }
 
 func (a *fakeAuthority) order(context.Context, string) ([]byte, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	a.orders++
 	if a.refusal != nil {
 		return nil, a.refusal
@@ -44,6 +48,8 @@ func (a *fakeAuthority) order(context.Context, string) ([]byte, error) {
 }
 
 func (a *fakeAuthority) renewalInfo(_ context.Context, leaf *x509.Certificate) (renewalInfo, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	a.polls++
 	if a.suggest == nil {
 		return renewalInfo{}, errNoRenewalInfo

@@ -28,16 +28,21 @@ func suggesting(from, until, retryAfter time.Duration) func(*x509.Certificate) (
 
 func failing(*x509.Certificate) (renewalInfo, error) { return renewalInfo{}, errors.New("503") }
 
-// start runs a server until the test ends, and returns when that sleeps.
+// start runs a server until the test ends, and returns when that sleeps. From then on the test holds a.mu, except
+// in pass.
 func (a *fakeAuthority) start(t *testing.T) *Server {
 	c := newCertificates(testName, "https://ca.invalid", t.TempDir(), slog.New(slog.DiscardHandler))
 	a.serve(c)
 	go c.maintain(t.Context(), true)
 	synctest.Wait()
+	a.mu.Lock()
 	return &Server{certificates: c}
 }
 
-func pass(duration time.Duration) {
+// pass lets the server run for a while.
+func (a *fakeAuthority) pass(duration time.Duration) {
+	a.mu.Unlock()
+	defer a.mu.Lock()
 	time.Sleep(duration)
 	synctest.Wait()
 }
@@ -56,11 +61,11 @@ func TestTheRenewalFollowsTheSuggestedWindow(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			a := &fakeAuthority{suggest: tc.suggest}
 			s := a.start(t)
-			pass(tc.from - time.Second)
+			a.pass(tc.from - time.Second)
 			if view, _ := s.Certificate(); a.orders != 1 || view.Failure != "" {
 				t.Errorf("with %s: %d orders before day %d, and the failure %q", name, a.orders, tc.from/day, view.Failure)
 			}
-			pass(tc.until - tc.from + time.Second)
+			a.pass(tc.until - tc.from + time.Second)
 			if a.orders != 2 {
 				t.Errorf("with %s: %d orders until day %d, want 2", name, a.orders, tc.until/day)
 			}
@@ -72,14 +77,14 @@ func TestACertificateThatWillBeRevokedIsReplacedAtTheNextPoll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := &fakeAuthority{suggest: suggesting(59*day, 61*day, 0)}
 		s := a.start(t)
-		pass(5 * day)
+		a.pass(5 * day)
 		a.suggest, a.refusal = suggesting(3*day, 4*day, 0), errors.New("the port is closed")
-		pass(defaultPollInterval)
+		a.pass(defaultPollInterval)
 		if a.orders != 2 || s.overdueCertificateEnd() == 0 {
 			t.Errorf("%d orders, want 2; the admins are warned of %d", a.orders, s.overdueCertificateEnd())
 		}
 		a.suggest, a.refusal = failing, nil
-		pass(time.Hour)
+		a.pass(time.Hour)
 		if a.orders != 3 || s.overdueCertificateEnd() != 0 {
 			t.Errorf("%d orders, want 3; the admins are warned of %d", a.orders, s.overdueCertificateEnd())
 		}
@@ -91,7 +96,7 @@ func TestPollsFollowRetryAfterWithinBounds(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			a := &fakeAuthority{suggest: suggesting(59*day, 61*day, retryAfter)}
 			a.start(t)
-			pass(2*day - time.Second)
+			a.pass(2*day - time.Second)
 			if a.polls != want {
 				t.Errorf("Retry-After %v: %d requests in two days, want %d", retryAfter, a.polls, want)
 			}
@@ -140,9 +145,10 @@ func TestPausesGrowToADayOverRestarts(t *testing.T) {
 func TestThePausesLetNoShortLivedCertificateExpire(t *testing.T) {
 	for _, suggest := range []func(*x509.Certificate) (renewalInfo, error){nil, suggesting(7*time.Hour, 8*time.Hour, 0)} {
 		synctest.Test(t, func(t *testing.T) {
-			s := (&fakeAuthority{lifetime: day / 2, suggest: suggest}).start(t)
+			a := &fakeAuthority{lifetime: day / 2, suggest: suggest}
+			s := a.start(t)
 			for hour := range 7 * 24 {
-				pass(time.Hour)
+				a.pass(time.Hour)
 				if s.overdueCertificateEnd() != 0 {
 					t.Fatalf("the renewal is overdue after %d hours", hour+1)
 				}
@@ -155,10 +161,10 @@ func TestARequestedOrderSkipsThePauseAndReportsItsResult(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := new(fakeAuthority)
 		s := a.start(t)
-		pass(10 * day)
+		a.pass(10 * day)
 		a.refusal = &acme.Error{Detail: "CAA forbids it"}
 		s.RenewCertificate()
-		pass(0)
+		a.pass(0)
 		failed, _ := s.Certificate()
 		if failed.Ordering || !strings.Contains(failed.Failure, "CAA forbids it") || time.Until(*failed.NextOrder) != orderBackoff.Min {
 			t.Errorf("after a refusal: %+v", failed)
@@ -166,7 +172,7 @@ func TestARequestedOrderSkipsThePauseAndReportsItsResult(t *testing.T) {
 
 		a.refusal = nil
 		s.RenewCertificate()
-		pass(0)
+		a.pass(0)
 		renewed, _ := s.Certificate()
 		if renewed.Failure != "" || time.Until(*renewed.ValidUntil) != 90*day || time.Until(*renewed.NextOrder) != 60*day {
 			t.Errorf("after a success: %+v", renewed)
@@ -187,9 +193,9 @@ func TestARequestJoinsTheRunningOrder(t *testing.T) {
 			if view, _ := s.Certificate(); !view.Ordering {
 				t.Errorf("during the order: %+v", view)
 			}
-			pass(time.Second)
+			a.pass(time.Second)
 		}
-		pass(day)
+		a.pass(day)
 		if a.orders != 2 {
 			t.Errorf("%d orders, want 2", a.orders)
 		}
