@@ -84,6 +84,7 @@ var measurements = []measurement{
 	{"crowd-250", "the same with 250", "≤ 70 KB for a read mark", func(b *bench) string { return b.crowd(250) }},
 	{"ready", fmt.Sprintf("start → ready, new profile and one with a chat, %d times each", starts), "< 0.5 s", ready},
 	{"file", "1 GB from one node to another", "constant memory", file},
+	{"pictures", "memory for three PNGs of 30 megapixels, with a mailbox", "≤ 314 MB", largePictures},
 	{"small-files", fmt.Sprintf("%d files of 1 KB: first upload → at three more members", smallFiles), "the speed of the line", spreadSmallFiles},
 	{"one-more-file", fmt.Sprintf("processor time for a file after %d, against after %d", manyFiles, fewFiles), "≤ 1.5 times", oneMoreFile},
 	{"export", fmt.Sprintf("memory for exporting %d messages", exportMessages), "≤ 150 MB", exportAll},

@@ -213,20 +213,16 @@ func (cs *chats) inspectFile(stored *storedFile, file demes.NewFile) error {
 	if file.CheckSound() == nil { // the audio of a video can be a voice message
 		stored.Type = file.Type
 	}
-	stored.previews = thumbnail.Make(stored.File, content)
-	if cs.mail.MayUseAny() {
-		return cs.storeReduced(stored.File, content)
-	}
-	return nil
-}
-
-// storeReduced stores a copy of a large photo that fits into a letter, and names it in the photo's descriptor. It
-// does nothing for any other file.
-func (cs *chats) storeReduced(photo *wire.File, content io.ReaderAt) error {
-	reduced := thumbnail.Reduce(photo, content)
+	previews, reduced := thumbnail.Make(stored.File, content, cs.mail.MayUseAny())
+	stored.previews = previews
 	if reduced == nil {
 		return nil
 	}
+	return cs.storeReduced(stored.File, reduced)
+}
+
+// storeReduced stores a photo's reduced copy, and names it in the photo's descriptor.
+func (cs *chats) storeReduced(photo *wire.File, reduced []byte) error {
 	id, size, err := cs.drive.Blobs.Add(bytes.NewReader(reduced), wire.ReducedKey(photo.GetKey()), demes.MaxMailedFile)
 	if err == nil {
 		photo.ReducedId, photo.ReducedSize = id[:], uint32(size)

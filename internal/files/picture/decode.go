@@ -8,6 +8,7 @@ import (
 	_ "image/gif" // for image.Decode
 	_ "image/png"
 	"io"
+	"runtime/debug"
 
 	_ "golang.org/x/image/bmp"
 	_ "golang.org/x/image/webp"
@@ -26,7 +27,7 @@ const (
 	maxDecodedJPEG = 48 << 20 // a JPEG is scaled while it is decoded; this holds an eighth of the largest one
 )
 
-// A Budget bounds the decoding of a picture.
+// A Budget bounds the decoding of a picture. A large decoding frees its memory before it returns.
 type Budget struct {
 	Bytes   int          // that the decoder may allocate
 	Expired func() error // is called while the decoder reads; an error ends the decoding. It may be nil
@@ -93,6 +94,17 @@ func (b Budget) render(photo []byte, fit layout) (*image.RGBA, image.Point, erro
 	return upright(d.pixels, turn), turned(d.size, turn), nil
 }
 
+// maxGarbage is how many bytes a decoder may leave to the garbage collector's own pace.
+const maxGarbage = 32 << 20
+
+// collect frees what a decoder has allocated, if that is much. A collection during the decoding counts those bytes
+// as live, so the next one would come only after another picture has been allocated beside them.
+func collect(allocated int64) {
+	if allocated > maxGarbage {
+		debug.FreeOSMemory()
+	}
+}
+
 // decoded is a photo's cropped and scaled samples, and what its file says about them.
 type decoded struct {
 	pixels *image.RGBA
@@ -121,6 +133,7 @@ func (b Budget) decodeJPEG(photo []byte, fit layout) (decoded, error) {
 	if eighths == 0 {
 		return decoded{}, errTooHeavy
 	}
+	defer collect(file.Memory(eighths))
 	pixels, err := file.Decode(eighths, b.checkExpiry)
 	if err != nil {
 		return decoded{}, unreadable(err)
@@ -150,12 +163,14 @@ func (b Budget) decodeWhole(photo []byte, fit layout) (decoded, error) {
 	}
 	header.Width, header.Height = max(header.Width, first.canvas.X), max(header.Height, first.canvas.Y)
 	d := decoded{size: image.Pt(header.Width, header.Height)}
+	needed := decodedBytes(first.file, header, format)
 	switch {
 	case hasTooManyPixels(d.size):
 		return decoded{}, TooLarge()
-	case decodedBytes(first.file, header, format) > float64(b.Bytes):
+	case needed > float64(b.Bytes):
 		return decoded{}, errTooHeavy
 	}
+	defer collect(int64(needed))
 	whole, _, err := image.Decode(b.reader(first.file))
 	if err != nil || whole.Bounds().Empty() {
 		return decoded{}, unreadable(err)

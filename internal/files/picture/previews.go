@@ -15,6 +15,8 @@ const (
 	minPreviewSide = 32
 )
 
+var largestPreview = wholeWithin(maxPreviewSide*maxPreviewSide, maxPreviewSide)
+
 // previewQualities are tried at each size. Below the last one, fewer pixels look better.
 var previewQualities = [...]int{56, 51, 46, 41, 36}
 
@@ -34,11 +36,16 @@ func MakePreviews(photo []byte, maxBytes int) (Previews, image.Point, error) {
 // MakePreviews returns the previews of an untrusted photo that have at most maxBytes, and its upright size in
 // pixels. It decodes the photo within the budget.
 func (b Budget) MakePreviews(photo []byte, maxBytes int) (Previews, image.Point, error) {
-	source, size, err := b.render(photo, wholeWithin(maxPreviewSide*maxPreviewSide, maxPreviewSide))
+	source, size, err := b.render(photo, largestPreview)
 	if err != nil {
 		return nil, image.Point{}, err
 	}
 	flatten(source)
+	return previewsOf(source, size, maxBytes), size, nil
+}
+
+// previewsOf encodes the previews of a photo whose upright size is size. source is opaque, and fits largestPreview.
+func previewsOf(source *image.RGBA, size image.Point, maxBytes int) Previews {
 	var all Previews
 	add := func(pixels *image.RGBA, quality int) int {
 		var out bytes.Buffer
@@ -60,7 +67,7 @@ func (b Budget) MakePreviews(photo []byte, maxBytes int) (Previews, image.Point,
 		side := longerSide(pixels) * 5 / 6
 		if side < minPreviewSide {
 			slices.Reverse(all)
-			return all, size, nil
+			return all
 		}
 		if longerSide(source) > 2*side { // scaling takes time, and each step blurs a little
 			source = pixels

@@ -2,6 +2,7 @@ package picture
 
 import (
 	"bytes"
+	"image"
 	"image/jpeg"
 )
 
@@ -22,6 +23,33 @@ func Reduce(photo []byte, maxBytes int) ([]byte, error) {
 		return nil, err
 	}
 	flatten(source)
+	return reduce(source, maxBytes)
+}
+
+// Copies are what Reduce and MakePreviews return for one photo.
+type Copies struct {
+	Reduced  []byte
+	Previews Previews
+	Size     image.Point // of the upright photo
+}
+
+// MakeCopies returns a photo's reduced copy and its previews, each within its limit in bytes. It decodes the photo once.
+func MakeCopies(photo []byte, maxReduced, maxPreview int) (Copies, error) {
+	source, size, err := ownPhotos.render(photo, wholeWithin(reducedArea, maxReducedSide))
+	if err != nil {
+		return Copies{}, err
+	}
+	flatten(source)
+	reduced, err := reduce(source, maxReduced)
+	if err != nil {
+		return Copies{}, err
+	}
+	part, previewSize := largestPreview(source.Rect.Size())
+	return Copies{reduced, previewsOf(scale(source, part, previewSize), size, maxPreview), size}, nil
+}
+
+// reduce encodes an opaque picture as a JPEG of at most maxBytes, with as many of its pixels as fit.
+func reduce(source *image.RGBA, maxBytes int) ([]byte, error) {
 	for pixels := source; ; {
 		for _, quality := range reducedQualities {
 			var out bytes.Buffer

@@ -24,40 +24,36 @@ var photoTypes = []string{"image/jpeg", "image/png", "image/apng", "image/vnd.mo
 // decoding ensures that only one photo is in memory at a time.
 var decoding sync.Mutex
 
-// Make generates candidate thumbnails for the photo in content, and fills in file's width and height if they are
-// missing. It returns nil if file already has a thumbnail, is not a photo, or is damaged or too large to decode.
-func Make(file *wire.File, content io.ReaderAt) picture.Previews {
-	if len(file.GetPreview()) > 0 || !slices.Contains(photoTypes, file.GetType()) || file.GetSize() > demes.MaxPhoto {
-		return nil
-	}
-	decoding.Lock()
-	defer decoding.Unlock()
-	photo := make([]byte, file.GetSize())
-	if n, _ := content.ReadAt(photo, 0); n < len(photo) {
-		return nil
-	}
-	made, size, _ := picture.MakePreviews(photo, demes.MaxText) // the file is sent all the same
-	file.Width, file.Height = cmp.Or(file.GetWidth(), uint32(size.X)), cmp.Or(file.GetHeight(), uint32(size.Y))
-	return made
-}
-
 // maxReduced is the size of a reduced copy at most, in bytes. Ten of them fit into a day's budget for mailed files.
 const maxReduced = 200 << 10
 
-// Reduce returns a JPEG of the photo in content that fits into a letter. It returns nil if file itself fits, is not
-// a photo, or is damaged or too large to decode.
-func Reduce(file *wire.File, content io.ReaderAt) []byte {
-	if file.GetSize() <= demes.MaxMailedFile || !slices.Contains(photoTypes, file.GetType()) || file.GetSize() > demes.MaxPhoto {
-		return nil
+// Make decodes the photo in content at most once. It returns candidate thumbnails unless file has one, and then fills
+// in file's width and height if they are missing. With mayMail, it also returns a JPEG that fits into a letter, unless
+// file itself fits. It returns neither if file is not a photo, or is damaged or too large to decode.
+func Make(file *wire.File, content io.ReaderAt, mayMail bool) (previews picture.Previews, reduced []byte) {
+	isPhoto := slices.Contains(photoTypes, file.GetType()) && file.GetSize() <= demes.MaxPhoto
+	needsPreviews := len(file.GetPreview()) == 0
+	needsReduced := mayMail && file.GetSize() > demes.MaxMailedFile
+	if !isPhoto || !needsPreviews && !needsReduced {
+		return nil, nil
 	}
 	decoding.Lock()
 	defer decoding.Unlock()
 	photo := make([]byte, file.GetSize())
 	if n, _ := content.ReadAt(photo, 0); n < len(photo) {
-		return nil
+		return nil, nil
 	}
-	reduced, _ := picture.Reduce(photo, maxReduced) // the file is sent all the same
-	return reduced
+	var made picture.Copies // stays empty after an error: the file is sent all the same
+	switch {
+	case !needsPreviews:
+		made.Reduced, _ = picture.Reduce(photo, maxReduced)
+	case !needsReduced:
+		made.Previews, made.Size, _ = picture.MakePreviews(photo, demes.MaxText)
+	default:
+		made, _ = picture.MakeCopies(photo, maxReduced, demes.MaxText)
+	}
+	file.Width, file.Height = cmp.Or(file.GetWidth(), uint32(made.Size.X)), cmp.Or(file.GetHeight(), uint32(made.Size.Y))
+	return made.Previews, made.Reduced
 }
 
 // Fill returns a copy of a message's attachments with thumbnails added. made[i] holds the candidate thumbnails for

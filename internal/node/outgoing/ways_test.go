@@ -23,7 +23,7 @@ func TestEveryFieldThatCanCarryAPictureIsGuarded(t *testing.T) {
 	const noPicture = "ids, keys, numbers or text"
 	guards := map[string]string{
 		"File.id":              "names the content, which has passed Examine",
-		"File.reduced_id":      "names a copy that picture.Reduce has encoded anew",
+		"File.reduced_id":      "names a copy that thumbnail.Make has encoded anew",
 		"File.preview":         "geotag.CleanPicture, or encoded anew by package thumbnail",
 		"LinkPreview.picture":  "geotag.CleanPicture in card.With",
 		"BoardChange.picture":  "encoded anew by picture.Make",
@@ -67,7 +67,7 @@ func TestAFileGetsIntoAMessageInOneWay(t *testing.T) {
 	allowed := map[string][]string{
 		"wire.File":           {"storeBytes"},
 		".Blobs.Add":          {"storeBytes", "storeReduced"},
-		"thumbnail.Reduce":    {"storeReduced"},
+		"thumbnail.Make":      {"inspectFile"},
 		".storeReduced":       {"inspectFile"},
 		".inspectFile":        {"storeFile"},
 		".storeBytes":         {"storeFile", "withoutPlace"},
