@@ -8,6 +8,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -79,12 +80,23 @@ func TestEveryContractedCallIsDescribed(t *testing.T) {
 	}
 }
 
+var description struct {
+	sync.Once
+	spec *huma.OpenAPI
+}
+
+// descriptionOf returns the description of the API, which is the same for every server.
+func descriptionOf(s *Server) *huma.OpenAPI {
+	description.Do(func() { description.spec = describe(s.routes) })
+	return description.spec
+}
+
 // checkAnswer compares an answer with the description of its call, if it is a described one.
 func checkAnswer(t testing.TB, s *Server, a ask, w *httptest.ResponseRecorder) {
 	t.Helper()
 	_, pattern := s.calls.Handler(a.request())
 	method, path, _ := strings.Cut(pattern, " "+route.BasePath)
-	item := s.routes.Spec().Paths[path]
+	item := descriptionOf(s).Paths[path]
 	if item == nil || w.Code >= 300 {
 		return
 	}
@@ -101,7 +113,7 @@ func checkAnswer(t testing.TB, s *Server, a ask, w *httptest.ResponseRecorder) {
 // checkEvent compares a live event with its description.
 func checkEvent(t testing.TB, s *Server, frame []byte) {
 	t.Helper()
-	checkJSON(t, s, "a live event", s.routes.Spec().Components.Schemas.Map()["LiveEvent"], frame)
+	checkJSON(t, s, "a live event", descriptionOf(s).Components.Schemas.Map()["LiveEvent"], frame)
 }
 
 func checkJSON(t testing.TB, s *Server, what string, schema *huma.Schema, raw []byte) {
@@ -111,7 +123,7 @@ func checkJSON(t testing.TB, s *Server, what string, schema *huma.Schema, raw []
 		t.Fatalf("%s: %v", what, err)
 	}
 	var result huma.ValidateResult
-	huma.Validate(s.routes.Spec().Components.Schemas, schema, huma.NewPathBuffer(nil, 0), huma.ModeReadFromServer, parsed, &result)
+	huma.Validate(descriptionOf(s).Components.Schemas, schema, huma.NewPathBuffer(nil, 0), huma.ModeReadFromServer, parsed, &result)
 	if len(result.Errors) > 0 {
 		t.Errorf("%s is not what openapi.json says: %v\n%s", what, result.Errors, raw)
 	}
