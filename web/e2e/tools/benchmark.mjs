@@ -1,174 +1,136 @@
-// Measures the starts of the browser app in Chromium on Linux, a guest's and those with a long history: node e2e/tools/benchmark.mjs
-// An installed node invites. DEMES_BIN names that program; otherwise it is built.
-import assert from 'node:assert/strict'
-import { execFileSync, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { connect, createServer } from 'node:net'
+// Measures the browser app in Chromium on Linux (docs/benchmarks.md#the-browser-app):
+//
+//   DEMES_BIN=PROGRAM DEMES_SITE=FOLDER [DEMES_OLD_SITE=FOLDER] node e2e/tools/benchmark.mjs [usual] [chats] [messages]
+//
+// Each scene has a server, an installed member who votes, and a phone-sized browser. DEMES_OLD_SITE runs the usual scene too.
+import { writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
-import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { launchProfile } from '../fixtures/browser.mjs'
-import { composer, say } from '../fixtures/page.mjs'
-import { bundle, repository, scratch, startTrial, until } from '../wasm/harness.mjs'
+import { join as joinPath } from 'node:path'
+import { member, until } from '../fixtures/member.mjs'
+import { realNodes } from '../fixtures/nodes.mjs'
+import { say } from '../fixtures/page.mjs'
+import { acceptServer, callsOnChat, freeOrigin, keeperLink, startKeeper } from '../fixtures/webapp/ownServer.mjs'
+import { join } from '../fixtures/webapp/visitor.mjs'
+import { landscape } from './landscape.mjs'
+import { visit } from './phoneVisit.mjs'
 
-const BYTES_PER_MS = 20e6 / 8 / 1000
-const TIMEOUT_MS = 300_000
-const LATER_STARTS = 3
-/** A start is over after so many seconds in which the page has used next to no processor time. */
-const QUIET_S = 4
+const SCENES = { usual: { chats: 10, messages: 5_000 }, chats: { chats: 50, messages: 5_000 }, messages: { chats: 10, messages: 50_000 } }
+const RETURNS = 3
+const WRITERS = 16
+const TIMEOUT_MS = 3_600_000
+/** The chat that is opened gets so many of the messages. With many unread ones, it would not open at its end. */
+const FAMILY_MESSAGES = 20
 
-/** Forwards connections to a port. All of them together receive at most 20 Mbit/s. */
-async function slowLine(port) {
-  const line = { received: 0 }
-  let freeAt = 0
-  const server = createServer(async (browser) => {
-    const site = connect(port, '127.0.0.1')
-    browser.on('error', () => site.destroy()).pipe(site)
-    try {
-      for await (const chunk of site) {
-        freeAt = Math.max(freeAt, performance.now() - 50) + chunk.length / BYTES_PER_MS // a late timer is made up for
-        await sleep(Math.max(0, freeAt - performance.now()))
-        line.received += chunk.length
-        browser.write(chunk)
-      }
-    } catch { /* the browser has left */ }
-    browser.end()
-  }).listen(0, '127.0.0.1').unref()
-  await once(server, 'listening')
-  return Object.assign(line, { home: `http://localhost:${server.address().port}/` })
+const progress = (text) => console.error(`${new Date().toISOString().slice(11, 19)} ${text}`)
+const median = (all, key) => all.map((one) => one[key]).toSorted((a, b) => a - b)[all.length >> 1]
+
+/** Starts the installed member and the server, which takes her new chats. */
+async function startGroup(site) {
+  const nodes = await realNodes(process.env.DEMES_BIN, { guests: [], lobby: false })
+  process.on('exit', nodes.close)
+  await nodes.kill('alice')
+  const alice = member(await nodes.restart('alice', '--local-mailboxes'))
+  const { id } = await alice.call('POST', '/chats', { title: 'Family' })
+  const [family, origin] = [callsOnChat(alice, id), await freeOrigin()]
+  await startKeeper(nodes, 'box', { origin, link: keeperLink(nodes), site })
+  await acceptServer(family, 'box')
+  await until('the server takes new chats', () => alice.call('PUT', '/home-server', { chat: id, use: true }).then(() => true, () => false))
+  return { nodes, alice, family, origin, id, profile: joinPath(nodes.folder, 'phone') }
 }
 
-/** Starts an installed node on a folder, and returns a function that calls its API. */
-async function startInstalled(data) {
-  const program = process.env.DEMES_BIN ?? join(scratch, 'demes')
-  if (!process.env.DEMES_BIN) execFileSync('go', ['build', '-o', program, './cmd/demes'], { cwd: repository, stdio: 'inherit' })
-  const node = spawn(program, ['run', '--no-browser', '--loopback', '--local-mailboxes', '--data', data, '--name', 'Ana'], { stdio: 'ignore' })
-  process.on('exit', () => node.kill('SIGKILL'))
-  await until('the installed node', () => existsSync(join(data, 'api-port')) && existsSync(join(data, 'api-token')))
-  const read = (name) => readFileSync(join(data, name), 'utf8').trim()
-  return async (method, path, body) => {
-    const headers = { Authorization: `Bearer ${read('api-token')}`, 'Content-Type': 'application/json' }
-    const response = await fetch(`http://127.0.0.1:${read('api-port')}/api/v1${path}`, { method, headers, body: JSON.stringify(body) })
-    assert.ok(response.ok, `${method} ${path}: ${response.status}`)
-    return JSON.parse((await response.text()) || 'null')
-  }
-}
-
-/** Resolves when an element has a text. Playwright's own polling would count as the page's processor time. */
-const appears = (page, selector, text) => page.evaluate(([selector, text]) => new Promise((resolve) => {
-  const look = () => [...document.querySelectorAll(selector)].some((element) => element.textContent.includes(text)) && resolve(observer.disconnect())
-  const observer = new MutationObserver(look)
-  observer.observe(document, { childList: true, subtree: true, characterData: true })
-  look()
-}), [selector, text])
-
-/**
- * Runs a visit in a newly started browser. Returns the peak private memory of the page's process in MB, and its processor time in s:
- * until the visit calls `shown`, and until the browser has stopped compiling in the background.
- */
-async function measure(profile, visit) {
-  const browser = await launchProfile(join(scratch, profile), { locale: 'en-GB', reducedMotion: 'reduce' })
-  const [page] = browser.pages()
-  page.setDefaultTimeout(TIMEOUT_MS)
-  const session = await browser.browser().newBrowserCDPSession()
-  const result = { shown: 0, total: 0, peak: 0 }
-  const sample = async () => {
-    const { processInfo } = await session.send('SystemInfo.getProcessInfo')
-    for (const { id, cpuTime } of processInfo.filter(({ type }) => type === 'renderer')) {
-      result.peak = Math.max(result.peak, Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${id}/status`, 'utf8'))[1]) * 1024 / 1e6)
-      result.total = Math.max(result.total, cpuTime)
-    }
-  }
-  const sampler = setInterval(() => sample().catch(() => undefined), 100) // a process may end meanwhile
-  await visit(page, () => sample().then(() => { result.shown = result.total }))
-  await page.evaluate(() => document.activeElement.blur()) // a caret blinks
-  for (let quiet = 0; quiet < QUIET_S;) {
-    const before = result.total
-    await sleep(1000)
-    quiet = result.total - before < 0.035 ? quiet + 1 : 0
-  }
-  clearInterval(sampler)
-  await browser.close()
-  return result
-}
-
-function report(name, { shown, total, peak }) {
-  console.log(`${name}: ${shown.toFixed(1)} s of processor time until shown, ${total.toFixed(1)} s in all, ${Math.round(peak)} MB, load ${loadavg()[0].toFixed(1)}`)
-}
-
-/** Starts the app several times until it lists the chat, opens that and writes. Reports the medians. */
-async function measureLaterStarts(name, profile, home) {
+/** Adds the phone's person to further chats, one at a time. */
+async function addChats({ alice, family }, count) {
+  const { account } = await family.memberNamed('Ben')
   const all = []
-  for (let start = 0; start < LATER_STARTS; start++) {
-    all.push(await measure(profile, async (page, shown) => {
-      await page.goto(home, { waitUntil: 'commit' })
-      await appears(page, 'nav button', 'Family')
-      await shown()
-      await page.locator('nav button', { hasText: 'Family' }).first().click()
-      await say(page, `Start ${start}`)
-      await appears(page, '[data-message]', `Start ${start}`)
-    }))
+  while (all.length < count) {
+    const chat = callsOnChat(alice, (await alice.call('POST', '/chats', { title: `Group ${all.length + 1}`, with: [account] })).id)
+    await until('Ben is in the next chat', async () => (await chat.memberNamed('Ben'))?.online, TIMEOUT_MS)
+    all.push(chat)
   }
-  const median = (key) => all.map((result) => result[key]).sort((a, b) => a - b)[LATER_STARTS >> 1]
-  report(name, { shown: median('shown'), total: median('total'), peak: median('peak') })
+  return all
 }
 
-/** Gives a new browser a copy of an installed node's profile, as a kill would leave it, and lets it cache the site. */
-async function copyProfile(data, profile, home) {
-  const names = readdirSync(data).filter((name) => /^(?:demes\.(?:db|db-wal|redo)|key|mark|profile\.txt)$/.test(name))
-  const script = await bundle('e2e/tools/writeProfile.mjs', 'writeProfile')
-  await measure(profile, async (page) => {
-    await page.route('**/copy', (route) => route.fulfill({ contentType: 'text/html', body: '' }))
-    await page.route('**/copy.js', (route) => route.fulfill({ contentType: 'text/javascript', body: script }))
-    await page.goto(`${home}copy`)
-    await page.evaluate((files) => new Promise((resolve) => {
-      const worker = new Worker('/copy.js')
-      worker.addEventListener('message', () => resolve(worker.terminate()))
-      worker.postMessage(files, [])
-    }), names.map((name) => [name, readFileSync(join(data, name), 'base64')]))
-    await page.unrouteAll()
-    await page.goto(home)
-    await appears(page, 'nav button', 'Family')
+const isHeld = async (chat) => (await chat.memberNamed('Ben')).held >= (await chat.call('GET', '')).position
+
+async function writeHistory(chats, count) {
+  let written = 0
+  const write = async () => {
+    while (written < count) await chats[written % chats.length].call('POST', '/messages', { text: `Message ${++written}: shall we meet at the lake on Sunday?` })
+  }
+  await Promise.all(Array.from({ length: WRITERS }, write))
+  for (const chat of chats) await until('the phone has all messages', () => isHeld(chat), TIMEOUT_MS)
+}
+
+/** The phone's first visit, in which it gets the scene's chats and messages. Returns the bytes of the site that it has fetched. */
+async function moveIn(group, { chats, messages }) {
+  const { link } = await group.family.call('POST', '/invites', {})
+  const { bytes } = await visit(group.profile, async ({ page, countDownload }) => {
+    const downloaded = countDownload()
+    await join(page, link, 'Ben')
+    const result = { bytes: await downloaded() }
+    await writeHistory(await addChats(group, chats - 1), messages - FAMILY_MESSAGES)
+    await writeHistory([group.family], FAMILY_MESSAGES)
+    await group.family.call('POST', '/messages', { text: 'Note 0.' })
+    await page.getByRole('log').getByText('Note 0.').waitFor()
+    return result
+  })
+  return bytes
+}
+
+/** A tap on the notification of a new message. Returns the processor time until the one before it shows, and until it does. */
+async function comeBack({ family, origin, id, profile }, n) {
+  await family.call('POST', '/messages', { text: `Note ${n}.` })
+  return visit(profile, async ({ page, timeUntilShown }) => {
+    const [old, fresh] = await timeUntilShown([`Note ${n - 1}.`, `Note ${n}.`], () => page.goto(`${origin}/#chat=${id}`, { waitUntil: 'commit' }))
+    return { old, fresh }
   })
 }
 
-const trial = await startTrial()
-const index = await (await fetch(`http://127.0.0.1:${trial.port}/`)).text()
-for (const [name] of index.matchAll(/\w+-\w+\.(?:wasm|bin)/g)) await (await fetch(`http://127.0.0.1:${trial.port}/${name}`)).arrayBuffer() // the server compresses it once
-const line = await slowLine(trial.port)
-const call = await startInstalled(join(scratch, 'inviter'))
-await call('PATCH', '/network/settings', { mailboxes: true, web_app: line.home })
-const { id } = await call('POST', '/chats', { title: 'Family' })
-await call('PUT', `/chats/${id}/mailbox`, { relays: [trial.relay] })
-const { link } = await call('POST', `/chats/${id}/invites`, {})
-
-report('the first visit', await measure('guest', async (page, shown) => {
-  const began = performance.now()
-  const mark = (what) => console.log(`  ${what} after ${((performance.now() - began) / 1000).toFixed(1)} s`)
-  await page.goto(link)
-  await page.getByRole('button', { name: 'Join in this browser' }).click()
-  await page.getByLabel('Your name').fill('Ben')
-  await page.getByRole('button', { name: 'Agree and join' }).click()
-  await composer(page).waitFor()
-  await shown()
-  mark('in the chat')
-  await say(page, 'Hello')
-  await until('the message', async () => (await call('GET', `/chats/${id}/messages`)).messages.some(({ text }) => text === 'Hello'), TIMEOUT_MS)
-  mark('the inviter has the first message')
-}))
-console.log(`download: ${(line.received / 1e6).toFixed(1)} MB`)
-await measureLaterStarts('a later start', 'guest', line.home)
-
-const data = join(scratch, 'history')
-const write = await startInstalled(data)
-const long = (await write('POST', '/chats', { title: 'Family' })).id
-let written = 0
-for (const count of [2000, 20_000]) {
-  while (written < count) await write('POST', `/chats/${long}/messages`, { text: `Message ${++written}, about our plans for the weekend` })
-  await write('POST', `/chats/${long}/read`, { position: count })
-  await sleep(3000) // the copy must not overlap a write
-  await copyProfile(data, `history-${count}`, line.home)
-  await measureLaterStarts(`a later start with ${count} messages`, `history-${count}`, line.home)
+/** Returns the processor time from choosing a photo of 12 megapixels until the installed member has its message. */
+async function sendPhoto({ nodes, family, origin, id, profile }) {
+  const photo = joinPath(nodes.folder, 'lake.jpg')
+  await visit(joinPath(nodes.folder, 'camera'), async ({ page }) => writeFileSync(photo, await landscape(page.context(), { width: 4000, height: 3000 })))
+  return visit(profile, async ({ page, timeOf }) => {
+    await page.goto(`${origin}/#chat=${id}`)
+    await page.getByRole('log').getByText(`Note ${RETURNS}.`).waitFor()
+    const photoS = await timeOf(async () => {
+      await page.locator('input[type=file]').setInputFiles(photo)
+      await say(page, 'The lake')
+      await until('the photo has left', () => family.fileOf('The lake'), TIMEOUT_MS)
+    })
+    return { photoS }
+  })
 }
+
+async function measure(name, site, scene) {
+  progress(`${name}: the phone joins ${scene.chats} chats, and gets ${scene.messages} messages`)
+  const group = await startGroup(site)
+  const bytes = await moveIn(group, scene)
+  const returns = []
+  for (let n = 1; n <= RETURNS; n++) {
+    progress(`${name}: return ${n} of ${RETURNS}`)
+    returns.push(await comeBack(group, n))
+  }
+  const photo = scene === SCENES.usual ? await sendPhoto(group) : undefined
+  group.nodes.close()
+  return { name, bytes, old: median(returns, 'old'), fresh: median(returns, 'fresh'), peakMB: median(returns, 'peakMB'), photo }
+}
+
+const seconds = (value, of) => `${value.toFixed(2)} s${of === undefined ? '' : ` (${(value / of).toFixed(2)})`}`
+
+function describe({ name, bytes, old, fresh, peakMB, photo }, base) {
+  const photoCells = photo === undefined ? ['', ''] : [seconds(photo.photoS, base?.photo.photoS), `${photo.peakMB} MB`]
+  return `| ${[name, seconds(old, base?.old), seconds(fresh, base?.fresh), `${peakMB} MB`, ...photoCells, `${(bytes / 1e6).toFixed(1)} MB`].join(' | ')} |`
+}
+
+const { DEMES_SITE: site, DEMES_OLD_SITE: oldSite } = process.env
+const wanted = Object.keys(SCENES).filter((name) => process.argv.length <= 2 || process.argv.includes(name))
+const old = oldSite === undefined ? undefined : await measure('usual, old site', oldSite, SCENES.usual)
+const results = new Map()
+for (const name of wanted) results.set(name, await measure(name, site, SCENES[name]))
+
+console.log('| scene | until an old message | until the new one | peak | a photo leaves | its peak | first download |\n|---|--:|--:|--:|--:|--:|--:|')
+if (old !== undefined) console.log(describe(old))
+for (const [name, result] of results) console.log(describe(result, name === 'usual' ? old : results.get('usual')))
+console.log(`\nIn brackets: the usual scene against the old site, and the others against the usual scene. Load: ${loadavg()[2].toFixed(1)}`)
 process.exit()
