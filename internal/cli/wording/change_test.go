@@ -18,3 +18,10 @@ func TestAChangeCallsAKeeperAServer(t *testing.T) {
 		}
 	}
 }
+
+func TestAServerWithTheDefaultNameIsNotNamed(t *testing.T) {
+	change := demes.ChangeView{Kind: demes.ChangeKeeperAdded, Member: &demes.ChangePerson{Name: "server"}}
+	if got := Change(change); got != "A server was added. It stores encrypted messages" {
+		t.Errorf("the line is %q", got)
+	}
+}

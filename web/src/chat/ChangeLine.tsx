@@ -23,6 +23,9 @@ function nameOf(person: Change['member'], names: ReadonlyMap<string, string>): R
   return <PersonLink person={person} tab={false}><Name>{now.startsWith(`${then} · `) ? now : then}</Name></PersonLink>
 }
 
+/** Whether a server has the name that `demes serve` gives it. */
+const hasDefaultName = ({ member }: Change) => member?.name.toLowerCase() === 'server'
+
 /** Says who did what to whom. `by` is null if nobody did. */
 export function changeWords(change: Change, by: ReactNode, who: ReactNode): ReactNode {
   switch (change.kind) {
@@ -48,9 +51,9 @@ export function changeWords(change: Change, by: ReactNode, who: ReactNode): Reac
       return seconds === 0 ? tRich('{by} turned off disappearing messages', { by }) : tRich('{by} set messages to disappear after {time}', { by, time: formatDuration(seconds) })
     }
     case 'keeper_added':
-      return tRich('The server {who} was added. It stores encrypted messages', { who })
+      return hasDefaultName(change) ? t('A server was added. It stores encrypted messages') : tRich('The server {who} was added. It stores encrypted messages', { who })
     case 'keeper_removed':
-      return tRich('{by} removed the server {who}', { by, who })
+      return hasDefaultName(change) ? tRich('{by} removed a server', { by }) : tRich('{by} removed the server {who}', { by, who })
     case 'history':
       return change.on === true ? tRich('{by} let new members see earlier messages', { by }) : tRich('{by} hid earlier messages from new members', { by })
     case 'admins_post':
@@ -68,7 +71,8 @@ export function changeWords(change: Change, by: ReactNode, who: ReactNode): Reac
 export const ChangeLine = memo(function ChangeLine({ change, names, pending = false }: { change: Change; names: ReadonlyMap<string, string>; pending?: boolean }) {
   useToday()
   const two = [useContext(Partner), useContext(Mentioned)]
-  if (change.kind === 'joined' && two[0] !== undefined && two.includes(change.member?.account)) return null // that is how a chat of two begins
+  const isOfItsBeginning = change.kind === 'keeper_added' || (change.kind === 'joined' && two.includes(change.member?.account))
+  if (two[0] !== undefined && isOfItsBeginning) return null // the details of a chat of two list its server
   return (
     <p className="notice change">
       <Icon name={ICONS[change.kind]} />

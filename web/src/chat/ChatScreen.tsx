@@ -21,7 +21,6 @@ import { Messages } from '../threads/Messages'
 import { Boundary } from '../ui/Boundary'
 import { Dialog } from '../ui/Dialog'
 import { later, laterDialog, soon } from '../ui/later'
-import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 import { ApartLine } from './ApartLine'
 import { Banners } from './Banners'
@@ -34,7 +33,6 @@ import { useComposerTarget } from './useComposerTarget'
 import { findShortcut } from '../ui/shortcut'
 
 const AdminHint = later(async () => (await import('../members/AdminHint')).AdminHint)
-const SaveWords = later(async () => (await import('../webapp/SaveWords')).SaveWords)
 const WakingHint = soon(async () => (await import('../notifications/NotifyHint')).WakingHint)
 const StatusLine = soon(async () => (await import('../status/StatusLine')).StatusLine)
 const ServerRequestLine = later(async () => (await import('../server/ServerRequestLine')).ServerRequestLine)
@@ -113,7 +111,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         {canManage(chat, me) && serversWithWarnings(chat).map((server) => <ServerWarning key={server.keeper} server={server} />)}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.suggests_admin === true && chat.server_offer === undefined && <AdminHint chat={chat} names={names} />}
-        {hidesList && !isInCall && <WakingHint>{isWebapp() && <SaveWords />}</WakingHint>}
+        {hidesList && !isInCall && <WakingHint isInChat />}
         <Boundary><PinnedBar room={room} /></Boundary>
         <HostNews chat={chat} names={names} />
         <Boundary>

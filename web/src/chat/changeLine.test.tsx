@@ -5,6 +5,7 @@ import type { Change } from '../api/types'
 import { change, member } from '../testing/samples'
 import { displayNames } from '../text/namesakes'
 import { ChangeLine } from './ChangeLine'
+import { Partner } from '../members/PersonLink'
 
 afterEach(cleanup)
 
@@ -25,9 +26,15 @@ it.each<[Partial<Change>, string]>([
   [{ kind: 'title', title: '<b>Geese', by: ana }, 'ana changed the chat’s name to “<b>Geese”'],
   [{ kind: 'timer', disappear_after_s: 3_600, by: ana }, 'ana set messages to disappear after 1 hour'],
   [{ kind: 'timer', disappear_after_s: 0, by: ana }, 'ana turned off disappearing messages'],
+  [{ kind: 'keeper_added', member: { ...ana, name: 'server' } }, 'A server was added. It stores encrypted messages'],
 ])('says %j', (more, words) => expect(shown(more)).toBe(words))
 
 it('keeps the name of that time, and tells lookalikes apart', () => {
   expect(shown({}, displayNames([member('dora', { name: 'doris' })]))).toBe('dora joined')
   expect(shown({}, displayNames([member('dora'), member('eve', { name: 'dora' })]))).toMatch(/^dora .+ joined$/u)
+})
+
+it('has no line about the server of a private chat', () => {
+  const line = <ChangeLine change={change(0, { kind: 'keeper_added' })} names={new Map()} />
+  expect(render(<Partner value="acc-ana">{line}</Partner>).container.textContent).toBe('')
 })

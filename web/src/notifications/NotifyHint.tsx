@@ -30,10 +30,10 @@ const somebodyWrote = (state: State) =>
   Object.values(state.rooms).some(({ chat, last }) => last !== null && !isOwn(chat, chat.me, last))
 
 /** The hints about waking browsers. Where there is none, it shows its children. */
-export function WakingHint({ children }: { children?: ReactNode }) {
+export function WakingHint({ isInChat, children }: { isInChat?: boolean; children?: ReactNode }) {
   const member = useStore(browserToAskAbout)
   if (member !== undefined) return <WakeOffer member={member} />
-  return isWebapp() && canPush() ? <WakeHint>{children}</WakeHint> : children
+  return isWebapp() && canPush() ? <WakeHint isInChat={isInChat}>{children}</WakeHint> : children
 }
 
 export function NotifyHint({ children }: { children?: ReactNode }) {

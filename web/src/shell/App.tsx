@@ -29,6 +29,7 @@ import { Toasts } from './Toasts'
 import { ONE_COLUMN } from '../ui/useMedia'
 import { setBadge } from '../notifications/showCard'
 import { useNotifications } from '../notifications/useNotifications'
+import { isWebapp } from '../webapp/site'
 import { type DialogName, useShortcuts } from './useShortcuts'
 import { useWatching } from './useWatching'
 
@@ -160,7 +161,7 @@ export function App() {
   const screens: Record<typeof gate.kind, () => ReactNode> = {
     opening: () => <Opening />,
     locked: () => <SignIn problem={gate.kind === 'locked' ? gate.problem : null} />,
-    passphrase: () => <PassphraseScreen />,
+    passphrase: () => (isWebapp() ? <Opening /> : <PassphraseScreen />), // a browser's node has none, and is restarting
     ready: () => <MainView />,
   }
   return (

@@ -26,3 +26,8 @@ it.each<[Status['cause'], Partial<Chat>, string]>([
 ])('words %s (%#)', (cause, more, words) => {
   expect(sentenceOf(cause, chat({ mode: 'provisional', host: null, members, ...more }), new Map())).toContain(words)
 })
+
+it('waits for the other person of a private chat by name', () => {
+  const pair = chat({ untitled: true, members: [member('alice'), member('bob')] })
+  expect(sentenceOf('stored', pair, new Map())).toBe('Sent to the server. Waiting for bob. You can close DeMes.')
+})

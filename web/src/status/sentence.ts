@@ -1,6 +1,7 @@
 /** Words the status that the node has chosen for a chat. */
 import type { Chat } from '../api/types'
 import { behindSign, invitedSign, mailedSign } from '../mailbox/signs'
+import { partnerOf } from '../state/partner'
 import { people } from '../state/people'
 import { unreachableAdvice, unreachableTitle } from '../state/unreachable'
 import { aboutMembers, aboutPeople, absences, missingIn } from '../state/waiting'
@@ -19,6 +20,11 @@ function unsentSentence(chat: Chat, names: Names): string {
   const others = [...people(chat, chat.me).filter(({ you }) => !you).map(({ primary }) => primary), ...(chat.invited ?? [])]
   if (others.length === 0 || others.length > MAX_NAMES) return t('Not sent yet. It goes out when you are online together with another member.')
   return t('Not sent yet. It goes out when you are online together with {who}.', { who: formatList(others.map((other) => displayName(names, other)), 'disjunction') })
+}
+
+function storedSign(chat: Chat, names: Names): string {
+  const partner = partnerOf(chat)
+  return partner === undefined ? t('Waiting for the others. You can close DeMes.') : t('Waiting for {who}. You can close DeMes.', { who: displayName(names, partner) })
 }
 
 export function sentenceOf(cause: Status['cause'], chat: Chat, names: Names): string {
@@ -42,7 +48,7 @@ export function sentenceOf(cause: Status['cause'], chat: Chat, names: Names): st
     files_tomorrow: () => [t('A file goes out tomorrow, when DeMes is open.')],
     behind: () => [behindSign(chat)],
     mailed: () => [chat.own_mailbox === true ? t('Sent to the server.') : t('Sent to the mailbox.'), mailedSign(chat, names)],
-    stored: () => [t('Sent to the server.'), t('Waiting for the others. You can close DeMes.')],
+    stored: () => [t('Sent to the server.'), storedSign(chat, names)],
     change: () => [...aboutPeople(chat, names), aboutMembers(chat, names) ?? `${waitingFor} ${t('The change of members takes effect {when}.', { when })}`],
     knocks: () => [waitingFor, t('{n} people can join {when}.', { n: chat.knocks?.length ?? 0, when })],
     partly_delivered: () => [t('Everyone but {who} has it. Whoever has it passes it on.', { who: formatList((chat.status?.lacking ?? []).map((person) => displayName(names, person))) })],

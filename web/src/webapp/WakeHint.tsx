@@ -13,7 +13,7 @@ import { turnWakeOff, turnWakeOn } from './wake'
 import { hasCards, isSubscribed, useWake, useWakeState, type WakeState } from './wakeState'
 import { describeTrouble, WakeStatus } from './WakeStatus'
 
-/** After so many messages, an offer that the user ignores gives way to the 24 words. */
+/** After so many messages, an offer in the list that the user ignores gives way to the 24 words. */
 const IGNORED_AFTER = 10
 
 const hasCompany = ({ rooms }: State) => Object.values(rooms).some(({ chat }) => chat.members.length > 1)
@@ -74,7 +74,7 @@ const troubleOf = (state: WakeState | null) => `wake ${state?.kind} ${new Date()
  * Offers a browser's user notifications once, and then previews. Reports when they fail, and warns once of each chat in which
  * nobody sends them. Otherwise it shows its children.
  */
-export function WakeHint({ children }: { children?: ReactNode }) {
+export function WakeHint({ isInChat = false, children }: { isInChat?: boolean; children?: ReactNode }) {
   const [wake, state] = [useWake(), useWakeState()]
   const canTurnOn = state?.kind === 'off'
   const [isTroubleShown, dismissTrouble] = useUnanswered(troubleOf(state))
@@ -82,10 +82,11 @@ export function WakeHint({ children }: { children?: ReactNode }) {
   const [isOffered, answerOffer] = useUnanswered('wake')
   const [isWarned, answerWarning] = useUnanswered(`unwoken ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
   const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]
-  if (canTurnOn && isOffered && isShared) return <SaveWords minMessages={IGNORED_AFTER}><Offer onAnswer={answerOffer} /></SaveWords>
+  const unlessIgnored = (offer: ReactNode) => (isInChat ? offer : <SaveWords minMessages={IGNORED_AFTER}>{offer}</SaveWords>)
+  if (canTurnOn && isOffered && isShared) return unlessIgnored(<Offer onAnswer={answerOffer} />)
   if (state?.kind === 'revoked') return <Trouble state={state} />
   if (state !== null && describeTrouble(state) !== null && isTroubleShown) return <Trouble state={state} onDismiss={dismissTrouble} />
-  if (canPreview && wake !== null && wake.previews === undefined) return <SaveWords minMessages={IGNORED_AFTER}><PreviewQuestion /></SaveWords>
+  if (canPreview && wake !== null && wake.previews === undefined) return unlessIgnored(<PreviewQuestion />)
   if (!isUnwoken || !isWarned) return children
   return (
     <section className="list-hint" aria-label={t('Notifications')}>

@@ -72,6 +72,7 @@ async function notify({ nodes: { pushes }, ben, cleo, step }) {
 async function returnByWords({ link, ana, dan, step }, fresh) {
   step('family: Dan is led to his 24 words')
   await button(dan.getByRole('region', { name: 'Notifications' }), 'Not now').click()
+  await button(dan, 'All chats').click()
   await button(dan, 'Show words').click()
   await button(dan.getByRole('dialog'), 'Show words').click()
   await dan.locator('.words').waitFor()
