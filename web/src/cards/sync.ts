@@ -44,8 +44,8 @@ export class DirectoryWriter {
     await renewPreviewKey(this.#api, wake, show === 'text')
   }
 
-  async write({ gate, rooms }: State): Promise<void> {
-    if (gate.kind === 'opening') return
+  async write({ gate, isStale, rooms }: State): Promise<void> {
+    if (gate.kind === 'opening' || isStale) return
     const settings = this.#settings
     const chats = Object.values(rooms).filter(({ chat }) => isMember(chat))
     if (settings === null || gate.kind !== 'ready') return this.#erase()
@@ -92,6 +92,7 @@ export function closeReadCards(store: Store, close: (chat: string) => void): voi
   let known = new Set<string>()
   const check = () => {
     const state = store.get()
+    if (state.isStale) return
     const rooms = Object.values(state.rooms)
     const before = { unread, known }
     known = new Set(rooms.map(({ chat }) => chat.id))

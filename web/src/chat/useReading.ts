@@ -51,7 +51,7 @@ export function useReading({ room, scroll: { view, watch }, inThread, toUnread }
   const check = useCallback(() => {
     const now = session.store.get().rooms[id]
     const seen = view()
-    if (seen === null || now?.loaded !== true || (inThread ? now.thread : now)?.messages !== drawn.current.messages) return // it is drawn again soon
+    if (seen === null || now?.loaded !== true || now.isStale === true || (inThread ? now.thread : now)?.messages !== drawn.current.messages) return // it is drawn again soon
     if (inThread) {
       const to = isLooking(1) ? readInThread(now, seen.first, seen.last) : 0
       if (to > now.read) session.markRead(id, to)

@@ -41,7 +41,9 @@ function useWords(reported: Chat['mail']): string | null {
   const isOffline = useSyncExternalStore(watchNetwork, () => isWebapp() && hasLostNetwork)
   const staleness = isOffline ? 'unreachable' : reported
   const isKnown = useStore((state) => state.connection !== 'lost')
-  if (!useLasting(isKnown && staleness !== undefined, STALE_AFTER_MS)) return null
+  const isLasting = useLasting(isKnown && staleness !== undefined, STALE_AFTER_MS)
+  if (useStore((state) => state.isStale)) return t('Updating…')
+  if (!isLasting) return null
   return staleness === 'updating' ? t('Updating…') : t('No connection')
 }
 

@@ -1,10 +1,15 @@
 /** Starts the browser app: checks the browser, asks what the visitor wants, starts the node in this tab, and shows the messenger. */
 import type { ReactNode } from 'react'
 import type { Root } from 'react-dom/client'
+import { deferredTransport } from '../api/deferred'
 import { needsHomeScreen } from '../installed/homeScreen'
+import { ScreenKeeper } from '../lastScreen/keeper'
+import { type LastScreen, showLastScreen } from '../lastScreen/screen'
+import { type ScreenStorage, screenStorage } from '../lastScreen/storage'
 import { showMessenger } from './start'
 import { changeNetwork } from '../state/mailbox'
 import { Session } from '../state/session'
+import { storedChat } from '../state/storage'
 import { Store } from '../state/store'
 import { clearAddress, invitationInAddress, setupLinkInAddress } from '../webapp/address'
 import { type Introduction, Invited, NameForm, Visitor, type Wish } from '../webapp/Entrance'
@@ -64,6 +69,7 @@ class Webapp {
   readonly #site = readSite()
   #port: Promise<NodePort> | null = null
   #session: Session | null = null
+  #keeper: ScreenKeeper | null = null
   /** The node has stopped or moved to another tab. Only a reload leads on from the screen that says so. */
   #isOver = false
 
@@ -133,24 +139,41 @@ class Webapp {
   async #enter(given: Wish, isReturning: boolean): Promise<void> {
     void requestPersistence()
     const tookOver = await this.#becomeActiveTab('link' in given)
+    const storage = screenStorage(`${this.#site.version} ${this.#site.module}`)
     this.#port = this.#startNode()
+    const last = isReturning && given.kind === 'open' ? await storage.read() : null
+    if (last !== null && !this.#isOver) {
+      showMessenger(this.#root, this.#openSession(this.#port, storage, last), <OpenedSetup />)
+      return clearAddress()
+    }
     this.#show(<Loading tookOver={tookOver} />)
     const isNew = !isReturning || (await isNewcomer(portTransport(await this.#port)))
     const wish = isNew && given.kind === 'open' ? await this.#askWish(null, false) : given
     const needsName = isNew && wish.kind !== 'restore'
     const introduction = needsName ? await this.#ask<Introduction>((submit) => <NameForm starts={wish.kind !== 'join'} byServer={isByServer(wish)} onSubmit={submit} />) : null
     this.#show(<Loading tookOver={tookOver} />)
-    const port = await this.#port
+    await this.#port
     if (this.#isOver) return
-    reportLifecycle(port)
-    const session = new Session(new Store())
-    session.connect(portTransport(port))
-    keepWakeCurrent(session)
-    this.#session = session
+    const session = this.#openSession(this.#port, storage, null)
     await fulfil(session, wish, introduction)
     if (wish.kind === 'setup') openedSetup.set({ link: wish.link, title: introduction?.title ?? null })
     if (wish.kind !== 'restore') await clearAddress() // the page reloads after a restore, and then follows the invitation
     if (!this.#isOver) showMessenger(this.#root, session, <><OpenedSetup />{wish.kind === 'restore' && <RestoreFirst />}</>)
+  }
+
+  /** Connects a session to the node, which may still be starting. Until it answers, the session has the last screen. */
+  #openSession(port: Promise<NodePort>, storage: ScreenStorage, last: LastScreen | null): Session {
+    port.then(reportLifecycle).catch(() => undefined) // #startNode reports that
+    const session = new Session(new Store())
+    const keeper = new ScreenKeeper(session.store, storage, deferredTransport(port.then(portTransport)), last)
+    document.addEventListener('visibilitychange', () => document.hidden && keeper.flush())
+    session.connect(keeper.transport)
+    if (last !== null) showLastScreen(session.store, last)
+    if (last !== null && session.store.get().selected === null) session.select(storedChat.get())
+    keepWakeCurrent(session)
+    this.#session = session
+    this.#keeper = keeper
+    return session
   }
 
   /** Resolves when this tab may run the node, with whether it has taken over from another. Who has opened a link is not asked. */
@@ -186,7 +209,7 @@ class Webapp {
   /** Stops the node, so that the tab that has taken over can open its files. */
   #handOver(): void {
     this.#end(<OtherTab wasHere onTakeOver={takeBack} />)
-    this.#port?.then((port) => port.stop()).catch(() => undefined) // a node that has failed holds no files
+    Promise.all([this.#port, this.#keeper?.stop()]).then(([port]) => port?.stop()).catch(() => undefined) // a node that has failed holds no files
   }
 
   /** Handles an invitation or setup link that is pasted into this tab's address bar, which does not load the page again. */

@@ -44,7 +44,8 @@ export class Desk {
 
   /** Reports what was read, a moment later. The browser remembers it in case the node is not running. */
   reportRead(): void {
-    const { node } = this.#store.get()
+    const { node, isStale } = this.#store.get()
+    if (isStale) return // `catchUp` has yet to read what the browser remembers
     if (node !== null) storedReads.set(node.device, Object.fromEntries(this.#ahead().map(({ chat, read }) => [chat.id, read])))
     clearTimeout(this.#reading)
     this.#reading = setTimeout(() => void this.#tellRead().catch(() => undefined), READ_MS)

@@ -112,7 +112,7 @@ export class Outbox {
   }
 
   async #flush(chat: string): Promise<void> {
-    if (this.#busy.has(chat)) return
+    if (this.#busy.has(chat) || this.#store.get().isStale) return // `flushAll` follows, and finds the earlier messages
     this.#busy.add(chat)
     let answered = true
     while (answered) {

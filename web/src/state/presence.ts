@@ -4,7 +4,7 @@ import { useStore } from './context'
 
 /** Whether the page hears from its node. */
 export function useIsConnected(): boolean {
-  return useStore((state) => state.connection !== 'lost')
+  return useStore((state) => state.connection !== 'lost' && !state.isStale)
 }
 
 export const useHasLinks = (chat: Chat) => useStore((state) => hasLinks(state, chat))

@@ -3,7 +3,7 @@ import type { LiveEvent, Message, Preview } from '../api/types'
 import { orderNoticeOf } from './dissent'
 import { isExpired, withoutCleared, withoutExpired } from './gone'
 import { isSamePerson } from './people'
-import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withMessages, withNewLine, withPage, withPreview, withQuoted } from './room'
+import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withMessages, withNewLine, withPage, withPreview, withQuoted, withStaleMessages } from './room'
 import { type Action, initialState, ownDevice, type Queued, type Room, type State, TOAST_LIMIT, TYPING_MS, unreadOf } from './state'
 import { newThread, outdated, withLoaded } from './thread'
 
@@ -29,7 +29,13 @@ function opened(state: State, action: Extract<Action, { type: 'opened' }>): Stat
         : withoutCleared(withChat(chat.id === state.selected ? { ...known, quoted: {}, thread: outdated(known.thread) } : withoutMessages(known), chat, asOf, action.at))
   })
   const selected = state.selected !== null && rooms[state.selected] !== undefined ? state.selected : null
-  return previewed({ ...state, gate: { kind: 'ready' }, node: action.node, rooms, selected }, action.previews ?? [], asOf, action.at)
+  const next = previewed({ ...state, gate: { kind: 'ready' }, isStale: false, node: action.node, rooms, selected }, action.previews ?? [], asOf, action.at)
+  return state.isStale && selected !== null ? inRoom(next, selected, (room) => (unreadOf(room) > 0 ? withNewLine(room) : room)) : next
+}
+
+function fromLastScreen(state: State, { tails, ...list }: Extract<Action, { type: 'last screen' }>): State {
+  const listed = { ...opened(state, { ...list, type: 'opened', asOf: 0 }), isStale: true }
+  return Object.entries(tails).reduce((next, [id, messages]) => inRoom(next, id, (room) => withStaleMessages(room, messages)), listed)
 }
 
 function typed(state: State, event: Extract<LiveEvent, { type: 'typing' }>, at: number): State {
@@ -161,6 +167,8 @@ function change(state: State, action: Action): State {
   switch (action.type) {
     case 'opened':
       return opened(state, action)
+    case 'last screen':
+      return fromLastScreen(state, action)
     case 'locked':
       return { ...state, quit: false, gate: { kind: 'locked', problem: action.problem } }
     case 'passphrase':

@@ -164,11 +164,11 @@ export function withPage(room: Room, page: MessagePage, where: PageWhere, full: 
     const messages = mergePage([], page.messages)
     const hasNewer = page.messages.length > 0 && (lastPosition(messages) ?? 0) < room.chat.position
     const more = hasNewer ? messages : mergeLive(messages, fitting(room.earlyMessages, messages))
-    return { ...room, earlyMessages: [], messages: more, loaded: true, hasNewer, hasOlder: (firstPosition(messages) ?? 1) > 1 }
+    return { ...room, earlyMessages: [], messages: more, loaded: true, isStale: false, hasNewer, hasOlder: (firstPosition(messages) ?? 1) > 1 }
   }
   if (where === 'latest') {
     const first = page.messages.find((message) => message.position !== null)?.position ?? 1
-    const joins = room.loaded && !room.hasNewer && room.messages.some((m) => m.position !== null && m.position >= first - 1)
+    const joins = room.loaded && room.isStale !== true && !room.hasNewer && room.messages.some((m) => m.position !== null && m.position >= first - 1)
     const incoming = joins ? mergePage(room.messages, page.messages) : mergePage([], page.messages)
     const window = limitWindow(mergeLive(incoming, fitting(room.earlyMessages, incoming)), 'newer', at)
     return {
@@ -176,6 +176,7 @@ export function withPage(room: Room, page: MessagePage, where: PageWhere, full: 
       earlyMessages: [],
       messages: window.messages,
       loaded: true,
+      isStale: false,
       hasNewer: false,
       hasOlder: window.cutOlder || (joins ? room.hasOlder : first > 1),
       last: window.messages.findLast((message) => !isHidden(message, at)) ?? room.last,
@@ -191,6 +192,9 @@ export function withPage(room: Room, page: MessagePage, where: PageWhere, full: 
     hasNewer: where === 'newer' ? full || behind : room.hasNewer || window.cutNewer,
   }
 }
+
+/** Shows the messages of the last screen. Nothing is loaded around them. */
+export const withStaleMessages = (room: Room, messages: Message[]): Room => (messages.length === 0 ? room : { ...room, messages, loaded: true, isStale: true })
 
 /** Returns the position after which messages are missing in the middle of the window; null if none are. */
 export function findGap(room: Room): number | null {
@@ -233,7 +237,7 @@ export function withNewLine(room: Room): Room {
 /** Drops the messages after a break in the connection, because some may be missing. They are loaded again when needed. */
 export function withoutMessages(room: Room): Room {
   const thread = outdated(room.thread)
-  return room.loaded ? { ...room, loaded: false, messages: [], thread, quoted: {}, earlyMessages: [], hasOlder: false, hasNewer: false } : { ...room, thread, earlyMessages: [] }
+  return room.loaded ? { ...room, loaded: false, isStale: false, messages: [], thread, quoted: {}, earlyMessages: [], hasOlder: false, hasNewer: false } : { ...room, thread, earlyMessages: [] }
 }
 
 /** Returns the chat that a live event contains, if any. */

@@ -24,7 +24,8 @@ export class SelectedLoader {
   async fill(): Promise<void> {
     const room = selectedRoom(this.#store.get())
     if (room?.chat.id !== this.#refused) this.#refused = null
-    if (room === null || this.#refused !== null) return
+    const awaitsNode = this.#store.get().isStale || room?.isStale === true // `reload` follows
+    if (room === null || this.#refused !== null || awaitsNode) return
     await this.#reportRefusal(room.chat.id, room.loaded ? this.#pages.fillGap(room) : this.#pages.open(room))
   }
 

@@ -85,6 +85,8 @@ export interface Room {
   /** Invariant: settled messages by position, then unsettled ones in provisional order. */
   messages: Message[]
   loaded: boolean
+  /** The messages are those of the last screen. The first page replaces them. */
+  isStale?: boolean
   hasOlder: boolean
   /** Whether there are newer messages than those in the window. */
   hasNewer: boolean
@@ -159,6 +161,8 @@ export interface Lasting {
 
 export interface State extends Lasting {
   gate: Gate
+  /** The chats are those of the last screen, and the node has yet to list them. */
+  isStale: boolean
   connection: Connection
   lostAt: number | null
   run: string | null
@@ -192,6 +196,7 @@ export const initialState: State = {
   wantedChat: null,
   invitedBy: null,
   gate: { kind: 'opening' },
+  isStale: false,
   connection: 'connecting',
   lostAt: null,
   run: null,
@@ -216,6 +221,7 @@ export type PageWhere = 'latest' | 'older' | 'newer' | 'around'
 
 export type Action =
   | { type: 'opened'; node: Node; chats: Chat[]; previews?: Preview[]; asOf: number; at: number }
+  | { type: 'last screen'; node: Node; chats: Chat[]; previews: Preview[]; tails: Record<string, Message[]>; at: number }
   | { type: 'locked'; problem: Problem | null }
   | { type: 'passphrase' }
   | { type: 'lasting'; change: Partial<Lasting> }
