@@ -1,4 +1,5 @@
-/** Gets a backup from the node, and brings one to it. Over HTTP, neither is held in the page's memory. */
+/** Gets a backup from the node, and brings one to it. Neither is held in the page's memory. */
+import { readBlob } from './blobParts'
 import { ApiError, nameOf, readProblem, unreachable } from './request'
 import { type Input, urlOf } from './routes'
 import { post } from './transfer'
@@ -14,7 +15,7 @@ export async function fetchBackup(transport: Transport, passphrases: Passphrases
   const url = urlOf('post', '/backup', { query: { unconfirmed: true } })
   const response = await transport.fetch(url, { method: 'POST', headers, body: JSON.stringify(passphrases), signal }).catch(lost)
   if (!response.ok) throw new ApiError(readProblem(response, await response.text()))
-  return { name: nameOf(response), content: await response.blob().catch(lost) }
+  return { name: nameOf(response), content: await readBlob(response).catch(lost) }
 }
 
 /** Sends a backup or an account file to be restored. */

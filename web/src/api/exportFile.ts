@@ -1,6 +1,7 @@
 /** Gets the export of a chat from the node. */
 import { clockHours } from '../text/time'
 import { currentLanguage } from '../words/words'
+import { readBlob } from './blobParts'
 import { ApiError, nameOf, readProblem, unreachable } from './request'
 import { urlOf } from './routes'
 import type { Transport } from './transport'
@@ -17,13 +18,5 @@ export async function fetchExport(transport: Transport, chat: string, onBytes: (
   let response = await ask(new Intl.DateTimeFormat().resolvedOptions().timeZone)
   if (response.status === BAD_INPUT) response = await ask('Local') // the node may not know the browser's zone
   if (!response.ok || response.body === null) throw new ApiError(readProblem(response, await response.text()))
-  let total = 0
-  const counter = new TransformStream<Uint8Array, Uint8Array>({
-    transform(chunk, controller) {
-      total += chunk.length
-      onBytes(total)
-      controller.enqueue(chunk)
-    },
-  })
-  return { name: nameOf(response), content: await new Response(response.body.pipeThrough(counter, { signal })).blob().catch(lost) }
+  return { name: nameOf(response), content: await readBlob(response, onBytes).catch(lost) }
 }

@@ -1,32 +1,71 @@
 import { afterEach, expect, it, vi } from 'vitest'
-import { httpTransport } from './http'
-import { send } from './request'
-import { download } from './transfer'
+import { keepScreenOn } from '../ui/screenLock'
+import type { NodePort } from '../webapp/node/bridge'
+import { portTransport } from '../webapp/transport'
+import { fetchBackup, sendBackup } from './backupFile'
+import { IN_MEMORY } from './blobParts'
+import { fetchExport } from './exportFile'
+import type { Transport } from './transport'
 
 afterEach(() => vi.unstubAllGlobals())
 
-/** An answer that breaks off after a text. */
-function breaking(text: string): Response {
-  const chunks = [new TextEncoder().encode(text)]
-  return new Response(new ReadableStream({ pull: (stream) => (chunks.length > 0 ? stream.enqueue(chunks.pop()) : stream.error(new TypeError('broken'))) }))
-}
+const { signal } = new AbortController()
+const MEGABYTE = 1024 ** 2
+const transportTo = (fetch: NodePort['fetch']) => portTransport({ fetch } as NodePort)
 
-function load(rest: Response) {
-  vi.stubGlobal('fetch', async (_: string, { headers }: { headers: Record<string, string> }) => (headers['Range'] === 'bytes=4-' ? rest : breaking('duck')))
-  return download(httpTransport('token'), '/file', 8, () => undefined, new AbortController().signal)
-}
-
-it('goes on with a file where its answer broke off', async () => {
-  expect((await load(new Response('pond', { status: 206 }))).size).toBe(8)
+it('hands a file to the worker as it is, outside the request', async () => {
+  const file = new File(['backup'], 'ana.demes')
+  const fetch = vi.fn<NodePort['fetch']>(async () => new Response(null, { status: 204 }))
+  await sendBackup(transportTo(fetch), file, 'secret', () => undefined)
+  const [request, content] = fetch.mock.calls[0] ?? []
+  expect(content).toBe(file)
+  expect(request?.body).toBeNull()
 })
 
-it('gives the reason of the node for a file that broke off', async () => {
-  const full = new Response(JSON.stringify({ code: 'storage-full', title: 'The disk is full', detail: '' }), { status: 507 })
-  await expect(load(full)).rejects.toThrow('The disk is full')
+const DOWNLOADS = {
+  backup: (transport: Transport) => fetchBackup(transport, { passphrase: 'secret' }, signal),
+  'saved chat': (transport: Transport) => fetchExport(transport, 'c1', () => undefined, signal),
+}
+
+it.each(Object.entries(DOWNLOADS))('moves a %s out of the page while it comes', async (_, download) => {
+  const size = 3 * IN_MEMORY
+  let [sent, moved, mostHeld] = [0, 0, 0]
+  vi.stubGlobal('Blob', class extends Blob {
+    constructor(parts: BlobPart[], options?: BlobPropertyBag) {
+      super(parts, options)
+      if (parts[0] instanceof Uint8Array) moved += this.size
+    }
+  })
+  const pull = (body: ReadableStreamDefaultController<Uint8Array>) => {
+    mostHeld = Math.max(mostHeld, sent - moved)
+    if (sent === size) return body.close()
+    sent += MEGABYTE
+    body.enqueue(new Uint8Array(MEGABYTE))
+  }
+  const { content } = await download(transportTo(async () => new Response(new ReadableStream({ pull }))))
+  expect(content.size).toBe(size)
+  expect(mostHeld).toBeLessThan(2 * IN_MEMORY)
 })
 
-it('does not say that nothing happened after its own time limit', async () => {
-  vi.stubGlobal('fetch', () => Promise.reject(new DOMException('late', 'TimeoutError')))
-  const clearing = send(httpTransport('token'), 'delete', '/chats/{chat}/history', { path: { chat: 'c' } })
-  await expect(clearing).rejects.toMatchObject({ problem: { detail: expect.stringContaining('may have done') as string } })
+it.each(Object.entries(DOWNLOADS))('refuses a %s that breaks off', async (_, download) => {
+  const body = new ReadableStream({ pull: (controller) => controller.error(new TypeError('the answer broke off')) })
+  await expect(download(transportTo(async () => new Response(body)))).rejects.toMatchObject({ problem: { code: 'unreachable' } })
+})
+
+it('keeps the screen on during an upload, with the lock that a call holds too', async () => {
+  let locks = 0
+  const request = async () => {
+    locks++
+    return { release: () => locks-- }
+  }
+  vi.stubGlobal('navigator', { wakeLock: { request } })
+  let fail: ((error: Error) => void) | undefined
+  const upload = sendBackup(transportTo(() => new Promise((_, reject) => { fail = reject })), new File([], 'ana.demes'), 'secret', () => undefined)
+  expect(locks).toBe(1)
+  const endCall = keepScreenOn()
+  fail?.(new TypeError('the node has stopped'))
+  await expect(upload).rejects.toThrow(/./u)
+  expect(locks).toBe(1)
+  endCall()
+  await vi.waitFor(() => expect(locks).toBe(0))
 })

@@ -1,5 +1,7 @@
 /** Sends and reads files, with progress. */
 import type { Prepared } from '../files/prepare'
+import { keepScreenOn } from '../ui/screenLock'
+import { BlobParts } from './blobParts'
 import { ApiError, readProblem, unreachable } from './request'
 import { expandRoute, type Input, type Result, type Route } from './routes'
 import type { OnProgress, Transport, UploadOptions } from './transport'
@@ -28,18 +30,18 @@ export function upload(transport: Transport, file: Prepared, onProgress: OnProgr
   })
 }
 
-/** Posts bytes, and returns the response's JSON, if it has any. */
+/** Posts bytes, and returns the response's JSON, if it has any. The screen stays on meanwhile. */
 export async function post<R extends Route<'post'>>(transport: Transport, route: R, options: PostOptions<R>): Promise<Result<'post', R>> {
   const { header, body, onProgress, signal } = options
   const headers = { ...header, 'Content-Type': 'application/octet-stream' }
+  const releaseScreen = keepScreenOn()
   const response = await transport.upload(expandRoute(route, options), body, { headers, onProgress, signal })
     .catch((error: unknown) => Promise.reject(signal?.aborted === true ? error : new ApiError(unreachable())))
+    .finally(releaseScreen)
   if (response.status >= 300) throw new ApiError(readProblem(response, response.text))
   return (response.text === '' ? undefined : JSON.parse(response.text)) as Result<'post', R>
 }
 
-/** So much of a file is in the page's memory. The browser can move a blob to the disk. */
-const IN_MEMORY = 16 * 1024 ** 2
 const PARTIAL_CONTENT = 206
 
 /** Requests a file from an offset on. */
@@ -58,14 +60,11 @@ async function requestFrom(transport: Transport, path: string, offset: number, s
  */
 export async function download(transport: Transport, path: string, size: number, onProgress: OnProgress, signal: AbortSignal): Promise<Blob> {
   let answer = await requestFrom(transport, path, 0, signal)
-  const parts: Blob[] = []
-  let fresh: Uint8Array<ArrayBuffer>[] = []
-  let waiting = 0
-  let total = 0
+  const parts = new BlobParts()
   const resume = async (error: unknown) => {
     if (signal.aborted) throw error
-    if (total === answer.offset) throw new ApiError(unreachable())
-    answer = await requestFrom(transport, path, total, signal)
+    if (parts.size === answer.offset) throw new ApiError(unreachable())
+    answer = await requestFrom(transport, path, parts.size, signal)
     return { done: false, value: undefined }
   }
   for (;;) {
@@ -73,16 +72,9 @@ export async function download(transport: Transport, path: string, size: number,
     // oxlint-disable-next-line no-await-in-loop
     const { done, value } = await answer.reader.read().catch(resume)
     if (value !== undefined) {
-      fresh.push(value)
-      waiting += value.length
-      total += value.length
-      onProgress(size === 0 ? 1 : total / size)
+      parts.add(value)
+      onProgress(size === 0 ? 1 : parts.size / size)
     }
-    if (done || waiting > IN_MEMORY) {
-      parts.push(new Blob(fresh))
-      fresh = []
-      waiting = 0
-    }
-    if (done) return new Blob(parts, { type: answer.type })
+    if (done) return parts.finish(answer.type)
   }
 }

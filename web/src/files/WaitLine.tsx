@@ -1,7 +1,9 @@
 /** Puts into words what the node says that files wait for. */
+import { useEffect } from 'react'
 import type { Chat, ChatFile } from '../api/types'
 import { usePersonName, useStore } from '../state/context'
-import { carriesLargeFiles } from '../state/capabilities'
+import { can, carriesLargeFiles } from '../state/capabilities'
+import { keepScreenOn } from '../ui/screenLock'
 import { t, type Text } from '../words/words'
 import { isPicture } from './kinds'
 import { isMailOnly, LeftOut } from './LeftOut'
@@ -48,8 +50,15 @@ function concernsOnlyBrowsers(chat: Chat | undefined, { here, reduced, lacked_by
   return here && reduced !== undefined && others.length > 0 && others.every(isMailOnly)
 }
 
+/** The browser app's node uploads from this page, so it would pause with the screen. */
+function useScreenOnWhileUploading(files: readonly ChatFile[]): void {
+  const isUploading = useStore((state) => !can(state, 'connections')) && files.some(({ server }) => server === 'uploading')
+  useEffect(() => (isUploading ? keepScreenOn() : undefined), [isUploading])
+}
+
 /** One line for all the files; nothing if none waits. */
 export function WaitLine({ chat, files }: { chat: string; files: readonly ChatFile[] }) {
+  useScreenOnWhileUploading(files)
   const devices = useStore((state) => state.rooms[chat]?.chat.members.filter(({ keeper }) => !keeper).length ?? 0)
   const lacked = files.filter(({ copies, server }) => copies < devices || server !== 'stored')
   const [atServer, words] = SERVER_WORDS.find(([state]) => lacked.some(({ server }) => server === state)) ?? []

@@ -19,8 +19,9 @@ function withoutTimeout(signal: AbortSignal): AbortSignal {
 }
 
 function fetchFrom(port: NodePort, path: string, { method, headers, body, signal }: FetchOptions): Promise<Response> {
-  const request = new Request(new URL(BASE + path, location.href), { method, headers, body, signal: signal && withoutTimeout(signal) })
-  return port.fetch(request, typeof body === 'string' ? body : undefined)
+  const content = typeof body === 'string' || body instanceof Blob ? body : undefined
+  const options = { method, headers, body: content === undefined ? body : undefined, signal: signal && withoutTimeout(signal) }
+  return port.fetch(new Request(new URL(BASE + path, location.href), options), content)
 }
 
 export function portTransport(port: NodePort): Transport {

@@ -5,49 +5,16 @@ import { join } from 'node:path'
 import { ENTER } from '../../fixtures/webdriver.mjs'
 import { startSite } from '../../fixtures/webapp/site.mjs'
 import { eventually, installedMember, paintPhoto } from '../../fixtures/webapp/visitor.mjs'
+import { FILE_FLAGS, filesInBlobs } from '../../fixtures/webapp/webkitFiles.ts'
 import { test } from '../../fixtures/webapp/test.ts'
 
 const FIELD = '//textarea[@aria-label="Message"]'
 const row = (text) => `//*[@role="log"]//*[contains(concat(" ", @class, " "), " message ")][contains(., "${text}")]`
 
-/** Runs in the workers. WebKit gives a driven session no file system, so the files are in memory, and this test shows nothing about persistence. */
-function filesInMemory() {
-  const files = new Map()
-  // oxlint-disable-next-line unicorn/consistent-function-scoping
-  const accessTo = (file) => ({
-    read(into, { at }) {
-      const part = new Uint8Array(file).subarray(at, at + into.byteLength)
-      into.set(part)
-      return part.length
-    },
-    write(from, { at }) {
-      file.resize(Math.max(file.byteLength, at + from.byteLength))
-      new Uint8Array(file).set(from, at)
-      return from.byteLength
-    },
-    getSize: () => file.byteLength,
-    truncate: (size) => file.resize(size),
-    flush: () => undefined,
-    close: () => undefined,
-  })
-  const folder = {
-    getDirectoryHandle: async () => folder,
-    async getFileHandle(name, { create = false } = {}) {
-      if (!files.has(name) && !create) throw new DOMException(name, 'NotFoundError')
-      if (!files.has(name)) files.set(name, new ArrayBuffer(0, { maxByteLength: 2 ** 27 }))
-      const file = files.get(name)
-      return { createSyncAccessHandle: async () => accessTo(file), getFile: async () => ({ size: file.byteLength }) }
-    },
-    removeEntry: async (name) => void files.delete(name),
-    keys: () => files.keys(),
-  }
-  Object.getPrototypeOf(navigator.storage).getDirectory = async () => folder
-}
-
-test.use({ flags: ['--features=+FileSystem,+AccessHandle,+StorageAPI,+StorageAPIEstimate'] })
+test.use({ flags: FILE_FLAGS })
 
 test('webappSafari', { tag: '@webkit' }, async ({ browser: page, nodes, step }) => {
-  const site = await startSite(nodes, filesInMemory)
+  const site = await startSite(nodes, filesInBlobs)
   await nodes.kill('alice')
   const alice = await installedMember(nodes, site, 'alice')
   const { id } = await alice.call('POST', '/chats', { title: 'Family' })

@@ -8,9 +8,10 @@ export { NodeError, type Site }
 export interface NodePort {
   /**
    * Answers a request for /api/v1/…, which needs no token. Like fetch, it rejects with a TypeError if no answer can come.
-   * `text` is the request's body, if the caller has it: reading it from the request would wait until the page is drawn.
+   * A caller that has the body passes it as `content`, and not in the request. Reading it from there would wait until the page
+   * is drawn, and WebKit would load a whole file into memory.
    */
-  fetch(request: Request, text?: string): Promise<Response>
+  fetch(request: Request, content?: string | Blob): Promise<Response>
   /** Subscribes to the live events, with the query of the live socket. The returned function unsubscribes, without onClose. */
   live(query: string, onEvent: (json: string) => void, onClose: () => void): () => void
   /** Makes the node check its files and its connections to relays at once. A worker that does not respond is stopped. */
@@ -64,7 +65,7 @@ export async function startNode({ site, onStop }: StartOptions): Promise<NodePor
     if (!stopping) onStop(life.signal.reason as NodeError)
   })
   return {
-    fetch: (request, text) => fetchFrom(send, life.signal, request, text),
+    fetch: (request, content) => fetchFrom(send, life.signal, request, content),
     live: (query, onEvent, onClose) => subscribe(send, life.signal, query, onEvent, onClose),
     check() {
       if (!document.hidden) send({ kind: 'visible' })
@@ -100,9 +101,10 @@ function checkWorker(send: Send, life: AbortSignal, onTimeout: () => void): void
 }
 
 /** Sends a request to the worker. The response's body is a stream, so that a large file is never held whole. */
-async function fetchFrom(send: Send, life: AbortSignal, request: Request, text?: string): Promise<Response> {
+async function fetchFrom(send: Send, life: AbortSignal, request: Request, content?: string | Blob): Promise<Response> {
   const hasBody = request.method !== 'GET' && request.method !== 'HEAD'
-  const body = hasBody && text === undefined ? await request.blob() : new TextEncoder().encode(text)
+  const given = content ?? (hasBody ? await request.blob() : '')
+  const body = typeof given === 'string' ? new TextEncoder().encode(given) : given
   request.signal.throwIfAborted()
   if (life.aborted) throw new TypeError('the node has stopped')
   const { port1: port, port2 } = new MessageChannel()

@@ -26,7 +26,7 @@ export async function supervise(start: Start, onGiveUp: (error: unknown) => void
   await current
   const whenRunning = (use: (port: NodePort) => void) => void current.then(use, () => undefined)
   return {
-    fetch: (request, text) => current.then((port) => port.fetch(request, text), () => Promise.reject(new TypeError('the node has stopped'))),
+    fetch: (request, content) => current.then((port) => port.fetch(request, content), () => Promise.reject(new TypeError('the node has stopped'))),
     live(query, onEvent, onClose) {
       let isWanted = true
       let unsubscribe: (() => void) | undefined
