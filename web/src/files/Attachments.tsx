@@ -7,11 +7,12 @@ import { later } from '../ui/later'
 import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 import { isVideo } from './kinds'
-import { fileLimit, isTooLarge, MAILED_PHOTO, sizeByMail, tooLargeText } from './limit'
+import { fileLimit, isScaledDown, isTooLarge, MAILED_PHOTO, scalesPhotos, sizeByMail, tooLargeText } from './limit'
 import { mayHavePlace, placeQuestion } from './place'
 import { LARGE, LARGEST, sizeText } from './size'
 import { attach, changeUpload, detach, type Upload, useUploads } from './uploads'
 import { usePicture } from './usePicture'
+import { useScaledCopy } from './useScaledCopy'
 import { VoicePlayer } from './VoicePlayer'
 import type { Sound } from './waveform'
 
@@ -55,11 +56,19 @@ function Recording({ file, sound }: { file: File; sound: Sound }) {
   return <VoicePlayer sound={sound} source={{ url, progress: null, load: () => Promise.resolve(url), stop: () => undefined }} />
 }
 
+/** Says how much leaves: the file, or its smaller copy. */
+function outgoingSize({ file, from }: Upload, copy: ReturnType<typeof useScaledCopy>): string {
+  if (copy === null) return sizeText((from?.file ?? file).size)
+  return copy === 'pending' ? t('Scaling down…') : t('{size}, scaled down', { size: sizeText(copy.size) })
+}
+
 function Attachment({ owner, upload, limit = LARGEST, onEmpty }: { owner: string; upload: Upload; limit?: number; onEmpty?: () => void }) {
   const { key, file, from, sound, progress, agree } = upload
   const app = /^(.+)\.xdc$/iu.exec(file.name)?.[1]
   const name = sound === undefined ? harmlessFileName(app ?? file.name) : t('Voice message')
   const about = agree === null ? note(upload, limit) : ''
+  const copy = useScaledCopy(upload, limit)
+  const shown = copy === 'pending' ? null : copy ?? file
   /** The focus goes on to a neighbour, so that several are quickly removed. */
   const remove = ({ currentTarget }: MouseEvent) => {
     const item = currentTarget.closest('li')
@@ -72,8 +81,8 @@ function Attachment({ owner, upload, limit = LARGEST, onEmpty }: { owner: string
     <li className={sound === undefined ? 'attachment' : 'attachment attachment-voice'}>
       {sound === undefined ? (
         <>
-          <span className="attachment-thumbnail">{from === undefined && hasThumbnail(file) ? <Thumbnail file={file} /> : <Icon name={app === undefined ? 'file' : 'play'} />}</span>
-          <span className="attachment-name" title={name}><bdi>{name}</bdi> <span className="file-size">{app === undefined ? sizeText((from?.file ?? file).size) : t('Mini app')}</span></span>
+          <span className="attachment-thumbnail">{from === undefined && shown !== null && hasThumbnail(shown) ? <Thumbnail file={shown} /> : <Icon name={app === undefined ? 'file' : 'play'} />}</span>
+          <span className="attachment-name" title={name}><bdi>{name}</bdi> <span className="file-size">{app === undefined ? outgoingSize(upload, copy) : t('Mini app')}</span></span>
         </>
       ) : <Recording file={file} sound={sound} />}
       {progress !== null && agree === null && <progress value={progress} aria-label={t('Sending {name}', { name })} />}
@@ -83,18 +92,30 @@ function Attachment({ owner, upload, limit = LARGEST, onEmpty }: { owner: string
   )
 }
 
+/** The choice to send photos with all their pixels, but without their place. An original has them anyway. */
+function FullSize({ chat, uploads }: { chat: string; uploads: readonly Upload[] }) {
+  const isImplied = uploads.some(({ original }) => original)
+  const checked = isImplied || uploads.some(({ fullSize }) => fullSize)
+  return (
+    <label>
+      <input type="checkbox" checked={checked} disabled={isImplied} onChange={() => uploads.forEach(({ key }) => changeUpload(chat, key, { fullSize: !checked }))} />
+      {t('Send in full size')}
+    </label>
+  )
+}
+
 /** The choice to send the photos and videos with their metadata. */
 function Original({ chat, uploads }: { chat: string; uploads: readonly Upload[] }) {
   const checked = uploads.some(({ original }) => original)
   const warning = t('A photo or video can contain the place where it was taken.')
   return (
-    <div className="attachment-original">
+    <>
       <label title={warning}>
         <input type="checkbox" checked={checked} onChange={() => uploads.forEach(({ key }) => changeUpload(chat, key, { original: !checked }))} />
         {uploads.length === 1 ? t('Send the original') : t('Send the originals')}
       </label>
       {checked && isTouchScreen() && <p role="status">{warning}</p>}
-    </div>
+    </>
   )
 }
 
@@ -102,14 +123,22 @@ function Original({ chat, uploads }: { chat: string; uploads: readonly Upload[] 
 export function Attachments({ chat, onEmpty }: { chat: string; onEmpty?: () => void }) {
   const uploads = useUploads(chat)
   const limit = useStore((state) => fileLimit(state, chat))
+  const scales = useStore(scalesPhotos)
   if (uploads.length === 0) return null
   const photos = uploads.filter(({ file }) => mayHavePlace(file) && file.size <= limit)
-  const largest = Math.max(...uploads.filter((upload) => !isTooLarge(upload, limit)).map((upload) => sizeByMail(upload, limit)))
+  const offersFullSize = scales && limit === LARGEST && photos.some(({ file }) => isScaledDown({ file, original: false, fullSize: false }, limit))
+  const mailed = (upload: Upload) => (scales && isScaledDown(upload, limit) ? MAILED_PHOTO : sizeByMail(upload, limit))
+  const largest = Math.max(...uploads.filter((upload) => !isTooLarge(upload, limit)).map(mailed))
   return (
     <div className="attachments">
       <ul aria-label={t('Files to send')}>{uploads.map((upload) => <Attachment key={upload.key} owner={chat} upload={upload} limit={limit} onEmpty={onEmpty} />)}</ul>
       {largest > MAILED_PHOTO && <LeftOut chat={chat} size={largest} />}
-      {photos.length > 0 && <Original chat={chat} uploads={photos} />}
+      {photos.length > 0 && (
+        <div className="attachment-original">
+          {offersFullSize && <FullSize chat={chat} uploads={uploads} />}
+          <Original chat={chat} uploads={photos} />
+        </div>
+      )}
     </div>
   )
 }

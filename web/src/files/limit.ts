@@ -1,5 +1,5 @@
-/** How large a file may be. In a browser without a server, files go only by mail. */
-import { carriesLargeFiles } from '../state/capabilities'
+/** How large a file may be, and which photos are scaled down. In a browser without a server, files go only by mail. */
+import { can, carriesLargeFiles } from '../state/capabilities'
 import type { State } from '../state/state'
 import { t } from '../words/words'
 import { LARGEST, sizeText } from './size'
@@ -13,6 +13,15 @@ export const fileLimit = (state: State, chat: string) => (carriesLargeFiles(stat
 
 /** Reports whether a file is a still photo, which the page can scale down. Many systems know no type for HEIC. */
 export const isScalable = ({ name, type }: Pick<File, 'name' | 'type'>) => /^image\/(jpeg|png|webp|bmp|avif|hei[cf])$/u.test(type) || /\.hei[cf]$/iu.test(name)
+
+/** Reports whether photos are scaled down by default: in the browser app, whose node has one thread and little memory. */
+export const scalesPhotos = (state: State) => !can(state, 'connections')
+
+/** Reports whether the browser app sends a smaller copy in place of a file. Full size is a choice only where large files travel. */
+export function isScaledDown({ file, original, fullSize }: { file: File; original: boolean; fullSize: boolean }, limit: number): boolean {
+  const keepsSize = original || (fullSize && limit === LARGEST)
+  return !keepsSize && isScalable(file) && file.size > MAILED_PHOTO
+}
 
 /** Reports whether a file cannot be sent. A photo is scaled down for the mailbox, unless the user wants the original. */
 export function isTooLarge({ file, original }: { file: File; original: boolean }, limit: number): boolean {

@@ -5,7 +5,7 @@
 import { useSyncExternalStore } from 'react'
 import type { Api } from '../api/client'
 import type { ChatFile } from '../api/types'
-import { MAILED_PHOTO, MAX_MAILED } from './limit'
+import { isScaledDown, MAILED_PHOTO, MAX_MAILED } from './limit'
 import { mayHavePlace, mayTellPlace } from './place'
 import { prepare, type Prepared } from './prepare'
 import { previewBytes, previewRoom } from './preview'
@@ -21,6 +21,8 @@ export interface Upload {
   sound?: Sound
   /** Send the photo or video as it is, with its metadata. */
   original: boolean
+  /** The browser app does not scale the photo down. The node still removes its place. */
+  fullSize: boolean
   /** From 0 to 1; null before it is sent. */
   progress: number | null
   /** Its message was not sent because of it. */
@@ -56,12 +58,13 @@ export function changeUpload(owner: string, key: string, change: Partial<Upload>
 }
 
 export function newUpload(file: File): Upload {
-  return { key: crypto.randomUUID(), file, original: false, progress: null, failed: false, agree: null, stop: new AbortController() }
+  return { key: crypto.randomUUID(), file, original: false, fullSize: false, progress: null, failed: false, agree: null, stop: new AbortController() }
 }
 
 export function attach(chat: string, files: Iterable<File>, sound?: Sound): void {
   const original = get(chat).some((each) => each.original) // there is one choice for all
-  set(chat, [...get(chat), ...Array.from(files, (file) => ({ ...newUpload(file), sound, original: original && mayHavePlace(file) }))])
+  const fullSize = get(chat).some((each) => each.fullSize)
+  set(chat, [...get(chat), ...Array.from(files, (file) => ({ ...newUpload(file), sound, fullSize, original: original && mayHavePlace(file) }))])
 }
 
 export function detach(owner: string, key: string): void {
@@ -106,11 +109,18 @@ export function dropUploads(message: string): void {
 /** A mini app's icon counts too. */
 const mayGetPreview = ({ file }: Upload) => mayHavePlace(file) || /\.xdc$/iu.test(file.name)
 
+/** What a chat takes from this device. */
+export interface FileRules {
+  /** The largest file, in bytes. */
+  limit: number
+  scalesPhotos: boolean
+}
+
 /**
  * Hands the files of a queued message to the node, and returns their ids. Those that the user removes meanwhile are left out.
- * Where all goes by mail, photos are scaled down. Any other file of more than `limit` bytes is refused.
+ * The browser app scales photos down. Any other file above the limit is refused.
  */
-export async function storeUploads(api: Api, message: string, caption: string, limit: number): Promise<string[]> {
+export async function storeUploads(api: Api, message: string, caption: string, rules: FileRules): Promise<string[]> {
   const all = get(message)
   let room = previewRoom(all.map(({ file }) => file.name), caption)
   const ids = new Map<string, string>()
@@ -121,7 +131,7 @@ export async function storeUploads(api: Api, message: string, caption: string, l
     try {
       // One after the other, so that only one is in memory.
       // oxlint-disable-next-line no-await-in-loop
-      const { id, preview } = await store(api, message, upload, share, limit)
+      const { id, preview } = await store(api, message, upload, share, rules)
       ids.set(upload.key, id)
       room -= previewBytes(preview)
     } catch (error) {
@@ -148,8 +158,16 @@ async function forwarded(api: Api, { chat, file }: NonNullable<Upload['from']>, 
   return { ...file, content, preview: fits ? file.preview : (await prepare(new File([content], file.name, { type: file.type }), true, room)).preview }
 }
 
-async function store(api: Api, message: string, { key, file, from, sound, original, stop: { signal } }: Upload, room: number, limit: number): Promise<ChatFile> {
-  const whole = from === undefined ? { ...(await prepare(file, original, room)), ...sound } : await forwarded(api, from, room, signal)
+/** Returns what leaves of an attached file: its smaller copy, or itself. */
+async function outgoing(upload: Upload, { limit, scalesPhotos }: FileRules): Promise<File> {
+  const copy = scalesPhotos && isScaledDown(upload, limit) ? await (await import('./shrink')).scaledCopy(upload.file) : null
+  return copy ?? upload.file
+}
+
+async function store(api: Api, message: string, upload: Upload, room: number, rules: FileRules): Promise<ChatFile> {
+  const { key, from, sound, original, stop: { signal } } = upload
+  const { limit } = rules
+  const whole = from === undefined ? { ...(await prepare(await outgoing(upload, rules), original, room)), ...sound } : await forwarded(api, from, room, signal)
   const fits = whole.content.size <= (limit === MAX_MAILED ? MAILED_PHOTO : limit)
   const prepared = fits ? whole : await (await import('./shrink')).shrink(whole, limit)
   signal.throwIfAborted()

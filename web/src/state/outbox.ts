@@ -2,7 +2,7 @@
 import type { Api } from '../api/client'
 import { ApiError, problemOf } from '../api/request'
 import type { Message, Poll, Problem } from '../api/types'
-import { fileLimit } from '../files/limit'
+import { fileLimit, scalesPhotos } from '../files/limit'
 import { copyOf, dropUploads, hasUploads, storeUploads, type Upload } from '../files/uploads'
 import { t } from '../words/words'
 import { PersistedOutbox } from './persistedOutbox'
@@ -171,7 +171,8 @@ export class Outbox {
 
   async #upload(chat: string, item: Queued): Promise<string[]> {
     if (hasLostFiles(item)) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: t('The page was closed before the files were sent. Attach them again.') })
-    const files = await storeUploads(this.#api(), item.key, item.text, fileLimit(this.#store.get(), chat))
+    const state = this.#store.get()
+    const files = await storeUploads(this.#api(), item.key, item.text, { limit: fileLimit(state, chat), scalesPhotos: scalesPhotos(state) })
     if (files.length === 0) this.dropFiles(chat, item.key)
     else this.#store.dispatch({ type: 'stored', chat, key: item.key, files })
     return files

@@ -40,7 +40,7 @@ interface Part extends Sealed {
   isLast: boolean
 }
 
-type Described = Pick<Upload, 'key' | 'from' | 'sound' | 'original'> & Pick<File, 'name' | 'type'>
+type Described = Pick<Upload, 'key' | 'from' | 'sound' | 'original' | 'fullSize'> & Pick<File, 'name' | 'type'>
 type Body = Pick<Persisted, 'chat' | 'item'> & { uploads: Described[] }
 
 function open(): Promise<IDBDatabase> {
@@ -74,7 +74,7 @@ async function transact<T>(mode: IDBTransactionMode, work: (items: IDBObjectStor
 const isLarge = ({ file }: Upload) => file.size > PART_BYTES
 const contentsOf = (item: string) => IDBKeyRange.bound([item], [item, []])
 
-const describe = ({ key, from, sound, original, file: { name, type } }: Upload): Described => ({ key, from, sound, original, name, type })
+const describe = ({ key, from, sound, original, fullSize, file: { name, type } }: Upload): Described => ({ key, from, sound, original, fullSize, name, type })
 
 /** The records of one device. */
 export class OutboxDatabase {
