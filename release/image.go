@@ -151,7 +151,7 @@ func (p *program) imageLayer() (plain, packed []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	site, err := p.site()
+	site, err := p.sharedSiteFiles()
 	if err != nil {
 		return nil, nil, err
 	}

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/webapp/static"
 )
 
 // sampleImage writes an image whose programs consist of their processor's name.
@@ -34,7 +36,7 @@ func TestThePublisherNamesTheHomeAndTheImage(t *testing.T) {
 
 func sampleImage(t *testing.T, processors ...string) []byte {
 	r, dir := &release{source: source{version: "1.2.3", fullVersion: "1.2.3", time: undated}}, t.TempDir()
-	r.site = func() ([]file, error) { return []file{{sharedSite + "index.html", 0o644, []byte("page")}}, nil }
+	r.site = func() (static.Files, error) { return static.Files{"index.html": []byte("page")}, nil }
 	var programs []*program
 	for _, arch := range processors {
 		p := &program{release: r, target: target{"linux", arch}, binary: filepath.Join(dir, arch), licences: []byte("licences")}

@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/demes-chat/demes/internal/webapp/static"
 )
 
 // A release is one run of this command.
@@ -25,7 +27,7 @@ type release struct {
 
 	// These do their work once, for the first format that needs it.
 	manual func() ([]file, error)
-	site   func() ([]file, error)
+	site   func() (static.Files, error)
 	nfpm   func() error
 }
 
@@ -48,7 +50,7 @@ func build(ctx context.Context, opts options) error {
 	}
 	r := &release{home: opts.home, webApp: opts.webApp}
 	r.manual = sync.OnceValues(func() ([]file, error) { return r.makeManual(ctx) })
-	r.site = sync.OnceValues(func() ([]file, error) { return r.makeSharedSite(ctx) })
+	r.site = sync.OnceValues(func() (static.Files, error) { return r.buildSite(ctx) })
 	r.nfpm = sync.OnceValue(func() error { return r.fetchNFPM(ctx) })
 	if r.source, err = readSource(ctx, root, opts.version); err != nil {
 		return err

@@ -40,7 +40,7 @@ func (p *program) shareFiles() ([]file, error) {
 	case "windows":
 		files = slices.DeleteFunc(files, func(f file) bool { return strings.HasPrefix(f.name, "man/") })
 	case "linux":
-		site, err := p.site()
+		site, err := p.sharedSiteFiles()
 		if err != nil {
 			return nil, err
 		}

@@ -41,14 +41,13 @@ func (r *release) compileSite(ctx context.Context) (static.Files, error) {
 // sharedSite is where demes serve --site looks for the browser app, below /usr/share.
 const sharedSite = "demes/site/"
 
-// makeSharedSite returns the browser app for the Linux packages and the image. It has no Brotli files, which would make
-// each of those 8 MB larger.
-func (r *release) makeSharedSite(ctx context.Context) ([]file, error) {
-	site, err := r.compileSite(ctx)
+// sharedSiteFiles returns the browser app for the Linux packages and the image.
+func (r *release) sharedSiteFiles() ([]file, error) {
+	site, err := r.site()
 	if err != nil {
 		return nil, err
 	}
-	return below(sharedSite, filesOf(site.Gzipped())), nil
+	return below(sharedSite, filesOf(site)), nil
 }
 
 func filesOf(site static.Files) (files []file) {
@@ -69,6 +68,7 @@ func foldersOf(files []file) []string {
 	return slices.Sorted(maps.Keys(folders))
 }
 
+// buildSite returns the browser app with its Brotli files, and gzip files for the browsers and proxies without Brotli.
 func (r *release) buildSite(ctx context.Context) (static.Files, error) {
 	site, err := r.compileSite(ctx)
 	if err != nil {
@@ -97,8 +97,8 @@ func (r *release) writeSite(ctx context.Context, dir string) error {
 	return nil
 }
 
-func writeSiteArchive(ctx context.Context, r *release, _ []*program, path string) error {
-	site, err := r.buildSite(ctx)
+func writeSiteArchive(_ context.Context, r *release, _ []*program, path string) error {
+	site, err := r.site()
 	if err != nil {
 		return err
 	}

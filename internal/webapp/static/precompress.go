@@ -14,17 +14,9 @@ import (
 var compressible = []string{".wasm", ".bin", ".js", ".css", ".json", ".txt", ".html", ".svg"}
 
 // Precompressed returns the site with NAME.br and NAME.gz beside each file that gains by it, for hosts that serve those
-// in its place. It takes about two minutes of processor time.
+// in its place. It takes about five minutes of processor time.
 func (f Files) Precompressed() Files {
-	return f.withEncodings(map[string]func([]byte) []byte{".br": compressWithBrotli, ".gz": compress})
-}
-
-// Gzipped is like Precompressed without NAME.br, and takes seconds.
-func (f Files) Gzipped() Files {
-	return f.withEncodings(map[string]func([]byte) []byte{".gz": compress})
-}
-
-func (f Files) withEncodings(byEnding map[string]func([]byte) []byte) Files {
+	byEnding := map[string]func([]byte) []byte{".br": compressWithBrotli, ".gz": compress}
 	var (
 		all  = maps.Clone(f)
 		mu   sync.Mutex
@@ -52,7 +44,7 @@ func (f Files) withEncodings(byEnding map[string]func([]byte) []byte) Files {
 func compressWithBrotli(content []byte) []byte {
 	const largestWindow = 24
 	var out bytes.Buffer
-	w := brotli.NewWriterOptions(&out, brotli.WriterOptions{Quality: 10, LGWin: largestWindow})
+	w := brotli.NewWriterOptions(&out, brotli.WriterOptions{Quality: brotli.BestCompression, LGWin: largestWindow})
 	_, _ = w.Write(content) // a buffer never fails
 	_ = w.Close()
 	return out.Bytes()

@@ -41,7 +41,8 @@ func TestEveryPackageHasTheProgramAndItsFiles(t *testing.T) {
 }
 
 func TestThePackagesHaveTheBrowserApp(t *testing.T) {
-	sh(t, `cd "$1/usr/share/demes/site"; sha256sum --check --strict --quiet SHA256SUMS; gzip --test node-*.wasm.gz`, unpacked(t, native(t, dist(t), "deb")))
+	sh(t, `cd "$1/usr/share/demes/site"; sha256sum --check --strict --quiet SHA256SUMS; gzip --test node-*.wasm.gz
+		test -s node-*.wasm.br; test -s memory-*.bin.br`, unpacked(t, native(t, dist(t), "deb")))
 }
 
 func TestDebNeedsNoDesktop(t *testing.T) {
