@@ -74,6 +74,39 @@ func TestACardIsUpdatedAtItsRateAndAnEarlierReleaseAtItsOwn(t *testing.T) {
 	}
 }
 
+func TestAVisitRenewsTheAllowanceOfUpdates(t *testing.T) {
+	s := newScene(t, true, nil)
+	sent := 0
+	for n := range uint64(3 * updateBurst) {
+		if n%updateBurst == updateBurst-1 {
+			s.RecordOpen(s.reader)
+		}
+		s.AddMessage(demes.EventID{Device: s.author, Seq: 1 + n})
+		sent += len(s.pass(minUpdateInterval))
+	}
+	if sent != 3*updateBurst {
+		t.Errorf("%d pushes, want one for each message", sent)
+	}
+}
+
+func TestAPreviewMayPrecedeItsMessage(t *testing.T) {
+	chat := sessiontest.Chat(t, 1)
+	private, _ := ecdh.P256().GenerateKey(rand.Reader)
+	s := newScene(t, true, nil)
+	s.stored.Subscribers[s.reader].PreviewKey = []byte{1}
+	previews, _ := wire.SealPreviews(chat.A[0].Key, [16]byte{}, demes.ChatID{}, 7, wire.Preview{}, []*wire.PreviewKey{{Device: s.reader[:], Key: private.PublicKey().Bytes()}})
+	s.Step(s.author, wire.Marshal(&wire.PushNote{Previews: previews}))
+	s.pass(1_000)
+	s.AddMessage(demes.EventID{Device: s.author, Seq: 7})
+	if sent := s.pass(ackTimeout); len(sent) != 1 || sent[0].Card.Preview == nil {
+		t.Errorf("the pushes are %+v, want one with the preview", sent)
+	}
+	s.pass(1_000)
+	if len(s.previews) > 0 {
+		t.Error("the server keeps the preview after its push")
+	}
+}
+
 func TestAMessageDuringAPushGetsTheNext(t *testing.T) {
 	s := newScene(t, true, nil)
 	s.AddMessage(demes.EventID{Device: s.author, Seq: 1})

@@ -63,10 +63,11 @@ func (p *Pushes) addPreviews(from demes.DeviceID, previews *wire.Previews) {
 	}
 }
 
-// prunePreviews deletes the previews that no push can need. A preview never precedes its message.
+// prunePreviews deletes the previews that no push can need. One may precede its message.
 func (p *Pushes) prunePreviews() {
 	maps.DeleteFunc(p.previews, func(author demes.DeviceID, previews *wire.Previews) bool {
-		return !slices.ContainsFunc(previews.GetReaders(), func(r *wire.Previews_Reader) bool {
+		isEarly := previews.GetSeq() > p.stored.Seen[author] && !p.roster.IsOut(author)
+		return !isEarly && !slices.ContainsFunc(previews.GetReaders(), func(r *wire.Previews_Reader) bool {
 			s := p.stored.Subscribers[wire.Device(r.GetDevice())]
 			return s != nil && s.Owed[author] == previews.GetSeq()
 		})

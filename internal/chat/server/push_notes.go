@@ -245,8 +245,9 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 	if b.Message <= n.facts.Mail().Last { // whoever is woken finds it
 		note.Message, note.Earlier = b.Message, slices.Clone(b.Earlier)
 	}
-	isAnnounced := b.Message == note.Message
-	if isAnnounced && !n.addPreviews(b, note) {
+	// Over a link the server gets the message at once, long before a letter has it.
+	reachesServer := b.Message == note.Message || n.peers.IsConnected(keeper)
+	if reachesServer && !n.addPreviews(b, note) {
 		return
 	}
 	b.awaited = slices.DeleteFunc(b.awaited, func(d demes.DeviceID) bool { return !slices.Contains(awaited.Voters, d) })

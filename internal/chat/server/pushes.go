@@ -127,6 +127,9 @@ func (p *Pushes) await(d, by demes.DeviceID, isForJoin bool) {
 func (p *Pushes) RecordOpen(d demes.DeviceID) {
 	p.planReminders(d)
 	s := p.stored.Subscribers[d]
+	if s != nil {
+		s.updates = nil
+	}
 	if s == nil || s.PausedUntil == 0 && !s.hasStep() {
 		return
 	}

@@ -103,6 +103,22 @@ func TestAPushNamesChatAuthorAndCountAndHasThePreview(t *testing.T) {
 	})
 }
 
+func TestEachCardOfALivelyChatHasItsPreview(t *testing.T) {
+	withFamily(t, func(f *family) {
+		cy := f.previewAndClose(f.cy)
+		f.ana.stop()
+		for range 12 {
+			f.say(f.ben, "More")
+			f.pass(4000 * time.Millisecond)
+		}
+		pushes := cy.Drain()
+		withPreview := slices.DeleteFunc(slices.Clone(pushes), func(p pushtest.Push) bool { return !bytes.Contains(p.Plain, []byte(`"preview"`)) })
+		if len(pushes) != 12 || len(withPreview) != 12 {
+			t.Errorf("%d of %d pushes have a preview, want 12 of 12", len(withPreview), len(pushes))
+		}
+	})
+}
+
 func TestSpoilersAndDisappearingMessagesHaveNoPreview(t *testing.T) {
 	withFamily(t, func(f *family) {
 		cy := f.previewAndClose(f.cy)

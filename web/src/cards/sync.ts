@@ -7,6 +7,7 @@ import { accountOf } from '../state/people'
 import { isMuted, type Room, type State, unreadOf } from '../state/state'
 import type { Store } from '../state/store'
 import { displayName, displayNames } from '../text/namesakes'
+import { hidesText } from '../webapp/wakeState'
 import { currentLanguage } from '../words/words'
 import { type ChatEntry, eraseDirectory, type Settings, writeChats } from './database'
 import { renewPreviewKey } from './previewKeys'
@@ -41,6 +42,7 @@ export class DirectoryWriter {
     this.#isStale ||= JSON.stringify(settings) !== JSON.stringify(this.#settings) || hasKey !== this.#hasKey
     this.#settings = settings
     this.#hasKey = hasKey
+    hidesText.set(show !== 'text')
     await renewPreviewKey(this.#api, wake, show === 'text')
   }
 

@@ -10,7 +10,7 @@ import { t } from '../words/words'
 import { NobodyWakes, unwokenChats } from './NobodyWakes'
 import { SaveWords } from './SaveWords'
 import { turnWakeOff, turnWakeOn } from './wake'
-import { hasCards, isSubscribed, useWake, useWakeState, type WakeState } from './wakeState'
+import { hasCards, hidesText, isSubscribed, useWake, useWakeState, type WakeState } from './wakeState'
 import { describeTrouble, WakeStatus } from './WakeStatus'
 
 /** After so many messages, an offer in the list that the user ignores gives way to the 24 words. */
@@ -78,7 +78,8 @@ export function WakeHint({ isInChat = false, children }: { isInChat?: boolean; c
   const [wake, state] = [useWake(), useWakeState()]
   const canTurnOn = state?.kind === 'off'
   const [isTroubleShown, dismissTrouble] = useUnanswered(troubleOf(state))
-  const canPreview = useStore(hasCards) && state !== null && isSubscribed(state)
+  const [hasServer, isTextHidden] = [useStore(hasCards), hidesText.useValue()]
+  const canPreview = hasServer && !isTextHidden && state !== null && isSubscribed(state)
   const [isOffered, answerOffer] = useUnanswered('wake')
   const [isWarned, answerWarning] = useUnanswered(`unwoken ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
   const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]

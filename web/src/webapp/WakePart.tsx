@@ -9,13 +9,14 @@ import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { NobodyWakes } from './NobodyWakes'
 import { turnWakeOff, turnWakeOn } from './wake'
-import { hasCards, isSubscribed, useWake, useWakeState } from './wakeState'
+import { hasCards, hidesText, isSubscribed, useWake, useWakeState } from './wakeState'
 import { WakeStatus } from './WakeStatus'
 
 function Switch() {
   const session = useSession()
   const hint = useId()
   const [wake, state, hasServer] = [useWake(), useWakeState(), useStore(hasCards)]
+  const isTextHidden = hidesText.useValue()
   const { problem, busy, run } = useRequest()
   if (wake === null || state === null) return null
   const on = isSubscribed(state)
@@ -33,7 +34,7 @@ function Switch() {
       {on && hasServer && (
         <>
           <div className="account-buttons"><Button aria-busy={state.kind === 'testing'} onClick={() => busy || void change(true)}>{t('Send a test')}</Button></div>
-          <PreviewSwitch wake={wake} />
+          {!isTextHidden && <PreviewSwitch wake={wake} />}
         </>
       )}
     </div>

@@ -48,7 +48,7 @@ it.each([true, false])('shows and withdraws a notification through the service w
 it('subscribes with one tap, before anybody has written, and then says that nobody sends pushes', async () => {
   onPhone()
   const subscribeToWake = vi.fn(async () => undefined)
-  const { session } = withApi({ wake: { get: async () => ({ on: false, key: 'AQID' }), subscribe: subscribeToWake } }, hint, [family()])
+  const { session } = withApi({ wake: { get: async () => ({ on: false, key: 'AQID' }), subscribe: subscribeToWake, test: async () => undefined } }, hint, [family()])
   const becomes = (woken: string) => act(() => session.store.dispatch({ type: 'opened', node, chats: [family({ woken })], asOf: 1, at: 0 }))
   fireEvent.click(await screen.findByRole('button', { name: 'Turn on' }))
   await screen.findByText('another hint')
@@ -100,6 +100,7 @@ it.each([
   fireEvent.click(screen.getByRole('button', { name: 'Notify me' }))
   await screen.findByText('You will be notified when you’re in.')
   expect(api.wake.subscribe).toHaveBeenCalledOnce()
+  expect(api.wake.test).toHaveBeenCalledOnce()
 })
 
 it('withdraws the offer in the list when a waiting guest subscribes', async () => {

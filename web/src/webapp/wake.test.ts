@@ -12,6 +12,7 @@ function setUp(permission: NotificationPermission) {
   const wake = {
     get: async () => ({ on: node.on, subscribed: node.endpoint !== '', key: node.key }),
     subscribe: async (endpoint: string) => void Object.assign(node, { on: true, endpoint }),
+    test: async () => undefined,
     unsubscribe: async () => void Object.assign(node, { on: false, endpoint: '' }),
   }
   const api = { wake } as unknown as Api

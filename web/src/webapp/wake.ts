@@ -38,7 +38,7 @@ let endTest = (): void => undefined
 
 /** Has each server send a push. The chats then report the answer. */
 async function sendTest({ api, store }: Session): Promise<void> {
-  if (!hasCards(store.get())) return
+  if (!hasCards(store.get())) return void (await api.wake.test()) // the node waits for a chat that is still connecting
   const before = newestAnswerAt(store.get())
   endTest()
   const timer = setTimeout(() => openTest.set('unanswered'), TEST_TIMEOUT_MS)

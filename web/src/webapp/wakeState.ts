@@ -13,6 +13,9 @@ export const countWakeChange = () => wakeChanges.set(wakeChanges.get() + 1)
 /** Whether the last attempt to subscribe has failed. */
 export const cannotSubscribe = shared(false)
 
+/** Whether the user's setting leaves the text out of all notifications. Previews are then no choice. */
+export const hidesText = shared(false)
+
 /** The state of the user's last test, until a server reports an answer. */
 export const openTest = shared<'testing' | 'unanswered' | null>(null)
 
