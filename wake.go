@@ -52,8 +52,8 @@ type PushResultView struct {
 
 // PushServiceView sums up a server's last pushes through one push service.
 type PushServiceView struct {
-	Service string    `json:"service" doc:"Its host."`
-	Working int       `json:"working" doc:"The browsers whose last push it has accepted."`
-	Failing int       `json:"failing" doc:"Those whose last push has failed."`
+	Service string          `json:"service" doc:"Its host."`
+	Working int             `json:"working" doc:"The browsers whose last push it has accepted."`
+	Failing int             `json:"failing" doc:"Those whose last push has failed."`
 	Failure *PushResultView `json:"failure,omitempty" doc:"The newest of those failures."`
 }

@@ -125,12 +125,13 @@ function describe({ name, bytes, old, fresh, peakMB, photo }, base) {
 
 const { DEMES_SITE: site, DEMES_OLD_SITE: oldSite } = process.env
 const wanted = Object.keys(SCENES).filter((name) => process.argv.length <= 2 || process.argv.includes(name))
-const old = oldSite === undefined ? undefined : await measure('usual, old site', oldSite, SCENES.usual)
-const results = new Map()
-for (const name of wanted) results.set(name, await measure(name, site, SCENES[name]))
-
 console.log('| scene | until an old message | until the new one | peak | a photo leaves | its peak | first download |\n|---|--:|--:|--:|--:|--:|--:|')
+const old = oldSite === undefined ? undefined : await measure('usual, old site', oldSite, SCENES.usual)
 if (old !== undefined) console.log(describe(old))
-for (const [name, result] of results) console.log(describe(result, name === 'usual' ? old : results.get('usual')))
+const results = new Map()
+for (const name of wanted) {
+  results.set(name, await measure(name, site, SCENES[name]))
+  console.log(describe(results.get(name), name === 'usual' ? old : results.get('usual')))
+}
 console.log(`\nIn brackets: the usual scene against the old site, and the others against the usual scene. Load: ${loadavg()[2].toFixed(1)}`)
 process.exit()
