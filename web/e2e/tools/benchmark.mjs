@@ -10,11 +10,13 @@ import { member, until } from '../fixtures/member.mjs'
 import { realNodes } from '../fixtures/nodes.mjs'
 import { say } from '../fixtures/page.mjs'
 import { acceptServer, callsOnChat, freeOrigin, keeperLink, startKeeper } from '../fixtures/webapp/ownServer.mjs'
-import { join } from '../fixtures/webapp/visitor.mjs'
+import { button, join } from '../fixtures/webapp/visitor.mjs'
 import { landscape } from './landscape.mjs'
 import { visit } from './phoneVisit.mjs'
 
 const SCENES = { usual: { chats: 10, messages: 5_000 }, chats: { chats: 50, messages: 5_000 }, messages: { chats: 10, messages: 50_000 } }
+/** Below `MaxBrought` in internal/node: one person can add another to only so many chats. */
+const MAX_ADDED = 30
 const RETURNS = 3
 const WRITERS = 16
 const TIMEOUT_MS = 3_600_000
@@ -38,16 +40,26 @@ async function startGroup(site) {
   return { nodes, alice, family, origin, id, profile: joinPath(nodes.folder, 'phone') }
 }
 
-/** Adds the phone's person to further chats, one at a time. */
-async function addChats({ alice, family }, count) {
+/** Adds the phone's person to further chats, one at a time. Beyond MAX_ADDED, the phone follows a link. */
+async function addChats({ alice, family, origin }, page, count) {
   const { account } = await family.memberNamed('Ben')
   const all = []
   while (all.length < count) {
-    const chat = callsOnChat(alice, (await alice.call('POST', '/chats', { title: `Group ${all.length + 1}`, with: [account] })).id)
+    const isAdded = all.length < MAX_ADDED
+    const chat = callsOnChat(alice, (await alice.call('POST', '/chats', { title: `Group ${all.length + 1}`, with: isAdded ? [account] : undefined })).id)
+    if (!isAdded) await joinByLink(page, origin, chat)
     await until('Ben is in the next chat', async () => (await chat.memberNamed('Ben'))?.online, TIMEOUT_MS)
     all.push(chat)
   }
   return all
+}
+
+async function joinByLink(page, origin, chat) {
+  await until('the chat has its server', async () => (await chat.call('GET', '')).own_mailbox, TIMEOUT_MS)
+  const { link } = await chat.call('POST', '/invites', {})
+  await page.goto(`${origin}/${new URL(link).hash}`)
+  await button(page.getByRole('dialog'), 'Join').click()
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
 }
 
 const isHeld = async (chat) => (await chat.memberNamed('Ben')).held >= (await chat.call('GET', '')).position
@@ -68,9 +80,10 @@ async function moveIn(group, { chats, messages }) {
     const downloaded = countDownload()
     await join(page, link, 'Ben')
     const result = { bytes: await downloaded() }
-    await writeHistory(await addChats(group, chats - 1), messages - FAMILY_MESSAGES)
+    await writeHistory(await addChats(group, page, chats - 1), messages - FAMILY_MESSAGES)
     await writeHistory([group.family], FAMILY_MESSAGES)
     await group.family.call('POST', '/messages', { text: 'Note 0.' })
+    await page.evaluate((chat) => navigator.serviceWorker.dispatchEvent(new MessageEvent('message', { data: { chat } })), group.id) // as a tap on a card does
     await page.getByRole('log').getByText('Note 0.').waitFor()
     return result
   })

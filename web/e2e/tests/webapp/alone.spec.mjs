@@ -50,6 +50,10 @@ async function loss({ ana, ben, cleo, step }) {
   await button(ben, 'Continue without them').click()
   await ben.getByRole('dialog', { name: /^Continue without/ }).waitFor({ state: 'detached' })
   await closePanel(ben)
+  step('webapp alone: Cleo is asked, and joins him')
+  await button(cleo, 'Join them').click()
+  await button(cleo.getByRole('dialog'), 'Join them').click()
+  await cleo.getByRole('dialog').waitFor({ state: 'detached' })
   texts.push(...await talk([ben, cleo], 'We go on'))
   for (const page of [ben, cleo]) for (const text of texts) await settled(page, text)
 }

@@ -73,6 +73,7 @@ async function returnByWords({ link, ana, dan, step }, fresh) {
   step('family: Dan is led to his 24 words')
   await button(dan.getByRole('region', { name: 'Notifications' }), 'Not now').click()
   await button(dan, 'All chats').click()
+  await button(dan, 'Dismiss').click() // the warning that this browser may delete its data
   await button(dan, 'Show words').click()
   await button(dan.getByRole('dialog'), 'Show words').click()
   await dan.locator('.words').waitFor()
