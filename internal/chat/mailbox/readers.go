@@ -162,7 +162,9 @@ func (rs *readers) nextPartRecipient() (to demes.DeviceID, next *recipient) {
 
 // isExpected reports whether letters are repeated for a member.
 func (rs *readers) isExpected(d demes.DeviceID, r *recipient) bool {
-	isAwaited := !r.hasLapsed() && !rs.isLeftToOlder(d, r) || r.Service.isActive(rs.wall()) && !rs.facts.Config().Planted.Has(planted.Curt)
+	isOwed := !r.hasLapsed() && !rs.isLeftToOlder(d, r)
+	hasAsked := r.Service.isActive(rs.wall()) && !rs.facts.Config().Planted.Has(planted.Curt)
+	isAwaited := isOwed || hasAsked
 	return isAwaited && r.OffAt == 0 && !rs.isExpelled(d)
 }
 

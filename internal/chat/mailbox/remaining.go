@@ -109,7 +109,8 @@ func (rm *remaining) firstOutdated() uint64 {
 	}
 	for _, e := range rm.facts.Pending().Logs[rm.facts.Self()] {
 		header, err := mls.Inspect(e.Payload)
-		if err == nil && e.Kind.HasContent() && since <= header.Epoch && header.Epoch < now {
+		isOfReplacedKeys := err == nil && since <= header.Epoch && header.Epoch < now
+		if e.Kind.HasContent() && isOfReplacedKeys {
 			return e.ID.Seq
 		}
 	}

@@ -38,7 +38,8 @@ func (m *Membership) SponsorOf(d demes.DeviceID, body *wire.JoinBody) (sponsor d
 	}
 	key, _ := wire.Bytes32(body.GetInviteKey())
 	invite := cmp.Or(state.Invites[key], m.UnsettledInvites()[key])
-	if invite != nil && invite.UsesLeft > 0 && invite.NotAfter >= m.facts.Now().Wall && !m.closedInvites()[key] {
+	isUsable := invite != nil && invite.UsesLeft > 0 && invite.NotAfter >= m.facts.Now().Wall
+	if isUsable && !m.closedInvites()[key] {
 		return state.AccountOf(invite.Author), true
 	}
 	_, wasMember := state.Gone[d]

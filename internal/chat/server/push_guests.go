@@ -77,7 +77,9 @@ func (p *Pushes) StepAnswer(from demes.DeviceID, key demes.Hash, isFinal bool) {
 	}
 	p.RecordOpen(from)
 	for d, g := range p.stored.Guests {
-		if g.AnswerKey != key || g.IsAnswered || !isFinal && !g.NeedsOwn {
+		isItsAnswer := g.AnswerKey == key && !g.IsAnswered
+		concernsItsUser := isFinal || g.NeedsOwn
+		if !isItsAnswer || !concernsItsUser {
 			continue
 		}
 		g.IsAnswered, g.NeedsOwn, p.isDirty = isFinal, false, true

@@ -260,8 +260,10 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 	note.Test = n.owesTest && note.Subscription != nil
 	hasSettings := b.isOutOfStep || !bytes.Equal(settings, b.Settings)
 	hasMessage := note.Message != 0 || note.Previews != nil
-	hasNews := hasSettings || hasMessage || note.Test || len(note.Awaited)+len(steps) > 0
-	owesAck := note.Subscription != nil && (!note.Limited || note.AwaitsFirst) && b.acked != received
+	asksForPush := note.Test || len(note.Awaited)+len(steps) > 0
+	hasNews := hasSettings || hasMessage || asksForPush
+	wantsMessages := !note.Limited || note.AwaitsFirst
+	owesAck := note.Subscription != nil && wantsMessages && b.acked != received
 	if !hasNews && !owesAck {
 		return
 	}

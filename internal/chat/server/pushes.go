@@ -154,7 +154,8 @@ func (p *Pushes) addMessage(id demes.EventID, timeout int64) {
 	p.inherit(state.AccountOf(id.Device))
 	for d, s := range p.stored.Subscribers {
 		wantsIt := !s.IsLimited || s.AwaitsFirst
-		if wantsIt && state.IsMember(d) && state.AccountOf(d) != state.AccountOf(id.Device) && !p.awaitsWelcome(d) {
+		canReadIt := state.IsMember(d) && !p.awaitsWelcome(d)
+		if wantsIt && canReadIt && state.AccountOf(d) != state.AccountOf(id.Device) {
 			s.owe(id)
 			p.schedule(s, timeout)
 		}
@@ -205,11 +206,12 @@ func (p *Pushes) advance(d demes.DeviceID, s *subscriber) {
 	}
 	isStale := now-s.OwedAt > waking.TTL || s.nextAt()-now > waking.TTL // or the clock was set back
 	isOut := p.roster.IsOut(d) && !s.IsAnswered
+	isUnreachable := isOut || subscription == nil
 	if isStale {
 		s.PausedUntil, s.RetryAt = 0, 0
 	}
 	switch {
-	case isStale || isOut || subscription == nil || !s.isOwed():
+	case isStale || isUnreachable || !s.isOwed():
 		s.cancel()
 		p.isDirty = true
 	case s.nextAt() > now:

@@ -89,7 +89,9 @@ func (p *Pushes) followCalls(from demes.DeviceID, presence *wire.CallPresence) {
 		}
 		r.isAnswered = r.isAnswered || presence.GetAnswered()
 		hasResponded := role == wire.CallPresence_IN || role == wire.CallPresence_DECLINED
-		isOver := role == wire.CallPresence_LEFT && (r.isAnswered && presence.GetLast() || !r.isAnswered && from == r.ID.Device)
+		wasLast := r.isAnswered && presence.GetLast()
+		hasGivenUp := !r.isAnswered && from == r.ID.Device
+		isOver := role == wire.CallPresence_LEFT && (wasLast || hasGivenUp)
 		switch {
 		case hasResponded && state.AccountOf(from) == state.AccountOf(d):
 			r.End = waking.CallElsewhere

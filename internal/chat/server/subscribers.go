@@ -195,7 +195,8 @@ func (p *Pushes) SetElsewhere(elsewhere func(demes.DeviceID) Lasting) { p.elsewh
 // has accepted it.
 func (p *Pushes) inherit(account demes.AccountID) {
 	for d, m := range p.facts.State().Members {
-		if p.elsewhere == nil || m.Account != account || !m.IsBrowser() || p.stored.Subscribers[d] != nil {
+		isTheirBrowser := m.Account == account && m.IsBrowser()
+		if p.elsewhere == nil || !isTheirBrowser || p.stored.Subscribers[d] != nil {
 			continue
 		}
 		if known := p.elsewhere(d); known.Subscription != nil {

@@ -83,7 +83,8 @@ func (ms *Mailboxes) awaitResponse(ctx context.Context, route wire.MailRoute, j 
 			}
 		}
 		var resubscribed <-chan struct{}
-		if batch.CaughtUp && isThere && again == nil && !route.Server.IsZero() {
+		isRequestPosted := batch.CaughtUp && isThere && again == nil
+		if isRequestPosted && !route.Server.IsZero() {
 			resubscribed = ms.cfg.Resubscribed()
 			if postNote(ctx, box, secret, j, route.PushNote()) != nil {
 				again = time.After(postRetryDelay)

@@ -69,7 +69,10 @@ func (s *Service) addServer(d demes.DeviceID) {
 func (s *Service) GuestNote(id demes.ChatID, keeper demes.DeviceID, isOffered bool) *wire.PushNote {
 	now := s.current()
 	own := now.subscription()
-	if own == nil || isOffered && (!slices.Contains(now.Servers, keeper) || s.cfg.IsFromStranger(id)) {
+	if own == nil {
+		return &wire.PushNote{}
+	}
+	if isOffered && (!slices.Contains(now.Servers, keeper) || s.cfg.IsFromStranger(id)) {
 		return &wire.PushNote{}
 	}
 	return &wire.PushNote{Subscription: wire.Marshal(own), Limited: isOffered}

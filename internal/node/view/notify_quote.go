@@ -53,7 +53,8 @@ func quote(m demes.MessageView) demes.NotifyView {
 func (f *Feed) Preview(c *chat.Chat, id demes.EventID) (p wire.Preview, ok bool) {
 	m, isKnown := f.find(c, id)
 	hasSpoiler := richtext.Masked(m.Text) != m.Text
-	if !isKnown || m.Deleted || !isWorthNotifying(m) || hasSpoiler || c.Outbox().Disappears(id) {
+	notifies := isKnown && !m.Deleted && isWorthNotifying(m)
+	if !notifies || hasSpoiler || c.Outbox().Disappears(id) {
 		return p, false
 	}
 	n := quote(m)
