@@ -137,3 +137,11 @@ it('is encrypted, and unreadable for another version', async () => {
   await screenStorage('1').erase()
   expect(entries.size).toBe(0)
 })
+
+it('has nothing to erase in a browser that denies the Cache API, and fails after any other error', async () => {
+  const failWith = (name: string) => vi.stubGlobal('caches', { has: () => Promise.reject(new DOMException('', name)) })
+  failWith('SecurityError')
+  await expect(screenStorage('1').erase()).resolves.toBeUndefined()
+  failWith('UnknownError')
+  await expect(screenStorage('1').erase()).rejects.toMatchObject({ name: 'UnknownError' })
+})

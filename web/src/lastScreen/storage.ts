@@ -25,6 +25,16 @@ async function readEntry(address: string): Promise<ArrayBuffer> {
   return entry.arrayBuffer()
 }
 
+/** A browser that lacks or denies the Cache API has stored nothing. After any other error, it may have. */
+async function hasCache(): Promise<boolean> {
+  try {
+    return 'caches' in globalThis && (await caches.has(CACHE))
+  } catch (error) {
+    if (error instanceof DOMException && error.name === 'SecurityError') return false
+    throw error
+  }
+}
+
 export const screenStorage = (version: string): ScreenStorage => ({
   async read() {
     try {
@@ -43,7 +53,7 @@ export const screenStorage = (version: string): ScreenStorage => ({
   },
 
   async erase() {
-    if (!('caches' in globalThis) || !(await caches.has(CACHE))) return
+    if (!(await hasCache())) return
     const cache = await caches.open(CACHE) // a deleted cache keeps its entries while the page has a handle
     await Promise.all([cache.delete(KEY), cache.delete(SCREEN)])
   },
