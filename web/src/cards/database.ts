@@ -1,4 +1,5 @@
 /** What the service worker of the browser app needs for a push, in IndexedDB. It reads this without the node. */
+import { resultOf } from '../state/idbRequest'
 
 /** What the page knows of a chat. */
 export interface ChatEntry {
@@ -47,11 +48,6 @@ export interface Directory {
 
 const STORES = ['chats', 'pushed', 'device'] as const
 type Stores = Record<(typeof STORES)[number], IDBObjectStore>
-
-const resultOf = <T>(request: IDBRequest<T>) => new Promise<T>((resolve, reject) => {
-  request.addEventListener('success', () => resolve(request.result))
-  request.addEventListener('error', () => reject(request.error))
-})
 
 /** Runs a transaction, and returns the result of `work` once that is stored. Each has its own connection: a phone closes those of a hidden page. */
 async function transact<T>(mode: IDBTransactionMode, work: (stores: Stores) => Promise<T>): Promise<T> {

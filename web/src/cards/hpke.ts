@@ -1,5 +1,5 @@
 /** Opens one message of HPKE's base mode (RFC 9180), with DHKEM(P-256, HKDF-SHA256), HKDF-SHA256 and AES-128-GCM. */
-import { type Bytes, concat, utf8 } from './bytes'
+import { type Bytes, concat, utf8 } from '../text/bytes'
 
 export const CURVE = { name: 'ECDH', namedCurve: 'P-256' }
 

@@ -1,6 +1,6 @@
 /** Opens and verifies the preview in a push (spec/server.md#previews). `SealPreviews` in internal/wire makes it. */
 import { isKind, type Quote } from '../notifications/quote'
-import { type Bytes, concat, fromBase64, keyOfDevice, utf8 } from './bytes'
+import { type Bytes, concat, fromBase64, keyOfDevice, utf8 } from '../text/bytes'
 import type { Directory, PreviewKey } from './database'
 import { decrypt, open } from './hpke'
 

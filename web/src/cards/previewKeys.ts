@@ -1,7 +1,7 @@
 /** Makes and replaces this browser's preview keys. No script can read a private one. */
 import type { Api } from '../api/client'
 import type { Wake } from '../api/types'
-import { toBase64 } from './bytes'
+import { toBase64 } from '../text/bytes'
 import { changeKeys, type PreviewKey } from './database'
 import { CURVE } from './hpke'
 

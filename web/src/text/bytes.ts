@@ -1,4 +1,4 @@
-/** Converts between bytes and the texts in which pushes carry them. */
+/** Converts between bytes and the texts that carry them. */
 
 export type Bytes = Uint8Array<ArrayBuffer>
 
