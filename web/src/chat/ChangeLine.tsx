@@ -71,8 +71,9 @@ export function changeWords(change: Change, by: ReactNode, who: ReactNode): Reac
 export const ChangeLine = memo(function ChangeLine({ change, names, pending = false }: { change: Change; names: ReadonlyMap<string, string>; pending?: boolean }) {
   useToday()
   const two = [useContext(Partner), useContext(Mentioned)]
-  const isOfItsBeginning = change.kind === 'keeper_added' || (change.kind === 'joined' && two.includes(change.member?.account))
-  if (two[0] !== undefined && isOfItsBeginning) return null // the details of a chat of two list its server
+  const isFirstServer = change.kind === 'keeper_added' && change.after_position === 0
+  const isOneOfTwo = change.kind === 'joined' && two.includes(change.member?.account)
+  if (two[0] !== undefined && (isFirstServer || isOneOfTwo)) return null // that is how a chat of two begins
   return (
     <p className="notice change">
       <Icon name={ICONS[change.kind]} />

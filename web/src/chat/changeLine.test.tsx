@@ -34,7 +34,7 @@ it('keeps the name of that time, and tells lookalikes apart', () => {
   expect(shown({}, displayNames([member('dora'), member('eve', { name: 'dora' })]))).toMatch(/^dora .+ joined$/u)
 })
 
-it('has no line about the server of a private chat', () => {
-  const line = <ChangeLine change={change(0, { kind: 'keeper_added' })} names={new Map()} />
-  expect(render(<Partner value="acc-ana">{line}</Partner>).container.textContent).toBe('')
+it.each([[0, false], [3, true]])('in a private chat, a server that is added after %i messages has a line: %s', (position, hasLine) => {
+  const line = <ChangeLine change={change(0, { kind: 'keeper_added', after_position: position })} names={new Map()} />
+  expect(render(<Partner value="acc-ana">{line}</Partner>).container.textContent !== '').toBe(hasLine)
 })

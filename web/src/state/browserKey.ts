@@ -1,6 +1,7 @@
 /** The key with which this browser signs in. Scripts can use it but not read it. The page and its service worker share it. */
 import { toBase64 } from '../text/bytes'
 import { resultOf } from './idbRequest'
+
 const STORE = 'keys'
 const ENTRY = 'browser'
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256' }
