@@ -71,7 +71,8 @@ async function killWhileWriting({ context, kill, page }, round) {
 
 const registration = (page) => page.evaluate(async () => {
   const { installing, waiting, active } = (await navigator.serviceWorker.getRegistration()) ?? {}
-  return { installing: Boolean(installing), waiting: Boolean(waiting), active: active?.state === 'activated', caches: (await caches.keys()).length }
+  const sites = (await caches.keys()).filter((name) => name !== 'demes last screen')
+  return { installing: Boolean(installing), waiting: Boolean(waiting), active: active?.state === 'activated', caches: sites.length }
 })
 
 const versionOf = (page) => page.evaluate(() => JSON.parse(document.querySelector('meta[name=demes-webapp]').content).version)

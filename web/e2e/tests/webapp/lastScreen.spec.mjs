@@ -54,6 +54,7 @@ test('the last screen shows before the node runs, and keeps what is sent meanwhi
   await button(ben, 'All chats').click()
   await alice.call('POST', '/messages', { text: 'Are you coming?' })
   await awaitStored(ben, 'Are you coming?')
+  await awaitStored(ben, '"unread":1') // the count is an event of its own
 
   step('last screen: it shows the chat and the list, says that it is updating, and marks nothing as read')
   await reopen(ben, address, { withNode: false })
