@@ -127,7 +127,7 @@ async function keeper({ alice, bob, nodes, step }) {
   step('installed: her page comes back with her node, and she learns of the keeper')
   await nodes.restart('alice')
   await row(alice, 'while she is away').waitFor()
-  await alice.getByText(/^The server .* was added/).waitFor()
+  await alice.getByText(/^A server was added/).waitFor()
 
   step('installed: they are not online together, and the keeper brings the message')
   await stop(nodes, 'alice')
