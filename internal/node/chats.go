@@ -26,13 +26,14 @@ type chats struct {
 	order      []demes.ChatID                 // oldest first
 	held       map[demes.ChatID]chan struct{} // chats whose operations are blocked; see hold
 	remnants   map[demes.ChatID]bool          // deleted chats; if one has a runner, that belongs to a later membership
-	closing    bool                           // API requests are rejected
-	loadFailed bool                           // a chat could not be loaded at startup, so its files are unknown
+	starter    starter
+	closing    bool // API requests are rejected
+	loadFailed bool // a chat could not be loaded at startup, so its files are unknown
 }
 
 // openChats loads every stored chat and creates its runner (event loop). A chat that cannot be opened is listed
 // with its error; the others still run.
-func (cs *chats) openChats() error {
+func (cs *chats) openChats(isGradual bool) error {
 	ids, err := cs.store.Chats()
 	if err != nil {
 		return err
@@ -41,7 +42,7 @@ func (cs *chats) openChats() error {
 		saved, err := cs.store.Load(id)
 		if err != nil {
 			cs.loadFailed = true
-			cs.add(brokenRunner(cs.services, id, nil, err))
+			cs.add(brokenRunner(cs.services, id, err))
 			continue
 		}
 		if len(saved.Values) == 0 { // an interrupted restore left only the id
@@ -54,11 +55,7 @@ func (cs *chats) openChats() error {
 			cs.setRemnant(id)
 			continue
 		}
-		r, err := openRunner(cs.services, saved)
-		if err != nil {
-			cs.log.Error("a chat cannot be opened", "chat", id.Short(), "err", err)
-			r = brokenRunner(cs.services, id, saved, err)
-		}
+		r := storedRunner(cs.services, saved, isGradual)
 		if chat.IsDeleted(saved) {
 			r.feed.Hide()
 		}
@@ -94,8 +91,16 @@ func (cs *chats) remove(r *runner) {
 	}
 }
 
-// runner returns a chat's runner (event loop), or nil if there is none.
+// runner returns a chat's runner (event loop), or nil if there is none. During a gradual start, it blocks until
+// that chat runs.
 func (cs *chats) runner(id demes.ChatID) *runner {
+	r := cs.lookup(id)
+	cs.startEarly(r)
+	return r
+}
+
+// lookup is like runner, but never blocks: the chat may not run yet.
+func (cs *chats) lookup(id demes.ChatID) *runner {
 	cs.mu.RLock()
 	defer cs.mu.RUnlock()
 	return cs.all[id]
@@ -105,6 +110,7 @@ func (cs *chats) runner(id demes.ChatID) *runner {
 // user-facing error if the chat is unknown or deleted, or the node is closing. To submit an operation, use
 // withRunner.
 func (cs *chats) find(id demes.ChatID) (*runner, error) {
+	cs.startEarly(cs.lookup(id))
 	cs.mu.RLock()
 	defer cs.mu.RUnlock()
 	for over := cs.held[id]; over != nil; over = cs.held[id] {
@@ -127,13 +133,21 @@ func (cs *chats) find(id demes.ChatID) (*runner, error) {
 }
 
 // runners returns the runner (event loop) of each chat that is not deleted, oldest first.
-func (cs *chats) runners() []*runner {
-	return slices.DeleteFunc(cs.allRunners(), func(r *runner) bool { return r.feed.Hidden() })
+func (cs *chats) runners() []*runner { return withoutDeleted(cs.allRunners()) }
+
+func withoutDeleted(all []*runner) []*runner {
+	return slices.DeleteFunc(all, func(r *runner) bool { return r.feed.Hidden() })
 }
 
 // allRunners returns every chat's runner (event loop), oldest first. It includes deleted chats, which keep running
-// until their members have learned that this device left.
+// until their members have learned that this device left. During a gradual start, it blocks until all run.
 func (cs *chats) allRunners() []*runner {
+	cs.awaitAll()
+	return cs.listed()
+}
+
+// listed is like allRunners, but never blocks: some chats may not run yet. A chat's goroutine may call it.
+func (cs *chats) listed() []*runner {
 	cs.mu.RLock()
 	defer cs.mu.RUnlock()
 	out := make([]*runner, 0, len(cs.order))

@@ -26,6 +26,7 @@ func (n *Node) Close(ctx context.Context) error {
 	if !n.chats.close() {
 		return nil // Close was already called
 	}
+	n.finishStart()
 	n.calls.Close()
 	n.backups.Close()
 	n.StopSchedule()

@@ -69,7 +69,7 @@ func (cs *chats) AcceptChat(ctx context.Context, id demes.ChatID) error {
 
 // sharesAcceptedChat reports whether an account is a member of an active chat that the user has agreed to be in.
 func (cs *chats) sharesAcceptedChat(account string) bool {
-	return slices.ContainsFunc(cs.runners(), func(r *runner) bool {
+	return slices.ContainsFunc(withoutDeleted(cs.listed()), func(r *runner) bool {
 		v := r.feed.Last()
 		isAccepted := v.Phase == demes.PhaseLive && v.Request == nil && !cs.consent.IsRequest(r.id)
 		return isAccepted && slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == account && !m.Keeper })
@@ -209,5 +209,5 @@ func (cs *chats) mergeConsent(ctx context.Context, part []byte) error {
 // chatLookup lets package profile check whether a chat exists or was deleted. It implements profile.Chats.
 type chatLookup struct{ *chats }
 
-func (l chatLookup) Has(id demes.ChatID) bool       { return l.runner(id) != nil }
+func (l chatLookup) Has(id demes.ChatID) bool       { return l.lookup(id) != nil }
 func (l chatLookup) IsDeleted(id demes.ChatID) bool { return l.isDeleted(id) }

@@ -150,7 +150,7 @@ func (cs *chats) purge(r *runner) error {
 	defer cs.hold(r.id)()
 	r.halt()
 	if err := cs.storeTombstone(r.id); err != nil {
-		stopped := brokenRunner(cs.services, r.id, nil, err)
+		stopped := brokenRunner(cs.services, r.id, err)
 		if r.feed.Hidden() {
 			stopped.feed.Hide()
 		}

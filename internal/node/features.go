@@ -72,7 +72,8 @@ func (n *Node) openFeatures() (err error) {
 		Chats: chats, Store: n.store, Account: n.me.Account, Realtime: &n.realtime, OpenFile: n.OpenFile, WithFiles: n.messagesWithFiles,
 		Send: n.sendLossy,
 	})
-	n.Scheduler = schedule.New(schedule.Config{Chats: chats, All: driveNetwork{n.chats}.Chats, Send: chats.sendWithFeed, Change: chats.changeWithFeed, Now: n.now})
+	allChats := func() []demes.ChatID { return idsOf(n.runners()) }
+	n.Scheduler = schedule.New(schedule.Config{Chats: chats, All: allChats, Send: chats.sendWithFeed, Change: chats.changeWithFeed, Now: n.now})
 	n.Fetcher = linkpreview.New(n.store, n.cfg.Web)
 	n.Imports, err = imports.Open(n, n.store, n.cfg.Files, n.now)
 	n.imports = n.Imports

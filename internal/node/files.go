@@ -34,8 +34,10 @@ var errNoFiles = demes.Problem(demes.CodeNotAllowed, "This node stores no files"
 type driveNetwork struct{ *chats }
 
 // Chats returns the ids of the user's chats.
-func (n driveNetwork) Chats() (out []demes.ChatID) {
-	for _, r := range n.runners() {
+func (n driveNetwork) Chats() []demes.ChatID { return idsOf(withoutDeleted(n.listed())) }
+
+func idsOf(all []*runner) (out []demes.ChatID) {
+	for _, r := range all {
 		out = append(out, r.id)
 	}
 	return out
@@ -43,7 +45,7 @@ func (n driveNetwork) Chats() (out []demes.ChatID) {
 
 // Chat returns a chat's peers and file replication settings, or the zero value if the chat is not loaded.
 func (n driveNetwork) Chat(id demes.ChatID) replicate.Chat {
-	if r := n.runner(id); r != nil {
+	if r := n.lookup(id); r != nil {
 		if in := r.inDrive.Load(); in != nil {
 			return *in
 		}
@@ -56,7 +58,7 @@ func (n driveNetwork) IsUp(device demes.DeviceID) bool { return n.links.IsUp(dev
 
 // Sleepers returns the set of a chat's devices that are in low-power sleep.
 func (n driveNetwork) Sleepers(id demes.ChatID) map[demes.DeviceID]bool {
-	if r := n.runner(id); r != nil && r.sleepers.Load() != nil {
+	if r := n.lookup(id); r != nil && r.sleepers.Load() != nil {
 		return maps.Clone(*r.sleepers.Load())
 	}
 	return map[demes.DeviceID]bool{}
@@ -127,7 +129,7 @@ func openDrive(cs *chats, exports *export.Exports, files *blob.Store, maxBytes i
 // fileChanged republishes a message to the UI after the replication status of its file has changed. It does not
 // block.
 func (cs *chats) fileChanged(id demes.ChatID, message demes.EventID) {
-	r := cs.runner(id)
+	r := cs.lookup(id)
 	if r == nil {
 		return
 	}
@@ -143,6 +145,7 @@ func (h handler) Files(from demes.DeviceID, stream wire.Stream) {
 		_ = stream.Close()
 		return
 	}
+	h.chats.awaitAll() // a chat that does not run yet knows no peers
 	h.chats.drive.Serve(from, stream)
 }
 

@@ -58,6 +58,7 @@ func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, addres
 		return refusal(demes.CodeTooMany)
 	}
 	defer d.release()
+	d.chats.awaitAll() // a member who connects asks about every chat, which must not start them all at once
 	request := &wire.JoinAsk{}
 	if len(raw) > wire.MaxJoinAsk || wire.Unmarshal(raw, request) != nil {
 		return refusal(demes.CodeRefused)

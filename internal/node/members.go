@@ -157,7 +157,7 @@ func (cs *chats) memberLists() (all []devices.Members) {
 // wakeAll wakes every chat's goroutine. Each chat then picks up node-wide changes, such as revoked devices or a
 // new power state, before it handles further input.
 func (cs *chats) wakeAll() {
-	for _, r := range cs.allRunners() {
+	for _, r := range cs.listed() {
 		r.inbox.wake()
 	}
 }

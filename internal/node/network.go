@@ -49,7 +49,7 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 		return
 	}
 	id := demes.ChatID(wire.HashOf(f.GetChat()))
-	if r := h.chats.runner(id); r != nil && !r.inbox.putFrame(peerFrame{from: from, frame: f, size: len(raw), at: at, moment: h.Moment()}) {
+	if r := h.chats.lookup(id); r != nil && !r.inbox.putFrame(peerFrame{from: from, frame: f, size: len(raw), at: at, moment: h.Moment()}) {
 		h.chats.stats.inboxDrops.Add(1)
 		h.chats.log.Debug("a frame was dropped: the chat is busy", "chat", id.Short(), "from", from.Short())
 	}
@@ -82,7 +82,7 @@ func (s *services) sendLossy(to demes.DeviceID, frame []byte) { s.transport.Send
 // indirectMembers returns a chat's members who are online and awake but not directly connected to this device.
 // Such members are dialed only on demand.
 func (cs *chats) indirectMembers(id demes.ChatID) map[demes.DeviceID]bool {
-	if r := cs.runner(id); r != nil {
+	if r := cs.lookup(id); r != nil {
 		return multihop.Members(r.feed.Last(), cs.me.Device, cs.links.IsUp)
 	}
 	return nil

@@ -45,10 +45,9 @@ func (cs *chats) reopen(id demes.ChatID) {
 	var r *runner
 	saved, err := cs.store.Load(id)
 	if err == nil {
-		r, err = openRunner(cs.services, saved)
-	}
-	if err != nil {
-		r = brokenRunner(cs.services, id, saved, err)
+		r = storedRunner(cs.services, saved, false)
+	} else {
+		r = brokenRunner(cs.services, id, err)
 	}
 	cs.add(r)
 	r.start()

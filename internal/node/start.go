@@ -89,7 +89,7 @@ func (n *Node) load() (*resumeState, error) {
 	if err := n.openBackups(n.cfg.Phone); err != nil {
 		return nil, fmt.Errorf("delete an unfinished restore: %w", err)
 	}
-	if err := n.openChats(); err != nil {
+	if err := n.openChats(n.cfg.Gradual != nil); err != nil {
 		return nil, fmt.Errorf("open chats: %w", err)
 	}
 	if n.keeper, err = n.openKeeper(n.cfg.Keeper); err != nil {
@@ -124,9 +124,7 @@ func (n *Node) start(stored *resumeState) {
 	n.publisher = newPublisher(n.chats)
 	n.visits.open(n.chats)
 	n.reopener.open(n.chats)
-	for _, r := range n.allRunners() {
-		r.start()
-	}
+	n.startChats(n.cfg.Gradual)
 	if n.drive != nil {
 		n.drive.Keeper = n.keeper
 		n.drive.Start(!n.loadFailed)

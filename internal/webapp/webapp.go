@@ -14,6 +14,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/store/reserve"
@@ -32,12 +33,25 @@ type Config struct {
 	Version string
 	// TrialRelays replace the suggested relays, and allow relays on this machine. A published site has none.
 	TrialRelays []string
-	Log         *slog.Logger
+	// FirstChat is the id of the chat in view, which starts before the others. Any other text means none.
+	FirstChat string
+	// Yield returns once the page's waiting requests have been handed over. If it is nil, all chats start at once.
+	Yield func() `json:"-"`
+	Log   *slog.Logger
 }
 
 // isTrial reports whether relays may be on this machine. Without TLS, a browser runs the app only from localhost.
 func (cfg Config) isTrial() bool {
 	return len(cfg.TrialRelays) > 0 || strings.HasPrefix(cfg.Home, "http://")
+}
+
+// gradual returns how the chats start.
+func (cfg Config) gradual() *node.Gradual {
+	if cfg.Yield == nil {
+		return nil
+	}
+	first, _ := demes.ParseChatID(cfg.FirstChat) // zero if it is no id
+	return &node.Gradual{First: first, Yield: cfg.Yield}
 }
 
 // App is a running node with its API.

@@ -229,7 +229,7 @@ func (n *Syncer) HandleUpdate(from demes.DeviceID, sent *wire.AccountNews) {
 // HandleJoinRevocations applies the device revocations attached to a peer's request to rejoin a chat. Anybody can
 // send such a request, so revocations from accounts that share no chat with this device are ignored.
 func (n *Syncer) HandleJoinRevocations(from demes.DeviceID, sent []*wire.Revocation) {
-	if len(sent) == 0 {
+	if !slices.ContainsFunc(sent, n.cfg.Revocations.IsNew) { // letters repeat them, and the directory waits for all chats
 		return
 	}
 	people := n.directory().people

@@ -105,8 +105,8 @@ func (d *device) open() error {
 	n, err := node.New(node.Config{
 		Store: profile, Files: drive, OpenTransport: d.openTransport, Restored: profile.Restored(), Version: "test", Log: log,
 		Name: d.firstName(), Planted: d.world.bugs, Browser: d.isBrowser(), MailPartBytes: d.world.partBytes, Server: d.server, Keeper: d.server != nil,
-		Pusher: d.world.newPusher(),
-		Mail:   d.mailOptions(),
+		Pusher: d.world.newPusher(), Gradual: d.gradual(),
+		Mail: d.mailOptions(),
 		Now: func() demes.Now {
 			if frozen := d.frozenAt.Load(); frozen != nil {
 				return *frozen
@@ -287,3 +287,11 @@ func (d *device) messages(chat demes.ChatID) (all []demes.MessageView, _ error) 
 }
 
 const pageSize = 500
+
+// gradual starts a browser's chats as the browser app does, with the world's main chat in view.
+func (d *device) gradual() *node.Gradual {
+	if !d.isBrowser() {
+		return nil
+	}
+	return &node.Gradual{First: d.world.chat, Yield: func() { time.Sleep(20 * time.Millisecond) }}
+}

@@ -76,6 +76,13 @@ func (r *Revocations) Has(account demes.AccountID, device demes.DeviceID) bool {
 	return r.Devices()[wire.AccountDevice{Account: account, Device: device}]
 }
 
+// IsNew reports whether a revocation is not among the known ones.
+func (r *Revocations) IsNew(one *wire.Revocation) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return !r.signed[keyOf(one)]
+}
+
 // All returns the known device revocations, in the order in which this device learned of them. Callers should send
 // them in this order, so that a peer accepts them all.
 func (r *Revocations) All() []*wire.Revocation {
