@@ -44,7 +44,7 @@ interface ChatBarProps {
 
 /** Says who is online. Among two people, that is about the other person. */
 function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names'>) {
-  const isConnected = useIsConnected()
+  const isConnected = useIsConnected(chat)
   const canConnect = useHasLinks(chat)
   if (chat.phase !== 'live') return <>{whyOver(chat)}</>
   if (chat.notes === true) return <>{t('Only you')}</>

@@ -3,7 +3,7 @@ import { type ReactNode, useSyncExternalStore } from 'react'
 import type { Chat } from '../api/types'
 import { useStore } from '../state/context'
 import { usesMailbox } from '../state/mailbox'
-import type { State } from '../state/state'
+import { isStaleChat, type State } from '../state/state'
 import { useLasting } from '../ui/useLasting'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
@@ -36,13 +36,13 @@ function watchNetwork(onChange: () => void): () => void {
   return () => watching.abort()
 }
 
-function useWords(reported: Chat['mail']): string | null {
+function useWords(reported: Chat['mail'], isFromLastScreen: boolean): string | null {
   // The node in a browser needs a timeout to notice that its sockets are dead.
   const isOffline = useSyncExternalStore(watchNetwork, () => isWebapp() && hasLostNetwork)
   const staleness = isOffline ? 'unreachable' : reported
   const isKnown = useStore((state) => state.connection !== 'lost')
   const isLasting = useLasting(isKnown && staleness !== undefined, STALE_AFTER_MS)
-  if (useStore((state) => state.isStale)) return t('Updating…')
+  if (isFromLastScreen) return t('Updating…')
   if (!isLasting) return null
   return staleness === 'updating' ? t('Updating…') : t('No connection')
 }
@@ -51,11 +51,11 @@ const Sign = ({ words }: { words: string }) => <span className="staleness"><span
 
 /** Takes the place of its children while a chat is stale. */
 export function ChatStaleness({ chat, children }: { chat: Chat; children: ReactNode }) {
-  const words = useWords(stalenessOf(chat))
+  const words = useWords(stalenessOf(chat), useStore((state) => isStaleChat(state, chat.id)))
   return words === null ? children : <span role="status"><Sign words={words} /></span>
 }
 
 export function ListStaleness() {
-  const words = useWords(useStore(stalenessOfAll))
+  const words = useWords(useStore(stalenessOfAll), useStore((state) => state.isStale))
   return words !== null && <span className="list-staleness" role="status"><Sign words={words} /></span>
 }

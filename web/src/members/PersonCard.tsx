@@ -64,7 +64,7 @@ function Devices({ chat, person, me }: { chat: Chat; person: Person; me: string 
 }
 
 function Standing({ chat, account, person }: { chat: Chat; account: string; person: Person | undefined }) {
-  const [knows, isConnected] = [useKnowsPresence(chat), useIsConnected()]
+  const [knows, isConnected] = [useKnowsPresence(chat), useIsConnected(chat)]
   if (person === undefined) return <p className="hint">{chat.invited?.some((one) => one.account === account) === true ? t('invited') : t('not in this chat')}</p>
   const { primary, devices } = person
   const group = isGroup(chat)

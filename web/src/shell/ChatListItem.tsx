@@ -33,7 +33,7 @@ const UNSENT: ReadonlySet<string | undefined> = new Set(['unsent', 'posting', 'a
 const hasUnsent = ({ status }: Chat) => UNSENT.has(status?.cause) || status?.come_back === true
 
 function usePresence(chat: Chat, me: string): string {
-  const isConnected = useIsConnected()
+  const isConnected = useIsConnected(chat)
   const canConnect = useHasLinks(chat)
   const all = people(chat, me)
   if (chat.phase === 'left' || chat.phase === 'removed') return whyOver(chat)

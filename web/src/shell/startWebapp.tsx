@@ -188,7 +188,8 @@ class Webapp {
 
   #startNode(): Promise<NodePort> {
     const site = this.#site
-    const port = this.#download().then(() => supervise((onStop) => startNode({ site, onStop }), (error) => this.fail(error)))
+    const chatInView = () => this.#session?.store.get().selected ?? null
+    const port = this.#download().then(() => supervise((onStop) => startNode({ site, chatInView, onStop }), (error) => this.fail(error)))
     void port.catch((error: unknown) => this.fail(error)).then(watchForUpdates) // a version that cannot start needs an update most
     return port
   }

@@ -44,8 +44,8 @@ export class Desk {
 
   /** Reports what was read, a moment later. The browser remembers it in case the node is not running. */
   reportRead(): void {
-    const { node, isStale } = this.#store.get()
-    if (isStale) return // `catchUp` has yet to read what the browser remembers
+    const { node, isStale, loadedEarly } = this.#store.get()
+    if (isStale && loadedEarly.length === 0) return // `catchUp` has yet to read what the browser remembers
     if (node !== null) storedReads.set(node.device, Object.fromEntries(this.#ahead().map(({ chat, read }) => [chat.id, read])))
     clearTimeout(this.#reading)
     this.#reading = setTimeout(() => void this.#tellRead().catch(() => undefined), READ_MS)

@@ -6,7 +6,7 @@ import { fileLimit, scalesPhotos } from '../files/limit'
 import { copyOf, dropUploads, hasUploads, storeUploads, type Upload } from '../files/uploads'
 import { t } from '../words/words'
 import { PersistedOutbox } from './persistedOutbox'
-import type { Outgoing, Queued } from './state'
+import { isStaleChat, type Outgoing, type Queued } from './state'
 import type { Store } from './store'
 
 /** How long to wait before sending again, while the socket is open. */
@@ -112,7 +112,7 @@ export class Outbox {
   }
 
   async #flush(chat: string): Promise<void> {
-    if (this.#busy.has(chat) || this.#store.get().isStale) return // `flushAll` follows, and finds the earlier messages
+    if (this.#busy.has(chat) || isStaleChat(this.#store.get(), chat)) return // `flushAll` follows, and finds the earlier messages
     this.#busy.add(chat)
     let answered = true
     while (answered) {

@@ -1,10 +1,11 @@
 import type { Chat } from '../api/types'
 import { carriesLargeFiles, hasLinks } from './capabilities'
 import { useStore } from './context'
+import { isStaleChat } from './state'
 
-/** Whether the page hears from its node. */
-export function useIsConnected(): boolean {
-  return useStore((state) => state.connection !== 'lost' && !state.isStale)
+/** Whether the page hears about a chat from its node. */
+export function useIsConnected(chat: Chat): boolean {
+  return useStore((state) => state.connection !== 'lost' && !isStaleChat(state, chat.id))
 }
 
 export const useHasLinks = (chat: Chat) => useStore((state) => hasLinks(state, chat))

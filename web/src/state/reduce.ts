@@ -4,7 +4,7 @@ import { orderNoticeOf } from './dissent'
 import { isExpired, withoutCleared, withoutExpired } from './gone'
 import { isSamePerson } from './people'
 import { chatOf, withoutMessages, messagesOf, newRoom, seen, withChat, withDesk, withMessages, withNewLine, withPage, withPreview, withQuoted, withStaleMessages } from './room'
-import { type Action, initialState, ownDevice, type Queued, type Room, type State, TOAST_LIMIT, TYPING_MS, unreadOf } from './state'
+import { type Action, initialState, isStaleChat, ownDevice, type Queued, type Room, type State, TOAST_LIMIT, TYPING_MS, unreadOf } from './state'
 import { newThread, outdated, withLoaded } from './thread'
 
 function inRoom(state: State, id: string, change: (room: Room) => Room): State {
@@ -30,7 +30,14 @@ function opened(state: State, action: Extract<Action, { type: 'opened' }>): Stat
   })
   const selected = state.selected !== null && rooms[state.selected] !== undefined ? state.selected : null
   const next = previewed({ ...state, gate: { kind: 'ready' }, isStale: false, node: action.node, rooms, selected }, action.previews ?? [], asOf, action.at)
-  return state.isStale && selected !== null ? inRoom(next, selected, (room) => (unreadOf(room) > 0 ? withNewLine(room) : room)) : next
+  return selected !== null && isStaleChat(state, selected) ? inRoom(next, selected, withLineIfUnread) : next
+}
+
+const withLineIfUnread = (room: Room) => (unreadOf(room) > 0 ? withNewLine(room) : room)
+
+function loadedEarly(state: State, chat: string): State {
+  const next = { ...state, loadedEarly: [...state.loadedEarly, chat] }
+  return state.selected === chat && isStaleChat(state, chat) ? inRoom(next, chat, withLineIfUnread) : next
 }
 
 function fromLastScreen(state: State, { tails, ...list }: Extract<Action, { type: 'last screen' }>): State {
@@ -169,6 +176,8 @@ function change(state: State, action: Action): State {
       return opened(state, action)
     case 'last screen':
       return fromLastScreen(state, action)
+    case 'loaded early':
+      return loadedEarly(state, action.chat)
     case 'locked':
       return { ...state, quit: false, gate: { kind: 'locked', problem: action.problem } }
     case 'passphrase':

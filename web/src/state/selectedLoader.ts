@@ -1,7 +1,7 @@
 import { problemOf } from '../api/request'
 import type { Problem } from '../api/types'
 import type { Pages } from './pages'
-import { selectedRoom } from './state'
+import { isStaleChat, selectedRoom } from './state'
 import type { Store } from './store'
 
 const UNAUTHORIZED = 401
@@ -24,8 +24,8 @@ export class SelectedLoader {
   async fill(): Promise<void> {
     const room = selectedRoom(this.#store.get())
     if (room?.chat.id !== this.#refused) this.#refused = null
-    const awaitsNode = this.#store.get().isStale || room?.isStale === true // `reload` follows
-    if (room === null || this.#refused !== null || awaitsNode) return
+    if (room === null || this.#refused !== null) return
+    if (isStaleChat(this.#store.get(), room.chat.id) || room.isStale === true) return // an early load or `reload` follows
     await this.#reportRefusal(room.chat.id, room.loaded ? this.#pages.fillGap(room) : this.#pages.open(room))
   }
 

@@ -5,6 +5,7 @@ import { problemOf } from '../api/request'
 import type { Transport } from '../api/transport'
 import type { Invite, JoinTarget, LinkPreview, LiveEvent, Message, Problem } from '../api/types'
 import { Calls } from '../calls/calls'
+import { loadSelectedEarly } from '../lastScreen/loadEarly'
 import { detailOf, titleOf } from '../words/fromNode'
 import { Connection } from './connection'
 import { Desk } from './desk'
@@ -97,11 +98,24 @@ export class Session {
   }
 
   async #opened(): Promise<void> {
+    loadSelectedEarly(this.store, (chat) => this.#loadEarly(chat))
     await this.refetch()
     this.store.dispatch({ type: 'connection', to: 'open', at: Date.now() })
+    this.#sendWaiting()
+    if (this.store.get().selected === null) this.select(storedChat.get())
+  }
+
+  async #loadEarly(chat: string): Promise<void> {
+    await this.#loadChat(chat)
+    await this.#pages.load(chat, 'latest')
+    if (!this.store.get().isStale) return
+    this.store.dispatch({ type: 'loaded early', chat })
+    this.#sendWaiting()
+  }
+
+  #sendWaiting(): void {
     this.outbox.flushAll()
     this.#desk.catchUp()
-    if (this.store.get().selected === null) this.select(storedChat.get())
   }
 
   /** Tokens end with each restart of the node: gets a new one if this browser stays signed in. */

@@ -163,6 +163,8 @@ export interface State extends Lasting {
   gate: Gate
   /** The chats are those of the last screen, and the node has yet to list them. */
   isStale: boolean
+  /** Meanwhile, the chats that have been loaded one by one. */
+  loadedEarly: string[]
   connection: Connection
   lostAt: number | null
   run: string | null
@@ -197,6 +199,7 @@ export const initialState: State = {
   invitedBy: null,
   gate: { kind: 'opening' },
   isStale: false,
+  loadedEarly: [],
   connection: 'connecting',
   lostAt: null,
   run: null,
@@ -222,6 +225,7 @@ export type PageWhere = 'latest' | 'older' | 'newer' | 'around'
 export type Action =
   | { type: 'opened'; node: Node; chats: Chat[]; previews?: Preview[]; asOf: number; at: number }
   | { type: 'last screen'; node: Node; chats: Chat[]; previews: Preview[]; tails: Record<string, Message[]>; at: number }
+  | { type: 'loaded early'; chat: string }
   | { type: 'locked'; problem: Problem | null }
   | { type: 'passphrase' }
   | { type: 'lasting'; change: Partial<Lasting> }
@@ -310,3 +314,6 @@ export function selectedRoom(state: State): Room | null {
 export function ownDevice(chat: Chat, node: Node | null): string {
   return chat.me ?? node?.device ?? ''
 }
+
+/** Reports whether the page has a chat only from the last screen. */
+export const isStaleChat = ({ isStale, loadedEarly }: State, chat: string) => isStale && !loadedEarly.includes(chat)

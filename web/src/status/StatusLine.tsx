@@ -31,7 +31,7 @@ function isAheadOfStatus(room: Room): boolean {
 
 function useShownStatus(room: Room): Status | undefined {
   const { status } = room.chat
-  const isConnected = useIsConnected()
+  const isConnected = useIsConnected(room.chat)
   const isInCall = useCalls((calls) => calls.isBusy())
   const isSlow = useLasting(status?.cause === 'partly_posted', POSTING_MS)
   const staysBehind = useLasting(status?.cause === 'behind', BEHIND_MS)

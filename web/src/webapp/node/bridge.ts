@@ -24,6 +24,8 @@ export interface NodePort {
 
 export interface StartOptions {
   site: Site
+  /** Returns the chat in view, which starts before the others. */
+  chatInView?(): string | null
   /** Called if the node stops by itself after it has started. */
   onStop(error: Error): void
 }
@@ -37,7 +39,7 @@ const STATUSES_WITHOUT_BODY = new Set([204, 205, 304])
 type Send = (message: ToWorker, transfer?: Transferable[]) => void
 
 /** Downloads and starts the node. It waits while another worker has the files. It rejects with a NodeError. */
-export async function startNode({ site, onStop }: StartOptions): Promise<NodePort> {
+export async function startNode({ site, chatInView, onStop }: StartOptions): Promise<NodePort> {
   const [loaded, script] = await Promise.all([loadNode(site), loadScript(site)])
   const { worker, terminate } = createWorker(script)
   const send: Send = (message, transfer = []) => worker.postMessage(message, transfer)
@@ -55,7 +57,7 @@ export async function startNode({ site, onStop }: StartOptions): Promise<NodePor
     })
   })
   worker.addEventListener('error', (event) => end(new NodeError('internal', event.message || 'the worker did not start')))
-  send({ kind: 'start', loaded, site, home: `${location.origin}/` })
+  send({ kind: 'start', loaded, site, home: `${location.origin}/`, firstChat: chatInView?.() ?? null })
   await Promise.race([ready, ended])
   life.signal.throwIfAborted()
   if (document.hidden) send({ kind: 'hidden' })

@@ -40,7 +40,7 @@ export type HeaderList = [string, string][]
 
 /** From the page to the worker. A fetch, live or check message comes with a port for its answers. */
 export type ToWorker =
-  | { kind: 'start'; loaded: Loaded; site: Site; home: string }
+  | { kind: 'start'; loaded: Loaded; site: Site; home: string; firstChat: string | null }
   | { kind: 'fetch'; method: string; path: string; headers: HeaderList; body: Blob | Uint8Array }
   | { kind: 'live'; query: string }
   | { kind: 'check' }
