@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync/atomic"
 
 	"github.com/btcsuite/btcd/btcec/v2"
 	"github.com/btcsuite/btcd/btcec/v2/schnorr"
@@ -34,8 +35,33 @@ type Key struct {
 
 // NewKey derives a signing key from 32 uniformly random bytes.
 func NewKey(seed []byte) Key {
-	private, public := btcec.PrivKeyFromBytes(seed)
-	return Key{Author: hex.EncodeToString(schnorr.SerializePubKey(public)), private: private}
+	private := &btcec.PrivateKey{}
+	private.Key.SetByteSlice(seed)
+	return Key{Author: hex.EncodeToString(schnorr.SerializePubKey(publicKeyOf(private))), private: private}
+}
+
+// keysWithoutTable is about how many keys one chat needs to read its mailbox.
+const keysWithoutTable = 32
+
+var derivedKeys atomic.Int64
+
+// publicKeyOf derives the first keys of a process without the library's table of the generator. The table makes a
+// key faster, but a browser needs 0.1 s or more to unpack it.
+func publicKeyOf(private *btcec.PrivateKey) *btcec.PublicKey {
+	if derivedKeys.Add(1) > keysWithoutTable {
+		return private.PubKey()
+	}
+	return multiplyGenerator(private)
+}
+
+func multiplyGenerator(private *btcec.PrivateKey) *btcec.PublicKey {
+	var generator, point btcec.JacobianPoint
+	generator.X.SetByteSlice(btcec.Params().Gx.Bytes())
+	generator.Y.SetByteSlice(btcec.Params().Gy.Bytes())
+	generator.Z.SetInt(1)
+	btcec.ScalarMultNonConst(&private.Key, &generator, &point)
+	point.ToAffine()
+	return btcec.NewPublicKey(&point.X, &point.Y)
 }
 
 // Sign fills in the event's author, id and signature.

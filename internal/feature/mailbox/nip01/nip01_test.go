@@ -1,9 +1,12 @@
 package nip01
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/btcsuite/btcd/btcec/v2"
 )
 
 func TestTheIDCoversHTMLCharactersUnescaped(t *testing.T) {
@@ -47,5 +50,15 @@ func BenchmarkMine(b *testing.B) {
 				})
 			}
 		})
+	}
+}
+
+func TestAKeyIsTheSameWithoutTheTable(t *testing.T) {
+	for n := range byte(20) {
+		seed := sha256.Sum256([]byte{n})
+		private, want := btcec.PrivKeyFromBytes(seed[:])
+		if got := multiplyGenerator(private); !got.IsEqual(want) {
+			t.Errorf("seed %x gives %x, want %x", seed, got.SerializeCompressed(), want.SerializeCompressed())
+		}
 	}
 }
