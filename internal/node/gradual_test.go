@@ -133,3 +133,24 @@ func TestANodeClosesDuringAGradualStart(t *testing.T) {
 		}
 	})
 }
+
+func TestAStoredEpochCodeFollowsTheKeys(t *testing.T) {
+	longtest.OrRace(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newGradualScene(t)
+		chat, codes := s.chats[0], map[string]bool{}
+		for _, guest := range []string{"", "", "Cy"} { // computed, stored, outdated
+			s.bo.Stop()
+			if guest != "" {
+				s.Add(guest).Enter(s.ada.Link(chat))
+			}
+			s.restart(t, chat)
+			s.resume()
+			s.Until("the codes are equal", func() bool { return s.bo.View(chat).EpochCode == s.ada.View(chat).EpochCode })
+			codes[s.bo.View(chat).EpochCode] = true
+		}
+		if len(codes) != 2 {
+			t.Errorf("the codes were %v, want two", codes)
+		}
+	})
+}

@@ -1,13 +1,11 @@
 package view
 
 import (
-	"bytes"
 	"cmp"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/identity"
 )
 
 // Build computes, caches and returns the chat's state as the UI shows it. It adds data from outside the chat, such
@@ -18,7 +16,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	if f.problem != nil {
 		v.Problem = f.problem
 	}
-	v.EpochCode = f.code.of(c)
+	v.EpochCode = f.epochCodeOf(c)
 	f.addInvited(c, &v)
 	v.Notes = c.IsNotes()
 	v.ServerRequest = f.cfg.ServerRequest(f.id)
@@ -122,24 +120,4 @@ func (f *Feed) addPaths(v *demes.ChatView) {
 		}
 		m.Path = &path
 	}
-}
-
-// epochCode caches the code that members compare to verify the chat's keys. Computing it takes several
-// milliseconds, so it is computed once per MLS epoch.
-type epochCode struct {
-	secret []byte
-	digits string
-}
-
-// of returns the verification code of the chat's current MLS epoch, which members compare to confirm that they
-// share the same keys. It returns "" if the chat has no keys.
-func (e *epochCode) of(c *chat.Chat) string {
-	_, secret := c.Keys().Authenticator()
-	if len(secret) == 0 {
-		return ""
-	}
-	if !bytes.Equal(secret, e.secret) {
-		*e = epochCode{secret: secret, digits: identity.Code(secret)}
-	}
-	return e.digits
 }
