@@ -77,6 +77,34 @@ test('the last screen shows before the node runs, and keeps what is sent meanwhi
   await expect(log(ben)).toHaveText(/Are you coming\?.*On my way.*Good/su)
 })
 
+/** Runs in the page. The request for the list of chats waits until `releaseList` is called. */
+function holdList() {
+  const [post, released] = [Worker.prototype.postMessage, new Promise((resolve) => { globalThis.releaseList = resolve })]
+  Worker.prototype.postMessage = function (message, transfer) {
+    if (message.path === '/api/v1/chats') void released.then(() => post.call(this, message, transfer))
+    else post.call(this, message, transfer)
+  }
+}
+
+test('the chat in view is current before the list is', { tag: '@chromium' }, async ({ browser, nodes, watch }) => {
+  const { alice, ben, address } = await startScene({ browser, nodes, watch })
+  await alice.call('POST', '/messages', { text: 'Are you coming?' })
+  await awaitStored(ben, 'Are you coming?')
+  await ben.goto('about:blank')
+  await alice.call('POST', '/messages', { text: 'We are waiting' })
+  await ben.addInitScript(holdList)
+  await ben.goto(address)
+  await row(ben, 'We are waiting').waitFor()
+  await expect(ben.locator('.bar')).not.toContainText('Updating…')
+  await say(ben, 'On my way')
+  await eventually('Alice has the answer', async () => (await alice.call('GET', '/messages')).messages.some(({ text }) => text === 'On my way'))
+  await button(ben, 'All chats').click()
+  await expect(ben.locator('.list-staleness')).toBeVisible()
+  await ben.evaluate(() => globalThis.releaseList())
+  await expect(ben.locator('.list-staleness')).toBeHidden()
+  await expect(chatIn(ben, /Family.*On my way/u)).not.toHaveAccessibleName(/unread/u)
+})
+
 test('what is erased is on no last screen', { tag: '@chromium' }, async ({ browser, nodes, step, watch }) => {
   const { alice, ben, address } = await startScene({ browser, nodes, watch })
   const fromAlice = (text) => alice.call('POST', '/messages', { text })
