@@ -4,6 +4,7 @@ import (
 	"crypto/ed25519"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -153,10 +154,39 @@ func TestOnlyMessagesWithRepliesAreLookedUp(t *testing.T) {
 			t.Fatalf("the replies are %v, with %v", replies, err)
 		}
 	}
+	if _, err := s.Replies(chatID, events[len(events)-1].ID); err != nil { // loads the second block
+		t.Fatal(err)
+	}
 	s.Close() // any query fails from here on
 	for _, e := range events[1:] {
 		if _, err := s.Replies(chatID, demes.EventID{Device: first.Device, Seq: e.ID.Seq}); err != nil {
 			t.Fatalf("message %d was looked up", e.ID.Seq)
+		}
+	}
+}
+
+func TestAStartLoadsOnlyTheRepliesThatAreAskedFor(t *testing.T) {
+	const messages = 3 * store.RepliedBlock
+	dir, events := t.TempDir(), newEvents(1, messages)
+	b := &journal.Batch{Chat: chatID, Settled: newEntries(events)}
+	for i := 1; i < messages; i += 2 {
+		plain, _ := wire.PutContent([16]byte{}, &wire.MessageContent{Text: "yes", ReplyTo: wire.PutRef(events[i-1].ID)})
+		b.Contents = append(b.Contents, journal.Content{Event: events[i].ID, Plain: plain})
+	}
+	s := openStore(t, dir)
+	commit(t, s, b)
+	s.Close()
+	s = openStore(t, dir)
+	if loaded := s.RepliedLoaded(); loaded != 0 {
+		t.Errorf("opening loads %d messages with replies", loaded)
+	}
+	for i, e := range slices.Backward(events) {
+		replies, err := s.Replies(chatID, e.ID)
+		if want := 1 - i%2; err != nil || len(replies) != want {
+			t.Fatalf("message %d has %d replies, with %v; want %d", e.ID.Seq, len(replies), err, want)
+		}
+		if loaded := s.RepliedLoaded(); loaded > messages-i+store.RepliedBlock {
+			t.Fatalf("%d messages with replies are loaded for the last %d", loaded, messages-i)
 		}
 	}
 }

@@ -12,13 +12,29 @@ import (
 // positive rate is one in six.
 const repliedBits = 19
 
+// repliedBlockSize is how many consecutive events of an author are loaded into the filter at a time.
+const repliedBlockSize = 256
+
+// repliedBlock identifies such events.
+type repliedBlock struct {
+	chat  demes.ChatID
+	first demes.EventID
+}
+
+// repliedBlockOf returns the block that contains a message.
+func repliedBlockOf(chat demes.ChatID, id demes.EventID) repliedBlock {
+	id.Seq -= id.Seq % repliedBlockSize
+	return repliedBlock{chat, id}
+}
+
 // replyFilter is a Bloom filter of the messages that have or had replies. Replies are looked up for every
 // displayed message, and each query would force the deferred statements (deferred.go) to run before they can be
-// cancelled. It is safe for concurrent use.
+// cancelled. The replies of earlier runs are loaded on demand, a block at a time, so that a start does not read them
+// all. It is safe for concurrent use.
 type replyFilter struct {
-	any     atomic.Bool
-	numbers sync.Map // chat id to row number, for the chats queried so far
-	words   [1 << repliedBits / 64]atomic.Uint64
+	any    atomic.Bool // the profile has or had a reply
+	loaded sync.Map    // repliedBlock to its chat's row number
+	words  [1 << repliedBits / 64]atomic.Uint64
 }
 
 // bit returns the Bloom filter bit that a message hashes to, as a word and a mask.
@@ -37,7 +53,7 @@ func (r *replyFilter) add(chat int64, target demes.EventID) {
 
 // mayHave reports whether a message may have replies. False positives are possible, false negatives are not.
 func (r *replyFilter) mayHave(chat demes.ChatID, id demes.EventID) bool {
-	stored, _ := r.numbers.Load(chat)
+	stored, _ := r.loaded.Load(repliedBlockOf(chat, id))
 	number, known := stored.(int64)
 	if !known {
 		return r.any.Load()

@@ -28,13 +28,30 @@ func (c change) dropReply(id demes.EventID) error {
 	return c.execSensitive(sqlReplyDelete, c.chat, targetColumn(&id))
 }
 
-// loadReplyFilter scans the reply index and builds a Bloom filter of the messages that have replies.
-func (c *conn) loadReplyFilter() error {
+// openReplyFilter creates the Bloom filter of the messages that have replies, with no block loaded.
+func (c *conn) openReplyFilter() error {
 	c.replied = &replyFilter{}
-	return wrap("look for replies", c.each(sqlRepliedTo, func(r row) error {
-		c.replied.add(r.ColumnInt64(0), targetOf(r.ColumnRawBlob(1)))
+	return wrap("look for replies", c.each(sqlAnyReply, func(row) error {
+		c.replied.any.Store(true)
 		return nil
 	}))
+}
+
+// load adds those messages of a block to the filter that have replies, unless it did so before. number is the chat's
+// row id.
+func (r *replyFilter) load(c *conn, number int64, block repliedBlock) error {
+	if _, isLoaded := r.loaded.Load(block); isLoaded {
+		return nil
+	}
+	last := demes.EventID{Device: block.first.Device, Seq: block.first.Seq + repliedBlockSize - 1}
+	err := c.each(sqlRepliedTo, func(target row) error {
+		r.add(number, targetOf(target.ColumnRawBlob(0)))
+		return nil
+	}, number, targetColumn(&block.first), targetColumn(&last))
+	if err == nil {
+		r.loaded.Store(block, number)
+	}
+	return err
 }
 
 // ThreadOf returns the root message of an event's thread, or the event itself if it is not a reply.
@@ -56,7 +73,9 @@ func (s *Store) Replies(chat demes.ChatID, root demes.EventID) (replies []journa
 		return nil, nil
 	}
 	err = s.readChat("list replies", chat, func(c *conn, number int64) error {
-		s.replied.numbers.Store(chat, number)
+		if err := s.replied.load(c, number, repliedBlockOf(chat, root)); err != nil {
+			return err
+		}
 		return c.each(sqlReplies, func(r row) error {
 			replies = append(replies, journal.Reply{Event: r.eventID(0), Position: r.number(2), Index: r.number(3)})
 			return nil
@@ -78,7 +97,8 @@ const (
 		) WITHOUT ROWID;
 		CREATE INDEX reply_target ON reply (chat, target);`
 
-	sqlRepliedTo   = `SELECT DISTINCT chat, target FROM reply INDEXED BY reply_target`
+	sqlAnyReply    = `SELECT 1 FROM reply LIMIT 1`
+	sqlRepliedTo   = `SELECT DISTINCT target FROM reply INDEXED BY reply_target WHERE chat = ? AND target BETWEEN ? AND ?`
 	sqlReplyInsert = `INSERT OR IGNORE INTO reply (chat, id, device, seq, target) VALUES (?, ?, ?, ?, ?)`
 	sqlReplyDelete = `DELETE FROM reply WHERE chat = ? AND id = ?`
 

@@ -154,7 +154,7 @@ func open(dir string, o options) (_ *Store, err error) {
 		err = writer.openImportIndexes()
 	}
 	if err == nil {
-		err = writer.loadReplyFilter()
+		err = writer.openReplyFilter()
 	}
 	if err == nil {
 		err = writer.each(sqlFreshCount, func(r row) error { writer.fresh = int(r.ColumnInt64(0)); return nil })
