@@ -50,7 +50,9 @@ func enterState(cfg session.Config, now demes.Now, state *ledger.State, base *wi
 	if state.FirstRelease() { // such a line has no host, and a malicious sender must not be able to activate its rules
 		return nil, wire.ErrFirstRelease
 	}
-	return newChat(cfg, now, state).enterBase(base, secrets, false, others...)
+	c := newChat(cfg, now, state)
+	c.contents.SkipHealingIfShort()
+	return c.enterBase(base, secrets, false, others...)
 }
 
 // enterBase initializes a newly joined chat's components from the snapshot received on joining. c must already

@@ -8,6 +8,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/mls"
 )
 
@@ -32,6 +33,12 @@ func (g *guest) reads(id demes.EventID, text string) {
 // misjudges stores the marker that the fourth release stored for a message beyond its ratchet.
 func (g *guest) misjudges(id demes.EventID) {
 	g.commit(&journal.Batch{Chat: g.chat.facts.ChatID(), Contents: []journal.Content{{Event: id, Plain: contents.Unreadable}}})
+	g.needsHealing()
+}
+
+// needsHealing deletes the mark that an old release does not store.
+func (g *guest) needsHealing() {
+	g.commit(&journal.Batch{Chat: g.chat.facts.ChatID(), Put: []journal.Put{{Key: storekey.StoredChat("healed")}}})
 }
 
 func TestAMessageBeyondTheRatchetIsAskedFor(t *testing.T) {
@@ -111,6 +118,11 @@ func TestTheScanForMisjudgedMessagesGoesOnAfterARestart(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.pump()
+	}
+	g.needsHealing()
+	g.restarts()
+	if g.chat.contents.HealAt() == 0 {
+		t.Fatal("the scan does not begin")
 	}
 	for range mls.MaxForward/contents.ExpireBatch + 3 {
 		g.restarts()

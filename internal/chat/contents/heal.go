@@ -38,9 +38,21 @@ func mayBeMisjudged(e *demes.Event, plain []byte) bool {
 // restoreHealing schedules a one-time scan for messages that an old release wrongly marked as unreadable. It does
 // nothing if the scan is complete or the chat is too short to need it.
 func (c *Contents) restoreHealing(values journal.Values) {
-	events := c.facts.State().Head.Index + uint64(c.facts.Pending().Len())
-	if len(values[healedValue]) == 0 && events > mls.MaxForward && !c.facts.IsKeeper() {
+	if len(values[healedValue]) == 0 && c.mayHaveMisjudged() && !c.facts.IsKeeper() {
 		c.healing = healing{next: max(1, journal.ReadNumber(values[healNextValue])), nextAt: 1}
+	}
+}
+
+// mayHaveMisjudged reports whether the chat is long enough to have a message that was wrongly marked as unreadable.
+func (c *Contents) mayHaveMisjudged() bool {
+	return c.facts.State().Head.Index+uint64(c.facts.Pending().Len()) > mls.MaxForward
+}
+
+// SkipHealingIfShort marks the scan as complete in a short chat that this device has just founded or entered. This
+// release neither stores nor accepts a wrong tombstone, so that chat will never have one.
+func (c *Contents) SkipHealingIfShort() {
+	if !c.mayHaveMisjudged() {
+		c.out.Put(healedValue, []byte{1})
 	}
 }
 
