@@ -14,12 +14,19 @@ const maxUnread = 1000
 
 // unread tracks other people's settled messages above the user's read position.
 type unread struct {
-	read, at uint64                 // the range of positions counted so far
-	line     uint64                 // of the chat, when it was counted
-	filling  bool                   // older messages were still being fetched
-	phase    demes.Phase            // of the chat
-	ids      map[demes.EventID]bool // the unread messages, and whether each mentions or replies to the user
+	read, at uint64      // the range of positions counted so far
+	scope    scanScope   // of the chat, when it was counted
+	filling  bool        // older messages were still being fetched
+	phase    demes.Phase // of the chat
+	ids      map[demes.EventID]unreadMessage
 	mentions map[demes.EventID]bool // cached results of isForUser
+	skipped  int                    // messages in the range that do not count, since the last checkpoint
+}
+
+// unreadMessage is a settled message that the user has not read.
+type unreadMessage struct {
+	position  uint64
+	isForUser bool // it mentions or replies to the user
 }
 
 // isUnread reports whether e counts as an unread message, given that e lies after the user's read position. The
@@ -59,16 +66,21 @@ func (d *chatPrefs) isForUser(c *chat.Chat, e *demes.Event) bool {
 func (d *chatPrefs) addUnread(c *chat.Chat, entry journal.Entry) {
 	u := &d.unread
 	if u.ids == nil {
-		u.ids = map[demes.EventID]bool{}
+		u.ids = map[demes.EventID]unreadMessage{}
 	}
-	if isUnread(c, entry.Event, entry.Index) {
-		u.ids[entry.Event.ID] = d.isForUser(c, entry.Event)
+	if !isUnread(c, entry.Event, entry.Index) {
+		u.skipped++
+		return
 	}
+	u.ids[entry.Event.ID] = unreadMessage{entry.Position, d.isForUser(c, entry.Event)}
 }
 
 // remove deletes a message from the unread set and reports whether it was present.
 func (u *unread) remove(id demes.EventID) bool {
 	_, counted := u.ids[id]
+	if counted {
+		u.skipped++
+	}
 	delete(u.ids, id)
 	delete(u.mentions, id)
 	return counted
@@ -88,9 +100,9 @@ func (d *chatPrefs) recordSettled(c *chat.Chat, entry journal.Entry) {
 func (d *chatPrefs) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled int, mentioned bool, err error) {
 	err = d.loadUnread(c, v)
 	deleted := c.Views().Provisional().Deleted
-	for id, isForUser := range d.unread.ids {
+	for id, message := range d.unread.ids {
 		if !deleted[id] && !c.Outbox().ReadMarks().HasReadAhead(id) && all < maxUnread {
-			all, mentioned = all+1, mentioned || isForUser
+			all, mentioned = all+1, mentioned || message.isForUser
 		}
 	}
 	for _, log := range c.Facts().Pending().Logs {
@@ -108,12 +120,28 @@ func (d *chatPrefs) countUnread(c *chat.Chat, v *demes.ChatView) (all, unsettled
 // replaced.
 func (d *chatPrefs) loadUnread(c *chat.Chat, v *demes.ChatView) error {
 	u, read, filling := &d.unread, max(c.Outbox().ReadMarks().Read(), v.Cleared), v.History != nil
-	chatChanged := u.line != v.Generation || u.filling != filling || u.phase != v.Phase
+	scope := scanScopeOf(c)
+	chatChanged := u.scope != scope || u.filling != filling || u.phase != v.Phase
 	if u.read != read || chatChanged {
-		*u = unread{read: read, at: read, line: v.Generation, filling: filling, phase: v.Phase}
+		*u = unread{read: read, at: read, scope: scope, filling: filling, phase: v.Phase}
 	}
-	for u.at < v.Position && len(u.ids) < maxUnread {
-		after, before, end := u.at, uint64(0), v.Position
+	if u.at == read && v.Position >= read+checkpointInterval {
+		if err := d.loadCheckpoint(c); err != nil {
+			return err
+		}
+	}
+	if err := d.scanUnread(c, v.Position); err != nil {
+		return err
+	}
+	d.saveCheckpointIfDue()
+	return nil
+}
+
+// scanUnread extends the set of unread messages up to a position, or until it is full.
+func (d *chatPrefs) scanUnread(c *chat.Chat, position uint64) error {
+	u := &d.unread
+	for u.at < position && len(u.ids) < maxUnread {
+		after, before, end := u.at, uint64(0), position
 		if after == 0 { // 0 alone would select the newest messages
 			end = min(end, maxUnread)
 			before = end + 1
