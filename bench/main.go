@@ -83,6 +83,7 @@ var measurements = []measurement{
 	{"crowd-100", "one chat of 100 nodes in one process: joining, a message, a read mark", "–", func(b *bench) string { return b.crowd(100) }},
 	{"crowd-250", "the same with 250", "≤ 70 KB for a read mark", func(b *bench) string { return b.crowd(250) }},
 	{"ready", fmt.Sprintf("start → ready, new profile and one with a chat, %d times each", starts), "< 0.5 s", ready},
+	{"start", fmt.Sprintf("processor time of a start with %d messages, against %d", longHistory, shortHistory), "≤ 1.5 times", startWithHistory},
 	{"file", "1 GB from one node to another", "constant memory", file},
 	{"pictures", "memory for three PNGs of 30 megapixels, with a mailbox", "≤ 314 MB", largePictures},
 	{"small-files", fmt.Sprintf("%d files of 1 KB: first upload → at three more members", smallFiles), "the speed of the line", spreadSmallFiles},
