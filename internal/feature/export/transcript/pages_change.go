@@ -2,6 +2,7 @@ package transcript
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/demes-chat/demes"
 )
@@ -23,6 +24,13 @@ var changeSentences = map[demes.ChangeKind]struct{ usual, impersonal string }{
 	demes.ChangeKeeperRemoved: {usual: "{1} removed the server {2}"},
 }
 
+// namelessServerSentences are for a server that is just called "server". Earlier words lack them, and their pages
+// keep the usual sentence.
+var namelessServerSentences = map[demes.ChangeKind]string{
+	demes.ChangeKeeperAdded:   "A server was added",
+	demes.ChangeKeeperRemoved: "{1} removed a server",
+}
+
 var roleNames = map[demes.Role]string{demes.RoleFounder: "founder", demes.RoleAdmin: "admin", demes.RoleMember: "member"}
 
 func (w *pageWriter) changeLine(c *demes.ChangeView, clock string) {
@@ -31,7 +39,11 @@ func (w *pageWriter) changeLine(c *demes.ChangeView, clock string) {
 		key = cmp.Or(changeSentences[c.Kind].impersonal, key)
 	}
 	isTimerOff := c.DisappearAfterS == nil || *c.DisappearAfterS == 0
+	nameless := namelessServerSentences[c.Kind]
+	hasDefaultName := c.Member != nil && strings.EqualFold(c.Member.Name, "server")
 	switch {
+	case hasDefaultName && w.say(nameless) != "":
+		key = nameless
 	case c.Kind == demes.ChangeRole:
 		value = w.say(roleNames[c.Role])
 	case c.Kind == demes.ChangeName:

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"maps"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -120,6 +122,27 @@ func TestACountSelectsItsPluralForm(t *testing.T) {
 			if got := l.sayCount("{1} days", n); got != want {
 				t.Errorf("%s: got %s, want %s", language, got, want)
 			}
+		}
+	}
+}
+
+func TestAServerWithTheDefaultNameIsNotNamed(t *testing.T) {
+	line := func(l *Locale, kind demes.ChangeKind, name string) string {
+		w := &pageWriter{Locale: l}
+		w.changeLine(&demes.ChangeView{Kind: kind, By: &demes.ChangePerson{Name: "Ann"}, Member: &demes.ChangePerson{Name: name}}, "")
+		return regexp.MustCompile(`<.*?>| · |\n`).ReplaceAllString(w.String(), "")
+	}
+	current, earlier := localeIn("en"), sampleLocale(t, "en")
+	for want, got := range map[string]string{
+		"A server was added":            line(current, demes.ChangeKeeperAdded, "server"),
+		"Ann removed a server":          line(current, demes.ChangeKeeperRemoved, "Server"),
+		"The server box was added":      line(current, demes.ChangeKeeperAdded, "box"),
+		"server joined":                 line(current, demes.ChangeJoined, "server"),
+		"The server server was added":   line(earlier, demes.ChangeKeeperAdded, "server"), // or its pages would not verify
+		"Ann removed the server server": line(earlier, demes.ChangeKeeperRemoved, "server"),
+	} {
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
