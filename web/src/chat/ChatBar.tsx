@@ -46,6 +46,7 @@ interface ChatBarProps {
 function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names'>) {
   const isConnected = useIsConnected(chat)
   const canConnect = useHasLinks(chat)
+  const isNarrow = useMedia(NARROW_BAR)
   if (chat.phase !== 'live') return <>{whyOver(chat)}</>
   if (chat.notes === true) return <>{t('Only you')}</>
   if (!isConnected) return <>{t('Not connected')}</>
@@ -66,7 +67,9 @@ function Presence({ chat, me, names }: Pick<ChatBarProps, 'chat' | 'me' | 'names
   if (other.online) return <span>{tRich('{name} is online', { name })}</span>
   const apart = usesBrowser(other) ? t('uses a browser') : whyApart(other.devices) ?? unreachableState(other.devices)
   if (apart !== null) return <span>{name}: {apart}</span>
-  return <span>{tRich('{name} is offline', { name })}{other.lastSeen !== null && ` · ${lastSeen(other.lastSeen, Date.now())}`}</span>
+  const seen = other.lastSeen === null ? null : lastSeen(other.lastSeen, Date.now())
+  if (seen !== null && isNarrow) return <span>{name}: {seen}</span>
+  return <span>{tRich('{name} is offline', { name })}{seen !== null && ` · ${seen}`}</span>
 }
 
 /** Shows that messages disappear, and after what time. */
