@@ -47,16 +47,21 @@ export class Connection {
 
   #connect(): void {
     this.#retryTimer = undefined
-    const { run, seq, gate } = this.#store.get()
-    // Events wait for the first list of chats. Otherwise the page would drop a message, or take an old chat for a new one.
-    let early: LiveEvent[] | null = gate.kind === 'ready' ? null : []
+    const { run, seq } = this.#store.get()
+    // Events wait for the first list of chats, which may be the last screen's. Otherwise the page would drop a message, or take an old
+    // chat for a new one.
+    let early: LiveEvent[] | null = []
     const loaded = () => {
       const events = early ?? []
       early = null
       if (!this.#ended) for (const event of events) this.#listener.event(event)
     }
+    const opened = () => {
+      if (this.#store.get().gate.kind === 'ready') loaded()
+      this.#opened().then(loaded, () => this.#closeSocket?.())
+    }
     this.#closeSocket = this.#api.live(run === null ? null : { run, seq }, {
-      opened: () => void this.#opened().then(loaded, () => this.#closeSocket?.()),
+      opened,
       event: (event) => void (early === null ? this.#listener.event(event) : early.push(event)),
       closed: () => void this.#lost(),
     })
