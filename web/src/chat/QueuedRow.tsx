@@ -37,7 +37,7 @@ export function QueuedRow({ chat, item }: { chat: string; item: Queued }) {
         <div className="bubble">
           {item.forwarded === true && <ForwardedMark />}
           {item.replyTo !== undefined && <Quote chat={chat} id={item.replyTo} />}
-          <QueuedFiles message={item.key} fixed={item.stored !== undefined} onEmpty={() => session.outbox.dropFiles(chat, item.key)} />
+          <QueuedFiles chat={chat} message={item.key} fixed={item.stored !== undefined} onEmpty={() => session.outbox.dropFiles(chat, item.key)} />
           <div className="said" dir={item.text === '' ? undefined : lastDirection(item)}>
             {item.preview !== undefined && <LinkCard preview={item.preview} />}
             {item.text !== '' && <MessageText text={item.text} />}

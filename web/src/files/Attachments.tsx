@@ -7,9 +7,9 @@ import { later } from '../ui/later'
 import { isTouchScreen } from '../ui/touchScreen'
 import { t } from '../words/words'
 import { isVideo } from './kinds'
-import { fileLimit, isScaledDown, isTooLarge, MAILED_PHOTO, scalesPhotos, sizeByMail, tooLargeText } from './limit'
+import { fileLimit, fitsInFullSize, isScaledDown, isTooLarge, MAILED_PHOTO, scalesPhotos, sizeByMail, tooLargeText } from './limit'
 import { mayHavePlace, placeQuestion } from './place'
-import { LARGE, LARGEST, sizeText } from './size'
+import { LARGE, sizeText } from './size'
 import { attach, changeUpload, detach, type Upload, useUploads } from './uploads'
 import { usePicture } from './usePicture'
 import { useScaledCopy } from './useScaledCopy'
@@ -19,10 +19,11 @@ import type { Sound } from './waveform'
 const LeftOut = later(async () => (await import('./LeftOut')).LeftOut)
 
 /** What the user should know before sending a file. */
-function note(upload: Upload, limit: number): string {
+function note(upload: Upload, limit: number, copy: ReturnType<typeof useScaledCopy>): string {
   const { file, failed, progress } = upload
   if (isTooLarge(upload, limit)) return tooLargeText(limit)
   if (failed) return t('Not sent')
+  if (copy !== 'pending' && copy?.losesAnimation === true) return t('This animation is too large, so it is sent as a still picture.')
   if (file.size > LARGE && progress === null) return t('This takes a while, and space on the members’ devices.')
   return ''
 }
@@ -59,16 +60,16 @@ function Recording({ file, sound }: { file: File; sound: Sound }) {
 /** Says how much leaves: the file, or its smaller copy. */
 function outgoingSize({ file, from }: Upload, copy: ReturnType<typeof useScaledCopy>): string {
   if (copy === null) return sizeText((from?.file ?? file).size)
-  return copy === 'pending' ? t('Scaling down…') : t('{size}, scaled down', { size: sizeText(copy.size) })
+  return copy === 'pending' ? t('Scaling down…') : t('{size}, scaled down', { size: sizeText(copy.file.size) })
 }
 
-function Attachment({ owner, upload, limit = LARGEST, onEmpty }: { owner: string; upload: Upload; limit?: number; onEmpty?: () => void }) {
+function Attachment({ owner, upload, limit, onEmpty }: { owner: string; upload: Upload; limit: number; onEmpty?: () => void }) {
   const { key, file, from, sound, progress, agree } = upload
   const app = /^(.+)\.xdc$/iu.exec(file.name)?.[1]
   const name = sound === undefined ? harmlessFileName(app ?? file.name) : t('Voice message')
-  const about = agree === null ? note(upload, limit) : ''
   const copy = useScaledCopy(upload, limit)
-  const shown = copy === 'pending' ? null : copy ?? file
+  const about = agree === null ? note(upload, limit, copy) : ''
+  const shown = copy === 'pending' ? null : copy?.file ?? file
   /** The focus goes on to a neighbour, so that several are quickly removed. */
   const remove = ({ currentTarget }: MouseEvent) => {
     const item = currentTarget.closest('li')
@@ -126,7 +127,7 @@ export function Attachments({ chat, onEmpty }: { chat: string; onEmpty?: () => v
   const scales = useStore(scalesPhotos)
   if (uploads.length === 0) return null
   const photos = uploads.filter(({ file }) => mayHavePlace(file) && file.size <= limit)
-  const offersFullSize = scales && limit === LARGEST && photos.some(({ file }) => isScaledDown({ file, original: false, fullSize: false }, limit))
+  const offersFullSize = scales && photos.some(({ file }) => fitsInFullSize(file, limit) && isScaledDown({ file, original: false, fullSize: false }, limit))
   const mailed = (upload: Upload) => (scales && isScaledDown(upload, limit) ? MAILED_PHOTO : sizeByMail(upload, limit))
   const largest = Math.max(...uploads.filter((upload) => !isTooLarge(upload, limit)).map(mailed))
   return (
@@ -144,8 +145,9 @@ export function Attachments({ chat, onEmpty }: { chat: string; onEmpty?: () => v
 }
 
 /** The files of a queued message, in its bubble. Once the node has them, they cannot be removed one by one. */
-export function QueuedFiles({ message, fixed, onEmpty }: { message: string; fixed: boolean; onEmpty: () => void }) {
+export function QueuedFiles({ chat, message, fixed, onEmpty }: { chat: string; message: string; fixed: boolean; onEmpty: () => void }) {
   const uploads = useUploads(message)
+  const limit = useStore((state) => fileLimit(state, chat))
   const refuse = (key: string) => {
     detach(message, key)
     if (uploads.length === 1) onEmpty()
@@ -153,7 +155,7 @@ export function QueuedFiles({ message, fixed, onEmpty }: { message: string; fixe
   if (uploads.length === 0) return null
   return (
     <div className="attachments">
-      <ul aria-label={t('Files that are being sent')} inert={fixed}>{uploads.map((upload) => <Attachment key={upload.key} owner={message} upload={upload} onEmpty={onEmpty} />)}</ul>
+      <ul aria-label={t('Files that are being sent')} inert={fixed}>{uploads.map((upload) => <Attachment key={upload.key} owner={message} upload={upload} limit={limit} onEmpty={onEmpty} />)}</ul>
       {uploads.map(({ key, file, agree }) => agree !== null && (
         <div key={key} className="attachment-question">
           <p role="alert">{placeQuestion(file.name)}</p>

@@ -27,6 +27,15 @@ export function scaled(picture: Drawable, side: number, type: string): HTMLCanva
   return canvas
 }
 
+/** Reports whether any pixel of a canvas is not opaque. */
+export function hasTransparency(canvas: HTMLCanvasElement): boolean {
+  const samples = canvas.getContext('2d')?.getImageData(0, 0, canvas.width, canvas.height).data ?? []
+  for (let alpha = 3; alpha < samples.length; alpha += 4) if (samples[alpha] !== 255) return true
+  return false
+}
+
+export const canWrite = async (type: string) => (await encode(Object.assign(document.createElement('canvas'), { width: 1, height: 1 }), type)) !== null
+
 /** Some browsers change a canvas's colours by so much, which nobody sees. */
 const UNSEEN_NOISE = 8
 

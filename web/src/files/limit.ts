@@ -11,15 +11,21 @@ export const MAILED_PHOTO = 256 * 1024
 
 export const fileLimit = (state: State, chat: string) => (carriesLargeFiles(state, state.rooms[chat]?.chat) ? LARGEST : MAX_MAILED)
 
-/** Reports whether a file is a still photo, which the page can scale down. Many systems know no type for HEIC. */
+/** Reports whether a file is a picture that the page can scale down. Many systems know no type for HEIC. */
 export const isScalable = ({ name, type }: Pick<File, 'name' | 'type'>) => /^image\/(jpeg|png|webp|bmp|avif|hei[cf])$/u.test(type) || /\.hei[cf]$/iu.test(name)
 
 /** Reports whether photos are scaled down by default: in the browser app, whose node has one thread and little memory. */
 export const scalesPhotos = (state: State) => !can(state, 'connections')
 
-/** Reports whether the browser app sends a smaller copy in place of a file. Full size is a choice only where large files travel. */
+/** Reports whether a photo can travel with all its pixels. HEIC then becomes a JPEG, whose size is not known before. */
+export function fitsInFullSize({ name, type, size }: File, limit: number): boolean {
+  const isHeic = /^image\/hei[cf]$/u.test(type) || /\.hei[cf]$/iu.test(name)
+  return limit === LARGEST || (size <= limit && !isHeic)
+}
+
+/** Reports whether the browser app tries to send a smaller copy in place of a file. */
 export function isScaledDown({ file, original, fullSize }: { file: File; original: boolean; fullSize: boolean }, limit: number): boolean {
-  const keepsSize = original || (fullSize && limit === LARGEST)
+  const keepsSize = original || (fullSize && fitsInFullSize(file, limit))
   return !keepsSize && isScalable(file) && file.size > MAILED_PHOTO
 }
 

@@ -1,8 +1,9 @@
-/** Scales photos down to one letter, so that the node needs no reduced copy of them. */
+/** Scales photos down to one letter, so that the node needs no reduced copy of them. They keep their transparency. */
 import { ApiError } from '../api/request'
 import { t } from '../words/words'
-import { canvasIsTrue, encode, longerSide, scaled } from './canvas'
-import { isScalable, MAILED_PHOTO, tooLargeText } from './limit'
+import { isAnimated } from './animation'
+import { canvasIsTrue, canWrite, encode, hasTransparency, longerSide, scaled } from './canvas'
+import { isScalable, MAILED_PHOTO, MAX_MAILED, tooLargeText } from './limit'
 import { pixelsOf, type Prepared } from './prepare'
 
 /** Areas in pixels. The first at which a photo fits is taken. Limiting the area keeps long screenshots legible. */
@@ -17,38 +18,58 @@ export function sidesToTry({ width, height }: Pick<ImageBitmap, 'width' | 'heigh
   return [...new Set(AREAS.map((area) => Math.min(Math.round(longer * Math.sqrt(area / width / height)), longer, MAX_SIDE)))]
 }
 
-const jpegName = (name: string) => name.replace(/\.\w+$/u, '') + '.jpg'
+const EXTENSIONS = { 'image/jpeg': '.jpg', 'image/webp': '.webp', 'image/png': '.png' }
+type Format = keyof typeof EXTENSIONS
 
-/** Returns the largest JPEG of a photo that fits into a letter, or null. */
-async function scaleDown(photo: Blob): Promise<{ content: Blob; width: number; height: number } | null> {
+/** What leaves in place of a picture. */
+export interface Copy {
+  file: File
+  width: number
+  height: number
+  losesAnimation: boolean
+}
+
+/** Safari writes no WebP. */
+async function formatFor(photo: File, drawn: HTMLCanvasElement): Promise<Format> {
+  if (photo.type === 'image/jpeg' || !hasTransparency(drawn)) return 'image/jpeg'
+  return (await canWrite('image/webp')) ? 'image/webp' : 'image/png'
+}
+
+/**
+ * Returns the largest copy of a picture that fits into a letter. A PNG of that size would be tiny, so it may have all that
+ * travels by mail. Returns null if the picture is best sent as it is, like an animation of up to `limit` bytes.
+ */
+async function scaleDown(photo: File, limit: number): Promise<Copy | null> {
+  const losesAnimation = await isAnimated(photo)
+  if (losesAnimation && photo.size <= limit) return null
   const picture = await pixelsOf(photo)
   const sides = sidesToTry(picture)
-  const largest = scaled(picture, Math.max(...sides), 'image/jpeg')
+  const largest = scaled(picture, Math.max(...sides), photo.type)
   picture.close()
+  const type = await formatFor(photo, largest)
+  const room = type === 'image/png' ? MAX_MAILED : MAILED_PHOTO
+  if (photo.size <= room) return null
   for (const side of sides) {
-    const canvas = side === longerSide(largest) ? largest : scaled(largest, side, 'image/jpeg')
+    const canvas = side === longerSide(largest) ? largest : scaled(largest, side, type)
     // oxlint-disable-next-line no-await-in-loop
-    const content = await encode(canvas, 'image/jpeg', QUALITY)
-    if (content !== null && content.size <= MAILED_PHOTO) return { content, width: canvas.width, height: canvas.height }
+    const content = await encode(canvas, type, QUALITY)
+    if (content === null || content.size > room) continue
+    const file = new File([content], photo.name.replace(/\.\w+$/u, '') + EXTENSIONS[type], { type })
+    return { file, width: canvas.width, height: canvas.height, losesAnimation }
   }
   return null
 }
 
-async function makeCopy(photo: File): Promise<File | null> {
-  const smaller = (await canvasIsTrue()) ? await scaleDown(photo) : null
-  return smaller === null ? null : new File([smaller.content], jpegName(photo.name), { type: 'image/jpeg' })
-}
-
-const copies = new WeakMap<File, Promise<File | null>>()
+const copies = new WeakMap<File, { limit: number; copy: Promise<Copy | null> }>()
 /** Photos take turns, so that only one is decoded at a time. */
-let lastCopy: Promise<File | null> = Promise.resolve(null)
+let lastCopy: Promise<Copy | null> = Promise.resolve(null)
 
-/** Returns the cached smaller copy of an attached photo; null if this browser cannot read the photo, or would spoil it. */
-export function scaledCopy(photo: File): Promise<File | null> {
+/** Returns the cached smaller copy of an attached photo; null if it goes as it is, as when this browser cannot read it, or would spoil it. */
+export function scaledCopy(photo: File, limit: number): Promise<Copy | null> {
   const cached = copies.get(photo)
-  if (cached !== undefined) return cached
-  lastCopy = lastCopy.then(() => makeCopy(photo)).catch(() => null)
-  copies.set(photo, lastCopy)
+  if (cached?.limit === limit) return cached.copy
+  lastCopy = lastCopy.then(async () => ((await canvasIsTrue()) ? scaleDown(photo, limit) : null)).catch(() => null)
+  copies.set(photo, { limit, copy: lastCopy })
   return lastCopy
 }
 
@@ -57,7 +78,7 @@ export async function shrink(file: Prepared, limit: number): Promise<Prepared> {
   const mayScale = file.original !== true && isScalable(file)
   // A browser that resists fingerprinting would spoil the photo. The node then mails a reduced copy.
   if (mayScale && !(await canvasIsTrue().catch(() => false))) return file
-  const smaller = mayScale ? await scaleDown(file.content).catch(() => null) : null
-  if (smaller === null && file.content.size > limit) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: tooLargeText(limit) })
-  return smaller === null ? file : { ...file, ...smaller, name: jpegName(file.name), type: 'image/jpeg' }
+  const copy = mayScale ? await scaleDown(new File([file.content], file.name, { type: file.type }), limit).catch(() => null) : null
+  if (copy === null && file.content.size > limit) throw new ApiError({ code: 'bad-input', title: t('Not sent'), detail: tooLargeText(limit) })
+  return copy === null ? file : { ...file, content: copy.file, name: copy.file.name, type: copy.file.type, width: copy.width, height: copy.height }
 }

@@ -160,15 +160,16 @@ async function forwarded(api: Api, { chat, file }: NonNullable<Upload['from']>, 
 
 /** Returns what leaves of an attached file: its smaller copy, or itself. */
 async function outgoing(upload: Upload, { limit, scalesPhotos }: FileRules): Promise<File> {
-  const copy = scalesPhotos && isScaledDown(upload, limit) ? await (await import('./shrink')).scaledCopy(upload.file) : null
-  return copy ?? upload.file
+  const copy = scalesPhotos && isScaledDown(upload, limit) ? await (await import('./shrink')).scaledCopy(upload.file, limit) : null
+  return copy?.file ?? upload.file
 }
 
 async function store(api: Api, message: string, upload: Upload, room: number, rules: FileRules): Promise<ChatFile> {
   const { key, from, sound, original, stop: { signal } } = upload
   const { limit } = rules
   const whole = from === undefined ? { ...(await prepare(await outgoing(upload, rules), original, room)), ...sound } : await forwarded(api, from, room, signal)
-  const fits = whole.content.size <= (limit === MAX_MAILED ? MAILED_PHOTO : limit)
+  const isForwardedByMail = from !== undefined && limit === MAX_MAILED
+  const fits = whole.content.size <= (isForwardedByMail ? MAILED_PHOTO : limit)
   const prepared = fits ? whole : await (await import('./shrink')).shrink(whole, limit)
   signal.throwIfAborted()
   const stored = await api.upload(prepared, (progress) => changeUpload(message, key, { progress }), signal)
