@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"sync/atomic"
 
 	"github.com/btcsuite/btcd/btcec/v2"
 	"github.com/btcsuite/btcd/btcec/v2/schnorr"
@@ -35,33 +34,21 @@ type Key struct {
 
 // NewKey derives a signing key from 32 uniformly random bytes.
 func NewKey(seed []byte) Key {
+	private, public := btcec.PrivKeyFromBytes(seed)
+	return Key{Author: hex.EncodeToString(schnorr.SerializePubKey(public)), private: private}
+}
+
+// NewKeyWithoutTable is like NewKey, but slower. It does not unpack the library's table of the generator.
+func NewKeyWithoutTable(seed []byte) Key {
 	private := &btcec.PrivateKey{}
 	private.Key.SetByteSlice(seed)
-	return Key{Author: hex.EncodeToString(schnorr.SerializePubKey(publicKeyOf(private))), private: private}
-}
-
-// keysWithoutTable is about how many keys one chat needs to read its mailbox.
-const keysWithoutTable = 32
-
-var derivedKeys atomic.Int64
-
-// publicKeyOf derives the first keys of a process without the library's table of the generator. The table makes a
-// key faster, but a browser needs 0.1 s or more to unpack it.
-func publicKeyOf(private *btcec.PrivateKey) *btcec.PublicKey {
-	if derivedKeys.Add(1) > keysWithoutTable {
-		return private.PubKey()
-	}
-	return multiplyGenerator(private)
-}
-
-func multiplyGenerator(private *btcec.PrivateKey) *btcec.PublicKey {
 	var generator, point btcec.JacobianPoint
 	generator.X.SetByteSlice(btcec.Params().Gx.Bytes())
 	generator.Y.SetByteSlice(btcec.Params().Gy.Bytes())
 	generator.Z.SetInt(1)
 	btcec.ScalarMultNonConst(&private.Key, &generator, &point)
 	point.ToAffine()
-	return btcec.NewPublicKey(&point.X, &point.Y)
+	return Key{Author: hex.EncodeToString(schnorr.SerializePubKey(btcec.NewPublicKey(&point.X, &point.Y))), private: private}
 }
 
 // Sign fills in the event's author, id and signature.

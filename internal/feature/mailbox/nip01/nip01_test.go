@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/btcsuite/btcd/btcec/v2"
 )
 
 func TestTheIDCoversHTMLCharactersUnescaped(t *testing.T) {
@@ -56,9 +54,10 @@ func BenchmarkMine(b *testing.B) {
 func TestAKeyIsTheSameWithoutTheTable(t *testing.T) {
 	for n := range byte(20) {
 		seed := sha256.Sum256([]byte{n})
-		private, want := btcec.PrivKeyFromBytes(seed[:])
-		if got := multiplyGenerator(private); !got.IsEqual(want) {
-			t.Errorf("seed %x gives %x, want %x", seed, got.SerializeCompressed(), want.SerializeCompressed())
+		want, e := NewKey(seed[:]).Author, Event{Content: "hello"}
+		NewKeyWithoutTable(seed[:]).Sign(&e)
+		if e.Author != want || !e.Verify() {
+			t.Errorf("seed %x gives %s, want %s with a valid signature", seed, e.Author, want)
 		}
 	}
 }

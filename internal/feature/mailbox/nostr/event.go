@@ -9,6 +9,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
@@ -39,7 +40,20 @@ type keys struct {
 func newKeys(secret Secret) *keys {
 	derive := func(label string) []byte { return must(hkdf.Key(sha256.New, secret[:], nil, label, 32)) }
 	block := must(aes.NewCipher(derive("demes mail 1 seal")))
-	return &keys{secret, nip01.NewKey(derive("demes mail 1 sign")), must(cipher.NewGCMWithRandomNonce(block))}
+	return &keys{secret, newSigner(derive("demes mail 1 sign")), must(cipher.NewGCMWithRandomNonce(block))}
+}
+
+// keysWithoutTable is about how many keys one chat needs to read its mailbox.
+const keysWithoutTable = 32
+
+var derivedKeys atomic.Int64
+
+// newSigner derives the first keys of a process without the table, which a browser needs 0.1 s or more to unpack.
+func newSigner(seed []byte) nip01.Key {
+	if derivedKeys.Add(1) > keysWithoutTable {
+		return nip01.NewKey(seed)
+	}
+	return nip01.NewKeyWithoutTable(seed)
 }
 
 // randomKeys returns ephemeral keys, whose author has no events yet.
