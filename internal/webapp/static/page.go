@@ -24,7 +24,8 @@ type description struct {
 }
 
 // contentPolicy returns the site's Content-Security-Policy. Code, styles and media come from the site alone.
-// Connections may go to any host with TLS, because each chat chooses its relays.
+// Connections may go to any host with TLS, because each chat chooses its relays. A frame starts the downloads that the
+// service worker streams.
 //
 // A static host sets no headers, so the policy is a meta tag, which cannot have frame-ancestors. The node's worker
 // is started from a blob, and so inherits it.
@@ -42,7 +43,7 @@ func contentPolicy(trialRelays []string) (string, error) {
 	}
 	return "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self' blob:; style-src 'self'; " +
 		"connect-src " + connect + "; img-src 'self' blob: data:; media-src blob:; font-src 'self'; manifest-src 'self'; " +
-		"base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'; trusted-types demes-worker demes-node", nil
+		"frame-src 'self'; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'; trusted-types demes-worker demes-node", nil
 }
 
 // markPage adds the policy and the site's description to index.html, before anything that loads.

@@ -1,6 +1,6 @@
 /** Gets a backup from the node, and brings one to it. Neither is held in the page's memory. */
-import { readBlob } from './blobParts'
-import { ApiError, nameOf, readProblem, unreachable } from './request'
+import { type MadeFile, readMadeFile } from './madeFile'
+import { ApiError, readProblem, unreachable } from './request'
 import { type Input, urlOf } from './routes'
 import { post } from './transfer'
 import type { OnProgress, Transport } from './transport'
@@ -9,13 +9,13 @@ import type { OnProgress, Transport } from './transport'
 export type Passphrases = Input<'post', '/backup'>['body']
 
 /** Reads a backup while the node makes it. */
-export async function fetchBackup(transport: Transport, passphrases: Passphrases, signal: AbortSignal): Promise<{ name: string; content: Blob }> {
+export async function fetchBackup(transport: Transport, passphrases: Passphrases, signal: AbortSignal): Promise<MadeFile> {
   const lost = (): never => { throw signal.aborted ? (signal.reason as Error) : new ApiError(unreachable()) }
   const headers = { 'Content-Type': 'application/json' }
   const url = urlOf('post', '/backup', { query: { unconfirmed: true } })
   const response = await transport.fetch(url, { method: 'POST', headers, body: JSON.stringify(passphrases), signal }).catch(lost)
   if (!response.ok) throw new ApiError(readProblem(response, await response.text()))
-  return { name: nameOf(response), content: await readBlob(response).catch(lost) }
+  return readMadeFile(transport, response, signal)
 }
 
 /** Sends a backup or an account file to be restored. */

@@ -1,5 +1,5 @@
 /** Collects a download as a Blob, which the browser holds outside the page. `Response.blob` would buffer all of it in WebKit's page. */
-import { freeBytes } from './freeBytes'
+import { freeReceived } from './freeBytes'
 
 /** So much of a file is in the page's memory. */
 export const IN_MEMORY = 16 * 1024 ** 2
@@ -29,21 +29,8 @@ export class BlobParts {
 
   #flush(): void {
     this.#parts.push(new Blob(this.#fresh))
-    for (const bytes of this.#fresh) freeBytes(bytes)
+    for (const bytes of this.#fresh) freeReceived(bytes)
     this.#fresh = []
     this.#freshSize = 0
-  }
-}
-
-/** Reads the body of a response that cannot be resumed. `onBytes` gets the total so far. */
-export async function readBlob({ body, headers }: Response, onBytes?: (total: number) => void): Promise<Blob> {
-  const parts = new BlobParts()
-  const reader = body?.getReader()
-  for (;;) {
-    // oxlint-disable-next-line no-await-in-loop -- the chunks come one after the other
-    const bytes = (await reader?.read())?.value
-    if (bytes === undefined) return parts.finish(headers.get('Content-Type') ?? '')
-    parts.add(bytes)
-    onBytes?.(parts.size)
   }
 }

@@ -5,6 +5,7 @@ export function deferredTransport(real: Promise<Transport>): Transport {
   return {
     fetch: async (path, options) => (await real).fetch(path, options),
     upload: async (path, body, options) => (await real).upload(path, body, options),
+    openDownload: async (name, signal) => (await real).openDownload(name, signal),
     live(query, listener) {
       const subscribed = real.then((transport) => transport.live(query, listener))
       subscribed.catch(() => listener.closed())

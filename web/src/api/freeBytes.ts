@@ -7,3 +7,11 @@ export function freeBytes(bytes: Uint8Array): void {
   const ownsBuffer = bytes.length > 0 && bytes.length === buffer.byteLength
   if (ownsBuffer) buffer.transfer?.(0)
 }
+
+/**
+ * Like `freeBytes`, for bytes from a message, a Blob or a response. Chromium holds these until it collects garbage, and
+ * would no longer count them towards that: a whole file would pile up.
+ */
+export function freeReceived(bytes: Uint8Array): void {
+  if (!navigator.userAgent.includes('Chrome/')) freeBytes(bytes)
+}

@@ -40,6 +40,7 @@ export function httpTransport(token?: string): Transport {
   return {
     fetch: (path, options) => fetch(BASE + path, { ...options, headers: authorized(options.headers), credentials: 'omit', cache: 'no-store' }),
     upload: (path, body, options) => upload(BASE + path, body, { ...options, headers: authorized(options.headers) }),
+    openDownload: async () => null,
     live: (query, listener) => openSocket(token ?? '', query, listener),
   }
 }

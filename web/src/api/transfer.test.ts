@@ -5,7 +5,8 @@ import { portTransport } from '../webapp/transport'
 import { fetchBackup, sendBackup } from './backupFile'
 import { IN_MEMORY } from './blobParts'
 import { fetchExport } from './exportFile'
-import type { Transport } from './transport'
+import { STREAMED_FROM } from './madeFile'
+import type { Download, Transport } from './transport'
 
 afterEach(() => vi.unstubAllGlobals())
 
@@ -43,13 +44,45 @@ it.each(Object.entries(DOWNLOADS))('moves a %s out of the page while it comes', 
     body.enqueue(new Uint8Array(MEGABYTE))
   }
   const { content } = await download(transportTo(async () => new Response(new ReadableStream({ pull }))))
-  expect(content.size).toBe(size)
+  expect(content?.size).toBe(size)
   expect(mostHeld).toBeLessThan(2 * IN_MEMORY)
 })
 
 it.each(Object.entries(DOWNLOADS))('refuses a %s that breaks off', async (_, download) => {
   const body = new ReadableStream({ pull: (controller) => controller.error(new TypeError('the answer broke off')) })
   await expect(download(transportTo(async () => new Response(body)))).rejects.toMatchObject({ problem: { code: 'unreachable' } })
+})
+
+/** Returns a transport whose answer has so many megabytes, each filled with its number, and then ends or breaks off. */
+function streaming(megabytes: number, download: Download | null, breaksOff = false): Transport {
+  let sent = 0
+  const pull = (body: ReadableStreamDefaultController<Uint8Array>) => {
+    if (sent < megabytes) body.enqueue(new Uint8Array(MEGABYTE).fill(sent++))
+    else if (breaksOff) body.error(new TypeError('the answer broke off'))
+    else body.close()
+  }
+  return { ...transportTo(async () => new Response(new ReadableStream({ pull }))), openDownload: async () => download }
+}
+
+const LARGE_MB = STREAMED_FROM / MEGABYTE + 3
+const newDownload = () => ({ write: vi.fn<Download['write']>(async () => undefined), finish: vi.fn(async () => undefined), close: vi.fn() })
+
+it.each(Object.entries(DOWNLOADS))('streams a large %s in order', async (_, save) => {
+  const download = newDownload()
+  expect((await save(streaming(LARGE_MB, download))).content).toBeNull()
+  expect(download.write.mock.calls.map(([bytes]) => bytes[MEGABYTE - 1])).toEqual(Array.from({ length: LARGE_MB }, (_each, at) => at))
+  expect(download.finish).toHaveBeenCalledOnce()
+})
+
+it('collects a large backup if the browser takes no stream', async () => {
+  expect((await DOWNLOADS.backup(streaming(LARGE_MB, null))).content?.size).toBe(LARGE_MB * MEGABYTE)
+})
+
+it('does not finish the download of a backup that breaks off', async () => {
+  const download = newDownload()
+  await expect(DOWNLOADS.backup(streaming(LARGE_MB, download, true))).rejects.toMatchObject({ problem: { code: 'unreachable' } })
+  expect(download.finish).not.toHaveBeenCalled()
+  expect(download.close).toHaveBeenCalledOnce()
 })
 
 it('keeps the screen on during an upload, with the lock that a call holds too', async () => {

@@ -27,11 +27,22 @@ export interface LiveListener<Event = BriefEvent> {
   closed(): void
 }
 
+/** A file that the browser saves while it is written. The methods reject if the browser or the user has stopped that. */
+export interface Download {
+  /** Takes the bytes' whole buffer over, and resolves when the browser wants more. */
+  write(bytes: Uint8Array<ArrayBuffer>): Promise<void>
+  finish(): Promise<void>
+  /** Must follow in any case. A download that is not finished then fails. */
+  close(): void
+}
+
 export interface Transport {
   /** Sends a request. It rejects if there is no response, with the signal's reason if that aborts it. */
   fetch(path: string, options: FetchOptions): Promise<Response>
   /** Posts bytes and reports the progress. It rejects like `fetch`. */
   upload(path: string, body: Blob, options: UploadOptions): Promise<UploadResponse>
+  /** Begins a download, or resolves with null if the browser takes only whole files. */
+  openDownload(name: string, signal: AbortSignal): Promise<Download | null>
   /** Subscribes to live events, and returns a function that unsubscribes. `closed` follows in any case. */
   live(query: string, listener: LiveListener): () => void
 }

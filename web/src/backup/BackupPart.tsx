@@ -63,7 +63,9 @@ function useSaving(onSaved: () => void) {
     setSaving(request)
     try {
       const file = await api.makeBackup(passphrases, request.signal)
-      download(file.name, file.content, () => void session.attempt(api.confirmBackup()))
+      const confirm = () => void session.attempt(api.confirmBackup())
+      if (file.content === null) confirm()
+      else download(file.name, file.content, confirm)
       onSaved()
     } catch (error) {
       // The node breaks the connection if it fails on the way, and then says why.

@@ -19,7 +19,7 @@ function Saving({ chat, onClose }: { chat: string; onClose: () => void }) {
     const controller = new AbortController()
     const save = async () => {
       const { name, content } = await api.exportChat(chat, setBytes, controller.signal)
-      download(name, content)
+      if (content !== null) download(name, content)
       setDone(true)
     }
     save().catch((error: unknown) => {

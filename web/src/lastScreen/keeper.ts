@@ -62,6 +62,7 @@ export class ScreenKeeper implements Contents {
       return this.#guard(options.method ?? 'GET', path, () => this.#node.fetch(path, options))
     },
     upload: (path, body, options) => this.#guard('POST', path, () => this.#node.upload(path, body, options)),
+    openDownload: (name, signal) => this.#node.openDownload(name, signal),
     live: (query, listener) => this.#node.live(query, this.#guardEvents(listener)),
   }
 

@@ -34,6 +34,8 @@ export function portTransport(port: NodePort): Transport {
       return { status: response.status, statusText: response.statusText, text: await response.text() }
     },
 
+    openDownload: async (name, signal) => (await import('./streamedDownload')).openDownload(name, signal),
+
     live(query, listener) {
       let state: 'connecting' | 'open' | 'closed' = 'connecting'
       const close = () => {

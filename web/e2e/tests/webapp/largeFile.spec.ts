@@ -1,8 +1,10 @@
-// Ben sends a large file from WebKit, which ends a page on a phone if that takes too much memory. DEMES_MB sets the size.
-import { truncateSync, writeFileSync } from 'node:fs'
+// Ben sends a large file from WebKit, which ends a page on a phone if that takes too much memory. Then he saves the chat.
+// DEMES_MB sets the size.
+import { execFileSync } from 'node:child_process'
+import { readdirSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
-import { memoryDuring, webKitPages } from '../../fixtures/memory.ts'
+import { browserMemoryDuring, memoryDuring, processGroup, webKitPages } from '../../fixtures/memory.ts'
 import { acceptServer, foundChat, freeOrigin, keeperLink, startKeeper } from '../../fixtures/webapp/ownServer.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 import { eventually } from '../../fixtures/webapp/visitor.mjs'
@@ -11,7 +13,10 @@ import { ENTER, type WEBKIT } from '../../fixtures/webdriver.mjs'
 
 const FILE_MB = Number(process.env.DEMES_MB ?? 400)
 const MAX_GROWTH_MB = 500
+const MAX_SAVING_GROWTH_MB = 250
 const FIELD = '//textarea[@aria-label="Message"]'
+
+const item = (name: string) => `//*[@role="menuitem"][contains(., "${name}")]`
 
 test.use({ flags: FILE_FLAGS })
 
@@ -42,4 +47,19 @@ test('webappLargeFile', { tag: '@webkit' }, async ({ browser, nodes, step }) => 
   })
   step(`large file: with ${FILE_MB} MB, the page grows from ${before} to ${peak} MB`)
   expect(peak - before).toBeLessThanOrEqual(MAX_GROWTH_MB)
+
+  step('large file: Ben saves the chat')
+  /** A menu covers its items while it opens. */
+  const click = (target: string) => expect(() => page.click(target)).toPass({ timeout: 60_000 })
+  const download = () => readdirSync(page.home).map((name) => join(page.home, name)).find((file) => statSync(file).size > FILE_MB * 1e6)
+  await click('//header//button[@aria-label="More"]')
+  await click(item('Manage chat'))
+  const saving = await browserMemoryDuring(processGroup(page.group ?? 0), async () => {
+    await click(item('Save as a file'))
+    await expect.poll(download, { timeout: 0 }).toBeDefined()
+    await page.find('//button[.="Done"]')
+  })
+  step(`large file: saving the chat, with ${FILE_MB} MB: ${JSON.stringify(saving)}`)
+  for (const part of Object.values(saving)) expect(part.peak - part.before).toBeLessThanOrEqual(MAX_SAVING_GROWTH_MB)
+  execFileSync(process.env.DEMES_BIN ?? '', ['chat', 'verify', download() ?? ''])
 })
