@@ -154,3 +154,30 @@ func TestAStoredEpochCodeFollowsTheKeys(t *testing.T) {
 		}
 	})
 }
+
+func TestAShortVisitRemembersWhoHasAFile(t *testing.T) {
+	longtest.OrRace(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newGradualScene(t)
+		chat := s.chats[0]
+		s.bo.Stop()
+		s.restart(t, chat)
+		s.resume()
+		sent := s.bo.Share(chat, demes.NewFile{Name: "notes.txt", Type: "text/plain"}, []byte("notes"))
+		copies := func() int {
+			m, err := s.bo.FindMessage(t.Context(), chat, sent)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return m.Files[0].Copies
+		}
+		s.Until("Ada has the file", func() bool { return copies() == 2 })
+		time.Sleep(2 * time.Second)
+		s.bo.Kill()
+		s.ada.Stop()
+		s.bo.Start()
+		if got := copies(); got != 2 {
+			t.Errorf("after a kill, the file has %d copies", got)
+		}
+	})
+}

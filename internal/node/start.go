@@ -126,7 +126,7 @@ func (n *Node) start(stored *resumeState) {
 	n.reopener.open(n.chats)
 	n.startChats(n.cfg.Gradual)
 	if n.drive != nil {
-		n.drive.Keeper = n.keeper
+		n.drive.Keeper, n.drive.IsShortLived = n.keeper, n.cfg.Gradual != nil
 		n.drive.Start(!n.loadFailed)
 	}
 	n.joins = join.New(join.Config{

@@ -53,7 +53,7 @@ func (d *Drive) announceLoop() {
 		news := d.watch()
 		d.pruneKeeperFiles()
 		d.notifyCopiesChanged()
-		if d.Keeper || time.Since(savedAt) > saveInterval {
+		if d.Keeper || d.IsShortLived || time.Since(savedAt) > saveInterval {
 			savedAt = time.Now()
 			d.saveState()
 		}

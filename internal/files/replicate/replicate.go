@@ -81,7 +81,9 @@ type Config struct {
 	Self    demes.DeviceID
 	Keeper  bool // this device stores files that it cannot read
 	Log     *slog.Logger
-	Limits  Limits // zero: DefaultLimits
+	// IsShortLived means that the process may not last for saveInterval, so each change is persisted at once.
+	IsShortLived bool
+	Limits       Limits // zero: DefaultLimits
 
 	// Indirect returns the members of a very large chat who are online, but connected only on demand. nil: there are
 	// never any.
