@@ -23,18 +23,20 @@ const screenOf = (messages: Message[], of = family): LastScreen =>
 
 /** A session with a node that has two messages, and a storage whose erasures end on request. */
 function setUp(shown: LastScreen | null = null) {
-  const world = { messages: [hello, secret], stored: shown, requests: [] as string[], listener: undefined as LiveListener | undefined, erasure: Promise.resolve() }
+  const world = { messages: [hello, secret], stored: shown, requests: [] as string[], listener: undefined as LiveListener | undefined, erasure: Promise.resolve(), isStarting: false }
   const answers: Record<string, () => unknown> = {
     node: () => node,
     chats: () => ({ chats: [family], returning: [] }),
     previews: () => ({ previews: screenOf(world.messages).previews }),
     messages: () => ({ messages: world.messages }),
+    [family.id]: () => ({ ...family, mail: 'updating' }),
     changes: () => ({ changes: [] }),
     'outbox-key': () => ({ key: 'AQID' }),
   }
   const transport = {
     async fetch(path: string, { method = 'GET' }) {
       world.requests.push(`${method} ${path}`)
+      if (world.isStarting && path === '/chats') await new Promise(() => undefined)
       return Response.json(answers[path.split('?')[0]?.split('/').at(-1) ?? '']?.() ?? {})
     },
     live: (_: string, listener: LiveListener) => void (world.listener = listener),
@@ -80,6 +82,22 @@ it('shows the screen, sends and marks nothing until the node runs, and then has 
   expect(texts()).toEqual(expect.arrayContaining(['hello', 'secret']))
   expect(texts()).not.toContain('old')
   expect(world.requests).toContain(`POST /chats/${family.id}/messages`)
+})
+
+it('shows no gap: the screen stays until its chat has read the mailbox', async () => {
+  const { world, session, texts } = setUp(toStore(screenOf([hello])))
+  const emit = (seq: number, event: object) => world.listener?.event({ run: 'one', seq, chat: family.id, ...event } as BriefEvent)
+  const later = { ...settled('bob', 3, 3), text: 'later' }
+  world.isStarting = true
+  session.select(family.id)
+  world.listener?.opened()
+  await vi.advanceTimersByTimeAsync(100)
+  emit(1, { type: 'settled', messages: [later] })
+  await vi.advanceTimersByTimeAsync(100)
+  expect(texts()).toEqual(['hello'])
+  emit(2, { type: 'members', detail: { ...family, position: 3 } })
+  await vi.advanceTimersByTimeAsync(100)
+  expect([texts(), session.store.get().isStale]).toEqual([['hello', 'secret', 'later'], true])
 })
 
 it('erases the screen before the node gets a deletion, and writes it again from the node', async () => {

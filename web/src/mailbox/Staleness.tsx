@@ -41,7 +41,7 @@ function useWords(reported: Chat['mail'], isFromLastScreen: boolean): string | n
   const isOffline = useSyncExternalStore(watchNetwork, () => isWebapp() && hasLostNetwork)
   const staleness = isOffline ? 'unreachable' : reported
   const isKnown = useStore((state) => state.connection !== 'lost')
-  const isLasting = useLasting(isKnown && staleness !== undefined, STALE_AFTER_MS)
+  const isLasting = useLasting(isFromLastScreen || (isKnown && staleness !== undefined), STALE_AFTER_MS)
   if (isFromLastScreen) return t('Updating…')
   if (!isLasting) return null
   return staleness === 'updating' ? t('Updating…') : t('No connection')

@@ -47,6 +47,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   useOwnPicture()
   if (node === null) return null
   const hint = isWebapp() ? <EvictionHint onBackup={() => setSection('recovery')}><SaveWords /></EvictionHint> : <AutostartOffer />
+  const awaitsReminders = isWebapp() && (account === null || devices === null) // one would replace the hint
   const pending = devices?.devices.pending
   const needsDevices = pending !== undefined || account?.account.revoked === true
   const unsaved = account !== null && account.account.has_words && !account.account.words_saved
@@ -54,7 +55,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
     <footer className="me">
       {pending !== undefined && section === null && !comparing && <DeviceHint pending={pending} onOpen={() => setComparing(true)} />}
       <NotifyHint>
-        <Outdated>{reminder === undefined ? hint : <AccountHint reminder={reminder} onOpen={() => setSection(reminder.group)} onLater={remindLater} />}</Outdated>
+        <Outdated>{reminder === undefined ? !awaitsReminders && hint : <AccountHint reminder={reminder} onOpen={() => setSection(reminder.group)} onLater={remindLater} />}</Outdated>
       </NotifyHint>
       <Menu
         side="top"

@@ -141,6 +141,7 @@ class Webapp {
     const tookOver = await this.#becomeActiveTab('link' in given)
     const storage = screenStorage(`${this.#site.version} ${this.#site.module}`)
     this.#port = this.#startNode()
+    void import('../mailbox/Staleness').catch(() => undefined) // the first screen needs it
     const last = isReturning && given.kind === 'open' ? await storage.read() : null
     if (last !== null && !this.#isOver) {
       showMessenger(this.#root, this.#openSession(this.#port, storage, last), <OpenedSetup />)
@@ -169,6 +170,7 @@ class Webapp {
     document.addEventListener('visibilitychange', () => document.hidden && keeper.flush())
     session.connect(keeper.transport)
     if (last !== null) showLastScreen(session.store, last)
+    session.outbox.resume()
     if (last !== null && session.store.get().selected === null) session.select(storedChat.get())
     keepWakeCurrent(session)
     this.#session = session

@@ -6,7 +6,7 @@ import { fileLimit, scalesPhotos } from '../files/limit'
 import { copyOf, dropUploads, hasUploads, storeUploads, type Upload } from '../files/uploads'
 import { t } from '../words/words'
 import { PersistedOutbox } from './persistedOutbox'
-import { isStaleChat, type Outgoing, type Queued } from './state'
+import type { Outgoing, Queued } from './state'
 import type { Store } from './store'
 
 /** How long to wait before sending again, while the socket is open. */
@@ -82,9 +82,10 @@ export class Outbox {
     this.drop(chat, key)
   }
 
-  /** Sends what tabs that have ended left behind. */
+  /** Sends what tabs that have ended left behind. On the last screen it shows that, and opens the storage for what the user sends. */
   resume(): void {
-    if (this.#store.get().connection === 'open') void this.#persisted.resume()
+    const { connection, isStale } = this.#store.get()
+    if (connection === 'open' || isStale) void this.#persisted.resume()
   }
 
   /** Sends all that waits, after the connection has been opened. */
@@ -112,7 +113,8 @@ export class Outbox {
   }
 
   async #flush(chat: string): Promise<void> {
-    if (this.#busy.has(chat) || isStaleChat(this.#store.get(), chat)) return // `flushAll` follows, and finds the earlier messages
+    const awaitsNode = this.#store.get().isStale && this.#takesTurnsUntil === 0 // `flushAll` follows, and finds the earlier messages
+    if (this.#busy.has(chat) || awaitsNode) return
     this.#busy.add(chat)
     let answered = true
     while (answered) {

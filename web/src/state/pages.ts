@@ -35,7 +35,13 @@ export class Pages {
   async open(room: Room): Promise<void> {
     const { id } = room.chat
     if (this.#loading.has(id + 'latest') || this.#loading.has(id + 'around')) return
-    await this.load(id, unreadOf(room) > PAGE_LIMIT - CONTEXT ? 'around' : 'latest', room.read)
+    await this.loadStart(id)
+  }
+
+  /** Like `open`, also while another page is loading. */
+  async loadStart(id: string): Promise<void> {
+    const room = this.#store.get().rooms[id]
+    if (room !== undefined) await this.load(id, unreadOf(room) > PAGE_LIMIT - CONTEXT ? 'around' : 'latest', room.read)
   }
 
   /** `around` is only used for that kind of page. */

@@ -146,9 +146,12 @@ export function withMessages(room: Room, incoming: readonly Message[], me: strin
     read: readWith(room, incoming, isMine),
     lastActivity: news ? at : room.lastActivity,
   }
-  if (!room.loaded) return { ...base, earlyMessages: [...room.earlyMessages, ...incoming].slice(-WINDOW_LIMIT) }
-  const window = limitWindow(mergeLive(room.messages, inWindow(room, incoming)), 'newer', at)
-  return { ...base, messages: window.messages, hasOlder: room.hasOlder || window.cutOlder }
+  const earlyMessages = room.loaded && room.isStale !== true ? room.earlyMessages : [...room.earlyMessages, ...incoming].slice(-WINDOW_LIMIT)
+  if (!room.loaded) return { ...base, earlyMessages }
+  // Messages may be missing after the last screen, so those of others wait for the first page.
+  const fitsStale = (message: Message) => isMine(message) || room.messages.some(({ id }) => id === message.id)
+  const window = limitWindow(mergeLive(room.messages, inWindow(room, room.isStale === true ? incoming.filter(fitsStale) : incoming)), 'newer', at)
+  return { ...base, earlyMessages, messages: window.messages, hasOlder: room.hasOlder || window.cutOlder }
 }
 
 /** Returns the early messages that are on a page or after it. */

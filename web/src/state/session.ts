@@ -98,24 +98,14 @@ export class Session {
   }
 
   async #opened(): Promise<void> {
-    loadSelectedEarly(this.store, (chat) => this.#loadEarly(chat))
+    const loadMessages = (id: string) => this.#pages.loadStart(id)
+    loadSelectedEarly(this.store, { loadChat: (id) => this.#loadChat(id), loadMessages, onLoaded: () => this.#desk.catchUp() })
+    if (this.store.get().isStale) this.outbox.flushAll()
     await this.refetch()
     this.store.dispatch({ type: 'connection', to: 'open', at: Date.now() })
-    this.#sendWaiting()
-    if (this.store.get().selected === null) this.select(storedChat.get())
-  }
-
-  async #loadEarly(chat: string): Promise<void> {
-    await this.#loadChat(chat)
-    await this.#pages.load(chat, 'latest')
-    if (!this.store.get().isStale) return
-    this.store.dispatch({ type: 'loaded early', chat })
-    this.#sendWaiting()
-  }
-
-  #sendWaiting(): void {
     this.outbox.flushAll()
     this.#desk.catchUp()
+    if (this.store.get().selected === null) this.select(storedChat.get())
   }
 
   /** Tokens end with each restart of the node: gets a new one if this browser stays signed in. */
