@@ -100,6 +100,16 @@ it('shows no gap: the screen stays until its chat has read the mailbox', async (
   expect([texts(), session.store.get().isStale]).toEqual([['hello', 'secret', 'later'], true])
 })
 
+it('adds a message to the screen at once if none is missing', async () => {
+  const { world, session, texts } = setUp(toStore(screenOf([hello, secret])))
+  world.isStarting = true
+  session.select(family.id)
+  world.listener?.opened()
+  world.listener?.event({ run: 'one', seq: 1, chat: family.id, type: 'settled', messages: [{ ...settled('bob', 3, 3), text: 'next' }] } as BriefEvent)
+  await vi.advanceTimersByTimeAsync(100)
+  expect(texts()).toEqual(['hello', 'secret', 'next'])
+})
+
 it('erases the screen before the node gets a deletion, and writes it again from the node', async () => {
   const { world, session, open, holdErasures, hasSecret } = setUp()
   await open()

@@ -117,6 +117,16 @@ function readWith(room: Room, incoming: readonly Message[], isMine: (message: Me
   return incoming.reduce((read, message) => (message.position === read + 1 && (isMine(message) || room.seenEarly.includes(message.id)) ? read + 1 : read), room.read)
 }
 
+/** More new messages than this would scroll their own line out of view. */
+const MAX_ADDED_TO_SCREEN = 5
+
+/** Reports whether messages can follow the last screen at once: they are few, and none is known to be missing before them. */
+function continuesScreen({ chat, messages, earlyMessages }: Room, incoming: readonly Message[]): boolean {
+  const end = highest(messages)
+  const added = new Set([...earlyMessages, ...incoming].map(({ id }) => id))
+  return added.size <= MAX_ADDED_TO_SCREEN && chat.position <= end && highest(incoming) <= end + incoming.length
+}
+
 /** Adds messages from the live socket, or from the answer to a request. */
 export function withMessages(room: Room, incoming: readonly Message[], me: string, at: number): Room {
   const isMine = (message: Message) => isOwn(room.chat, me, message)
@@ -148,9 +158,9 @@ export function withMessages(room: Room, incoming: readonly Message[], me: strin
   }
   const earlyMessages = room.loaded && room.isStale !== true ? room.earlyMessages : [...room.earlyMessages, ...incoming].slice(-WINDOW_LIMIT)
   if (!room.loaded) return { ...base, earlyMessages }
-  // Messages may be missing after the last screen, so those of others wait for the first page.
-  const fitsStale = (message: Message) => isMine(message) || room.messages.some(({ id }) => id === message.id)
-  const window = limitWindow(mergeLive(room.messages, inWindow(room, room.isStale === true ? incoming.filter(fitsStale) : incoming)), 'newer', at)
+  const awaitsPage = room.isStale === true && !continuesScreen(room, incoming)
+  const isOwnOrShown = (message: Message) => isMine(message) || room.messages.some(({ id }) => id === message.id)
+  const window = limitWindow(mergeLive(room.messages, inWindow(room, awaitsPage ? incoming.filter(isOwnOrShown) : incoming)), 'newer', at)
   return { ...base, earlyMessages, messages: window.messages, hasOlder: room.hasOlder || window.cutOlder }
 }
 
