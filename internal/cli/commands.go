@@ -81,7 +81,7 @@ var nouns = []struct {
 		is("notify", chatcmd.Notify, "mute", "unmute"), is("pin", chatcmd.Pin), is("archive", chatcmd.Archive), is("unread", chatcmd.Unread), is("folder", chatcmd.Folder, "folders"),
 		is("invites", invitecmd.Invites), is("joins", invitecmd.Joins), is("changes", chatcmd.Changes),
 		is("export", exportcmd.Export), nounOnly("verify", exportcmd.VerifyExport), is("import", importcmd.Import), is("imports", importcmd.Imports),
-		is("handover", chatcmd.Handover), is("continue", chatcmd.Continue), is("join-them", chatcmd.JoinThem),
+		is("handover", chatcmd.Handover), is("continue", chatcmd.Continue), is("join-them", chatcmd.JoinThem), nounOnly("anew", chatcmd.Anew),
 		is("clear", chatcmd.Clear), is("leave", chatcmd.Leave), is("delete", chatcmd.Delete),
 	}, []verb{is("new", chatcmd.New), is("list", chatcmd.List), is("invite", invitecmd.Invite), is("join", invitecmd.Join), is("pins", messagecmd.Pins)}},
 	{noun("member", "List, add, remove, block or verify people"), []verb{

@@ -99,13 +99,8 @@ func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.
 			return cs.Chat(ctx, r.id)
 		}
 	}
-	for _, account := range people { // validate before creating the chat
-		if err := cs.checkCanInviteDirectly(account); err != nil {
-			return demes.ChatView{}, err
-		}
-		if cs.usesOnlyBrowsers(account) && len(cs.carriersTo(account)) == 0 {
-			return demes.ChatView{}, errNeedsMailbox
-		}
+	if err := cs.checkCanInviteAll(people); err != nil {
+		return demes.ChatView{}, err
 	}
 	v, guests, err := cs.foundFor(ctx, title, people)
 	if err != nil {
@@ -150,6 +145,19 @@ func (cs *chats) untitledChatWith(people []demes.AccountID) *runner {
 		missing := func(p demes.AccountID) bool { return !there[p.String()] }
 		if len(there) == len(people)+1 && !slices.ContainsFunc(people, missing) {
 			return r
+		}
+	}
+	return nil
+}
+
+// checkCanInviteAll returns a user-facing error unless all these people could join a new chat without an invite link.
+func (cs *chats) checkCanInviteAll(people []demes.AccountID) error {
+	for _, account := range people {
+		if err := cs.checkCanInviteDirectly(account); err != nil {
+			return err
+		}
+		if cs.usesOnlyBrowsers(account) && len(cs.carriersTo(account)) == 0 {
+			return errNeedsMailbox
 		}
 	}
 	return nil

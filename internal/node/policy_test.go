@@ -81,6 +81,7 @@ func (s *gateScene) attempts(cert *wire.DeviceCert) []attempt {
 		one("BoardChange.description", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Description{Description: "mine"}})),
 		one("BoardChange.history", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_History{History: true}})),
 		one("BoardChange.web_app", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_WebApp{WebApp: "https://mine.example/"}})),
+		one("BoardChange.anew", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Anew{Anew: &wire.Anew{Chat: make([]byte, 32)}}})),
 		one("BoardChange.picture", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Picture{Picture: picture.Bytes()}})),
 		one("BoardChange.portrait", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Portrait{Portrait: &wire.Portrait{Cert: cert, Picture: picture.Bytes(), ChosenMs: 1}}})),
 		one("BoardChange.pin", "board export", &content{Amend: wire.PinAmend(s.poll, true)}),
@@ -122,7 +123,7 @@ func (s *gateScene) look() map[string]string {
 	v := ann.chat(s.id)
 	add("unread", v.Desk.Unread)
 	add("timer", v.Settings.DisappearAfterS)
-	add("board", v.Title, v.Description, v.Picture, v.Pins, v.Mailbox, v.Settings.AdminsPost, v.Settings.History, v.WebApp, ann.memberOf(s.id, s.ben.device()).Picture)
+	add("board", v.Title, v.Description, v.Picture, v.Pins, v.Mailbox, v.Settings.AdminsPost, v.Settings.History, v.WebApp, v.Anew != nil, ann.memberOf(s.id, s.ben.device()).Picture)
 	add("search", slices.Sorted(slices.Values([]byte(ann.finds(demes.SearchQuery{Text: "duck"}))))) // hits of one moment have no order
 	links, linksErr := ann.Gallery(ctx, s.id, demes.GalleryLinks, 0, 100)
 	files, filesErr := ann.Files(ctx, s.id)

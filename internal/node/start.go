@@ -206,7 +206,7 @@ func (n *Node) openComponents() (err error) {
 		Invited: n.offers.Of, Offers: n.offerProgress, ServerRequest: n.serverRequests.View,
 		IsKnown: n.sharesAcceptedChat, IsUp: n.links.IsUp, Path: n.relayOf, IsUnreachable: n.isUnreachable,
 		MailSettings: func() demes.NetworkSettings { return n.mail.FillSettings(demes.NetworkSettings{}) },
-		StayAwake:    n.cfg.StayAwake, PersistsCodes: n.cfg.Gradual != nil, Now: n.now, Log: n.log,
+		StayAwake:    n.cfg.StayAwake, WakeChats: n.wakeAll, PersistsCodes: n.cfg.Gradual != nil, Now: n.now, Log: n.log,
 	})
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"image/jpeg"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -74,6 +75,8 @@ func checkBoard(a *Amend) error {
 		valid = valid && ValidPicture(kind.Portrait.GetPicture()) && kind.Portrait.GetChosenMs() > 0
 	case *BoardChange_Mailbox:
 		valid = valid && ValidMailbox(kind.Mailbox)
+	case *BoardChange_Anew:
+		valid = valid && validAnew(kind.Anew)
 	case nil: // of a newer release
 		return nil
 	}
@@ -81,6 +84,11 @@ func checkBoard(a *Amend) error {
 		return fmt.Errorf("change of the board: %w", ErrMalformed)
 	}
 	return nil
+}
+
+func validAnew(says *Anew) bool {
+	isMalformed := func(account []byte) bool { return len(account) != len(demes.AccountID{}) }
+	return len(says.GetChat()) == len(demes.ChatID{}) && !slices.ContainsFunc(says.GetWithout(), isMalformed)
 }
 
 // ValidDescription reports whether a text can describe a chat: lines without control characters.

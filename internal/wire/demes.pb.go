@@ -182,7 +182,7 @@ func (x ServerOffer_Room) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ServerOffer_Room.Descriptor instead.
 func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73, 0}
+	return file_demes_proto_rawDescGZIP(), []int{74, 0}
 }
 
 type PushResult_Outcome int32
@@ -231,7 +231,7 @@ func (x PushResult_Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PushResult_Outcome.Descriptor instead.
 func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74, 0}
+	return file_demes_proto_rawDescGZIP(), []int{75, 0}
 }
 
 type CallPresence_Role int32
@@ -283,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80, 0}
+	return file_demes_proto_rawDescGZIP(), []int{81, 0}
 }
 
 type CallPresence_Picture int32
@@ -332,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80, 1}
+	return file_demes_proto_rawDescGZIP(), []int{81, 1}
 }
 
 type CallPresence_Pairing int32
@@ -381,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80, 2}
+	return file_demes_proto_rawDescGZIP(), []int{81, 2}
 }
 
 type Cells_Column int32
@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122, 0}
+	return file_demes_proto_rawDescGZIP(), []int{123, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141, 0}
+	return file_demes_proto_rawDescGZIP(), []int{142, 0}
 }
 
 type VoterState_Role int32
@@ -543,7 +543,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146, 0}
+	return file_demes_proto_rawDescGZIP(), []int{147, 0}
 }
 
 type JoinAnswer_State int32
@@ -601,7 +601,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164, 0}
+	return file_demes_proto_rawDescGZIP(), []int{165, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -651,7 +651,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168, 0}
+	return file_demes_proto_rawDescGZIP(), []int{169, 0}
 }
 
 type Sleep_Minder int32
@@ -700,7 +700,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169, 0}
+	return file_demes_proto_rawDescGZIP(), []int{170, 0}
 }
 
 // Why there are no notes, or not all.
@@ -765,7 +765,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180, 0}
+	return file_demes_proto_rawDescGZIP(), []int{181, 0}
 }
 
 type Event struct {
@@ -4463,6 +4463,7 @@ type BoardChange struct {
 	//	*BoardChange_History
 	//	*BoardChange_WebApp
 	//	*BoardChange_TimerS
+	//	*BoardChange_Anew
 	Kind          isBoardChange_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4586,6 +4587,15 @@ func (x *BoardChange) GetTimerS() uint32 {
 	return 0
 }
 
+func (x *BoardChange) GetAnew() *Anew {
+	if x != nil {
+		if x, ok := x.Kind.(*BoardChange_Anew); ok {
+			return x.Anew
+		}
+	}
+	return nil
+}
+
 type isBoardChange_Kind interface {
 	isBoardChange_Kind()
 }
@@ -4626,6 +4636,10 @@ type BoardChange_TimerS struct {
 	TimerS uint32 `protobuf:"varint,9,opt,name=timer_s,json=timerS,proto3,oneof"` // requests this timer in a private chat; 0: off
 }
 
+type BoardChange_Anew struct {
+	Anew *Anew `protobuf:"bytes,30,opt,name=anew,proto3,oneof"`
+}
+
 func (*BoardChange_Description) isBoardChange_Kind() {}
 
 func (*BoardChange_Picture) isBoardChange_Kind() {}
@@ -4644,6 +4658,61 @@ func (*BoardChange_WebApp) isBoardChange_Kind() {}
 
 func (*BoardChange_TimerS) isBoardChange_Kind() {}
 
+func (*BoardChange_Anew) isBoardChange_Kind() {}
+
+// Anew says that a chat replaces another (spec/members.md#starting-anew).
+type Anew struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chat          []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`       // the old one
+	Without       [][]byte               `protobuf:"bytes,2,rep,name=without,proto3" json:"without,omitempty"` // the accounts of its people who are left out
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Anew) Reset() {
+	*x = Anew{}
+	mi := &file_demes_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Anew) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Anew) ProtoMessage() {}
+
+func (x *Anew) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Anew.ProtoReflect.Descriptor instead.
+func (*Anew) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{51}
+}
+
+func (x *Anew) GetChat() []byte {
+	if x != nil {
+		return x.Chat
+	}
+	return nil
+}
+
+func (x *Anew) GetWithout() [][]byte {
+	if x != nil {
+		return x.Without
+	}
+	return nil
+}
+
 // Portrait is the picture of the author's person.
 type Portrait struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4656,7 +4725,7 @@ type Portrait struct {
 
 func (x *Portrait) Reset() {
 	*x = Portrait{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4668,7 +4737,7 @@ func (x *Portrait) String() string {
 func (*Portrait) ProtoMessage() {}
 
 func (x *Portrait) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4681,7 +4750,7 @@ func (x *Portrait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Portrait.ProtoReflect.Descriptor instead.
 func (*Portrait) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Portrait) GetCert() *DeviceCert {
@@ -4715,7 +4784,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4727,7 +4796,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4740,7 +4809,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -4774,7 +4843,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4786,7 +4855,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4799,7 +4868,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -4880,7 +4949,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4892,7 +4961,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4905,7 +4974,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -4962,7 +5031,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4974,7 +5043,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4987,7 +5056,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -5022,7 +5091,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5034,7 +5103,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5047,7 +5116,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -5082,7 +5151,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5094,7 +5163,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5107,7 +5176,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -5161,7 +5230,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5173,7 +5242,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5186,7 +5255,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *State) GetChat() []byte {
@@ -5382,7 +5451,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5394,7 +5463,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5407,7 +5476,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -5447,7 +5516,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5459,7 +5528,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5472,7 +5541,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -5588,7 +5657,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5600,7 +5669,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5613,7 +5682,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -5674,7 +5743,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5686,7 +5755,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5699,7 +5768,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -5765,7 +5834,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5777,7 +5846,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5790,7 +5859,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -5851,7 +5920,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5863,7 +5932,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5876,7 +5945,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -5940,7 +6009,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5952,7 +6021,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5965,7 +6034,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -6004,7 +6073,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6016,7 +6085,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6029,7 +6098,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Base) GetState() *State {
@@ -6135,7 +6204,7 @@ type PrologueGrants struct {
 
 func (x *PrologueGrants) Reset() {
 	*x = PrologueGrants{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6147,7 +6216,7 @@ func (x *PrologueGrants) String() string {
 func (*PrologueGrants) ProtoMessage() {}
 
 func (x *PrologueGrants) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6160,7 +6229,7 @@ func (x *PrologueGrants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrologueGrants.ProtoReflect.Descriptor instead.
 func (*PrologueGrants) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *PrologueGrants) GetInvites() [][]byte {
@@ -6199,7 +6268,7 @@ type Prologue struct {
 
 func (x *Prologue) Reset() {
 	*x = Prologue{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6211,7 +6280,7 @@ func (x *Prologue) String() string {
 func (*Prologue) ProtoMessage() {}
 
 func (x *Prologue) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6224,7 +6293,7 @@ func (x *Prologue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prologue.ProtoReflect.Descriptor instead.
 func (*Prologue) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Prologue) GetEvents() []*PrologueEvent {
@@ -6280,7 +6349,7 @@ type PrologueState struct {
 
 func (x *PrologueState) Reset() {
 	*x = PrologueState{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6292,7 +6361,7 @@ func (x *PrologueState) String() string {
 func (*PrologueState) ProtoMessage() {}
 
 func (x *PrologueState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6305,7 +6374,7 @@ func (x *PrologueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrologueState.ProtoReflect.Descriptor instead.
 func (*PrologueState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *PrologueState) GetMessage() *EventRef {
@@ -6335,7 +6404,7 @@ type PrologueEvent struct {
 
 func (x *PrologueEvent) Reset() {
 	*x = PrologueEvent{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6347,7 +6416,7 @@ func (x *PrologueEvent) String() string {
 func (*PrologueEvent) ProtoMessage() {}
 
 func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6360,7 +6429,7 @@ func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrologueEvent.ProtoReflect.Descriptor instead.
 func (*PrologueEvent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *PrologueEvent) GetEvent() *Event {
@@ -6411,7 +6480,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6423,7 +6492,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6436,7 +6505,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -6516,7 +6585,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6528,7 +6597,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6541,7 +6610,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -7230,7 +7299,7 @@ type ServerOffer struct {
 
 func (x *ServerOffer) Reset() {
 	*x = ServerOffer{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7242,7 +7311,7 @@ func (x *ServerOffer) String() string {
 func (*ServerOffer) ProtoMessage() {}
 
 func (x *ServerOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7255,7 +7324,7 @@ func (x *ServerOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOffer.ProtoReflect.Descriptor instead.
 func (*ServerOffer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ServerOffer) GetOrigin() string {
@@ -7375,7 +7444,7 @@ type PushResult struct {
 
 func (x *PushResult) Reset() {
 	*x = PushResult{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7387,7 +7456,7 @@ func (x *PushResult) String() string {
 func (*PushResult) ProtoMessage() {}
 
 func (x *PushResult) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7400,7 +7469,7 @@ func (x *PushResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushResult.ProtoReflect.Descriptor instead.
 func (*PushResult) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *PushResult) GetOutcome() PushResult_Outcome {
@@ -7437,7 +7506,7 @@ type PreviewKey struct {
 
 func (x *PreviewKey) Reset() {
 	*x = PreviewKey{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7449,7 +7518,7 @@ func (x *PreviewKey) String() string {
 func (*PreviewKey) ProtoMessage() {}
 
 func (x *PreviewKey) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7462,7 +7531,7 @@ func (x *PreviewKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreviewKey.ProtoReflect.Descriptor instead.
 func (*PreviewKey) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *PreviewKey) GetDevice() []byte {
@@ -7505,7 +7574,7 @@ type Previews struct {
 
 func (x *Previews) Reset() {
 	*x = Previews{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7517,7 +7586,7 @@ func (x *Previews) String() string {
 func (*Previews) ProtoMessage() {}
 
 func (x *Previews) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7530,7 +7599,7 @@ func (x *Previews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews.ProtoReflect.Descriptor instead.
 func (*Previews) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Previews) GetSeq() uint64 {
@@ -7580,7 +7649,7 @@ type PushNote struct {
 
 func (x *PushNote) Reset() {
 	*x = PushNote{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7592,7 +7661,7 @@ func (x *PushNote) String() string {
 func (*PushNote) ProtoMessage() {}
 
 func (x *PushNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7605,7 +7674,7 @@ func (x *PushNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushNote.ProtoReflect.Descriptor instead.
 func (*PushNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *PushNote) GetChat() []byte {
@@ -7738,7 +7807,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7750,7 +7819,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7763,7 +7832,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -7793,7 +7862,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7805,7 +7874,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7818,7 +7887,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -7877,7 +7946,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7889,7 +7958,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7902,7 +7971,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8044,7 +8113,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8056,7 +8125,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8069,7 +8138,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8114,7 +8183,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8126,7 +8195,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8139,7 +8208,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8198,7 +8267,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8210,7 +8279,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8223,7 +8292,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8321,7 +8390,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8333,7 +8402,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8346,7 +8415,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8376,7 +8445,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8388,7 +8457,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8401,7 +8470,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -8444,7 +8513,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8456,7 +8525,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8469,7 +8538,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -8504,7 +8573,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8516,7 +8585,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8529,7 +8598,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -8564,7 +8633,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8576,7 +8645,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8589,7 +8658,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -8617,7 +8686,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8629,7 +8698,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8642,7 +8711,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -8673,7 +8742,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8685,7 +8754,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8698,7 +8767,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -8744,7 +8813,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8756,7 +8825,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8769,7 +8838,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -8826,7 +8895,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8838,7 +8907,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8851,7 +8920,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -8885,7 +8954,7 @@ type Signers struct {
 
 func (x *Signers) Reset() {
 	*x = Signers{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8897,7 +8966,7 @@ func (x *Signers) String() string {
 func (*Signers) ProtoMessage() {}
 
 func (x *Signers) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8910,7 +8979,7 @@ func (x *Signers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signers.ProtoReflect.Descriptor instead.
 func (*Signers) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Signers) GetExcept() [][]byte {
@@ -8930,7 +8999,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8942,7 +9011,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8955,7 +9024,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -8968,7 +9037,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8980,7 +9049,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8993,7 +9062,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9013,7 +9082,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9025,7 +9094,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9038,7 +9107,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9066,7 +9135,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9078,7 +9147,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9091,7 +9160,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9119,7 +9188,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9131,7 +9200,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9144,7 +9213,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9174,7 +9243,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9186,7 +9255,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9199,7 +9268,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9243,7 +9312,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9255,7 +9324,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9268,7 +9337,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9318,7 +9387,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9330,7 +9399,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9343,7 +9412,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9379,7 +9448,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9391,7 +9460,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9404,7 +9473,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9430,7 +9499,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9442,7 +9511,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9455,7 +9524,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9477,7 +9546,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9489,7 +9558,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9502,7 +9571,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9532,7 +9601,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9544,7 +9613,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9557,7 +9626,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -9601,7 +9670,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9613,7 +9682,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9626,7 +9695,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9667,7 +9736,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9679,7 +9748,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9692,7 +9761,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9719,7 +9788,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9731,7 +9800,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9744,7 +9813,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -9822,7 +9891,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9834,7 +9903,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9847,7 +9916,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -9955,7 +10024,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9967,7 +10036,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9980,7 +10049,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10081,7 +10150,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10093,7 +10162,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10106,7 +10175,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10154,7 +10223,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10166,7 +10235,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10179,7 +10248,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10201,7 +10270,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10213,7 +10282,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10226,7 +10295,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10260,7 +10329,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10272,7 +10341,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10285,7 +10354,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10306,7 +10375,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10318,7 +10387,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10331,7 +10400,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10366,7 +10435,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10378,7 +10447,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10391,7 +10460,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10420,7 +10489,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10432,7 +10501,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10445,7 +10514,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10480,7 +10549,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10492,7 +10561,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10505,7 +10574,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10530,7 +10599,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10542,7 +10611,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10555,7 +10624,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10623,7 +10692,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10635,7 +10704,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10648,7 +10717,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10714,7 +10783,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10726,7 +10795,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10739,7 +10808,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -10782,7 +10851,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10794,7 +10863,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10807,7 +10876,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -10844,7 +10913,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10856,7 +10925,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10869,7 +10938,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -10911,7 +10980,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10923,7 +10992,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10936,7 +11005,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -10967,7 +11036,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10979,7 +11048,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10992,7 +11061,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11041,7 +11110,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11053,7 +11122,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11066,7 +11135,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11094,7 +11163,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11106,7 +11175,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11119,7 +11188,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11156,7 +11225,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11168,7 +11237,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11181,7 +11250,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11266,7 +11335,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11278,7 +11347,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11291,7 +11360,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11324,7 +11393,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11336,7 +11405,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11349,7 +11418,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11364,7 +11433,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11376,7 +11445,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11389,7 +11458,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11426,7 +11495,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11438,7 +11507,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11451,7 +11520,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11497,7 +11566,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11509,7 +11578,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11522,7 +11591,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11536,7 +11605,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11548,7 +11617,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11561,7 +11630,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11589,7 +11658,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11601,7 +11670,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11614,7 +11683,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11641,7 +11710,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11653,7 +11722,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11666,7 +11735,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11693,7 +11762,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11705,7 +11774,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11718,7 +11787,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -11789,7 +11858,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11801,7 +11870,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11814,7 +11883,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -11880,7 +11949,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11892,7 +11961,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11905,7 +11974,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12157,7 +12226,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12169,7 +12238,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12182,7 +12251,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12219,7 +12288,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12231,7 +12300,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12244,7 +12313,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12375,7 +12444,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12387,7 +12456,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12400,7 +12469,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12445,7 +12514,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12457,7 +12526,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12470,7 +12539,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12522,7 +12591,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12534,7 +12603,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12547,7 +12616,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12599,7 +12668,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12611,7 +12680,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12624,7 +12693,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12676,7 +12745,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12688,7 +12757,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12701,7 +12770,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -12792,7 +12861,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12804,7 +12873,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12817,7 +12886,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -12844,7 +12913,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12856,7 +12925,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12869,7 +12938,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -12890,7 +12959,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12902,7 +12971,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12915,7 +12984,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -12943,7 +13012,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12955,7 +13024,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12968,7 +13037,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -13002,7 +13071,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13014,7 +13083,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13027,7 +13096,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13099,7 +13168,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13111,7 +13180,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13124,7 +13193,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13170,7 +13239,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13182,7 +13251,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13195,7 +13264,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13251,7 +13320,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13263,7 +13332,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13276,7 +13345,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13307,7 +13376,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13319,7 +13388,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13332,7 +13401,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13383,7 +13452,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13395,7 +13464,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13408,7 +13477,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13462,7 +13531,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13474,7 +13543,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13487,7 +13556,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13546,7 +13615,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13558,7 +13627,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13571,7 +13640,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13638,7 +13707,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13650,7 +13719,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13663,7 +13732,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13774,7 +13843,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13786,7 +13855,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13799,7 +13868,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Card) GetChat() []byte {
@@ -13912,7 +13981,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13924,7 +13993,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13937,7 +14006,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -13975,7 +14044,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13987,7 +14056,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14000,7 +14069,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14058,7 +14127,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14070,7 +14139,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14083,7 +14152,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14137,7 +14206,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14149,7 +14218,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14162,7 +14231,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14312,7 +14381,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14324,7 +14393,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14337,7 +14406,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14392,7 +14461,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14404,7 +14473,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14417,7 +14486,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14500,7 +14569,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14512,7 +14581,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14525,7 +14594,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14609,7 +14678,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14621,7 +14690,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14634,7 +14703,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14716,7 +14785,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14728,7 +14797,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14741,7 +14810,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -14853,7 +14922,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14865,7 +14934,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14878,7 +14947,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -14955,7 +15024,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14967,7 +15036,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14980,7 +15049,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15007,7 +15076,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15019,7 +15088,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15032,7 +15101,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15060,7 +15129,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15072,7 +15141,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15085,7 +15154,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15115,7 +15184,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15127,7 +15196,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15140,7 +15209,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15182,7 +15251,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15194,7 +15263,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15207,7 +15276,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15236,7 +15305,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15248,7 +15317,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15261,7 +15330,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15297,7 +15366,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15309,7 +15378,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15322,7 +15391,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15361,7 +15430,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15373,7 +15442,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15386,7 +15455,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15450,7 +15519,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15462,7 +15531,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15475,7 +15544,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15505,7 +15574,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15517,7 +15586,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15530,7 +15599,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15579,7 +15648,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15591,7 +15660,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15604,7 +15673,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15639,7 +15708,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15651,7 +15720,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15664,7 +15733,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15692,7 +15761,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15704,7 +15773,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15717,7 +15786,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15737,7 +15806,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15749,7 +15818,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15762,7 +15831,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -15790,7 +15859,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15802,7 +15871,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15815,7 +15884,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -15845,7 +15914,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15857,7 +15926,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15870,7 +15939,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -15925,7 +15994,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15937,7 +16006,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15950,7 +16019,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16022,7 +16091,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16034,7 +16103,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16047,7 +16116,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16088,7 +16157,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16100,7 +16169,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16113,7 +16182,7 @@ func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews_Reader.ProtoReflect.Descriptor instead.
 func (*Previews_Reader) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76, 0}
+	return file_demes_proto_rawDescGZIP(), []int{77, 0}
 }
 
 func (x *Previews_Reader) GetDevice() []byte {
@@ -16428,7 +16497,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x05title\x18\x06 \x01(\tH\x00R\x05title\x12*\n" +
 	"\x06action\x18P \x01(\v2\x10.demes.v1.ActionH\x00R\x06action\x12,\n" +
 	"\x05board\x18\xf4\x03 \x01(\v2\x15.demes.v1.BoardChangeR\x05boardB\x06\n" +
-	"\x04kind\"\xbf\x02\n" +
+	"\x04kind\"\xe5\x02\n" +
 	"\vBoardChange\x12\"\n" +
 	"\vdescription\x18\x01 \x01(\tH\x00R\vdescription\x12\x1a\n" +
 	"\apicture\x18\x02 \x01(\fH\x00R\apicture\x120\n" +
@@ -16439,8 +16508,12 @@ const file_demes_proto_rawDesc = "" +
 	"\amailbox\x18\x06 \x01(\v2\x11.demes.v1.MailboxH\x00R\amailbox\x12\x1a\n" +
 	"\ahistory\x18\a \x01(\bH\x00R\ahistory\x12\x19\n" +
 	"\aweb_app\x18\b \x01(\tH\x00R\x06webApp\x12\x19\n" +
-	"\atimer_s\x18\t \x01(\rH\x00R\x06timerSB\x06\n" +
-	"\x04kind\"k\n" +
+	"\atimer_s\x18\t \x01(\rH\x00R\x06timerS\x12$\n" +
+	"\x04anew\x18\x1e \x01(\v2\x0e.demes.v1.AnewH\x00R\x04anewB\x06\n" +
+	"\x04kind\"4\n" +
+	"\x04Anew\x12\x12\n" +
+	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x18\n" +
+	"\awithout\x18\x02 \x03(\fR\awithout\"k\n" +
 	"\bPortrait\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x18\n" +
 	"\apicture\x18\x02 \x01(\fR\apicture\x12\x1b\n" +
@@ -17485,7 +17558,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 190)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 191)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -17552,145 +17625,146 @@ var file_demes_proto_goTypes = []any{
 	(*File)(nil),               // 62: demes.v1.File
 	(*Amend)(nil),              // 63: demes.v1.Amend
 	(*BoardChange)(nil),        // 64: demes.v1.BoardChange
-	(*Portrait)(nil),           // 65: demes.v1.Portrait
-	(*EventRef)(nil),           // 66: demes.v1.EventRef
-	(*Entry)(nil),              // 67: demes.v1.Entry
-	(*Continuation)(nil),       // 68: demes.v1.Continuation
-	(*Stand)(nil),              // 69: demes.v1.Stand
-	(*StandBody)(nil),          // 70: demes.v1.StandBody
-	(*Lines)(nil),              // 71: demes.v1.Lines
-	(*State)(nil),              // 72: demes.v1.State
-	(*Instant)(nil),            // 73: demes.v1.Instant
-	(*MemberState)(nil),        // 74: demes.v1.MemberState
-	(*KeeperState)(nil),        // 75: demes.v1.KeeperState
-	(*GoneState)(nil),          // 76: demes.v1.GoneState
-	(*InviteState)(nil),        // 77: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 78: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 79: demes.v1.HistoryEnd
-	(*Base)(nil),               // 80: demes.v1.Base
-	(*PrologueGrants)(nil),     // 81: demes.v1.PrologueGrants
-	(*Prologue)(nil),           // 82: demes.v1.Prologue
-	(*PrologueState)(nil),      // 83: demes.v1.PrologueState
-	(*PrologueEvent)(nil),      // 84: demes.v1.PrologueEvent
-	(*Retitled)(nil),           // 85: demes.v1.Retitled
-	(*Frame)(nil),              // 86: demes.v1.Frame
-	(*ServerOffer)(nil),        // 87: demes.v1.ServerOffer
-	(*PushResult)(nil),         // 88: demes.v1.PushResult
-	(*PreviewKey)(nil),         // 89: demes.v1.PreviewKey
-	(*Previews)(nil),           // 90: demes.v1.Previews
-	(*PushNote)(nil),           // 91: demes.v1.PushNote
-	(*ServeAsk)(nil),           // 92: demes.v1.ServeAsk
-	(*SetupLink)(nil),          // 93: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 94: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 95: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 96: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 97: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 98: demes.v1.CallFeedback
-	(*Desk)(nil),               // 99: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 100: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 101: demes.v1.Deletions
-	(*Deletion)(nil),           // 102: demes.v1.Deletion
-	(*Knock)(nil),              // 103: demes.v1.Knock
-	(*SignedHead)(nil),         // 104: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 105: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 106: demes.v1.ProofLetter
-	(*Signers)(nil),            // 107: demes.v1.Signers
-	(*ContinueAsk)(nil),        // 108: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 109: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 110: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 111: demes.v1.Rejoin
-	(*Judge)(nil),              // 112: demes.v1.Judge
-	(*RevealAsk)(nil),          // 113: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 114: demes.v1.Revealed
-	(*Content)(nil),            // 115: demes.v1.Content
-	(*Raft)(nil),               // 116: demes.v1.Raft
-	(*Events)(nil),             // 117: demes.v1.Events
-	(*Appended)(nil),           // 118: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 119: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 120: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 121: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 122: demes.v1.Settled
-	(*SettledEntry)(nil),       // 123: demes.v1.SettledEntry
-	(*Have)(nil),               // 124: demes.v1.Have
-	(*Power)(nil),              // 125: demes.v1.Power
-	(*PowerHeard)(nil),         // 126: demes.v1.PowerHeard
-	(*Version)(nil),            // 127: demes.v1.Version
-	(*Versions)(nil),           // 128: demes.v1.Versions
-	(*VersionKnown)(nil),       // 129: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 130: demes.v1.Fetch
-	(*Suspicion)(nil),          // 131: demes.v1.Suspicion
-	(*Latency)(nil),            // 132: demes.v1.Latency
-	(*Report)(nil),             // 133: demes.v1.Report
-	(*Status)(nil),             // 134: demes.v1.Status
-	(*StatusDelta)(nil),        // 135: demes.v1.StatusDelta
-	(*Cells)(nil),              // 136: demes.v1.Cells
-	(*Forward)(nil),            // 137: demes.v1.Forward
-	(*Forwarded)(nil),          // 138: demes.v1.Forwarded
-	(*Held)(nil),               // 139: demes.v1.Held
-	(*KnownMarks)(nil),         // 140: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 141: demes.v1.Delivered
-	(*Marks)(nil),              // 142: demes.v1.Marks
-	(*Positions)(nil),          // 143: demes.v1.Positions
-	(*Goodbye)(nil),            // 144: demes.v1.Goodbye
-	(*Handover)(nil),           // 145: demes.v1.Handover
-	(*HandoverBody)(nil),       // 146: demes.v1.HandoverBody
-	(*Typing)(nil),             // 147: demes.v1.Typing
-	(*Hint)(nil),               // 148: demes.v1.Hint
-	(*Realtime)(nil),           // 149: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 150: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 151: demes.v1.Mailbox
-	(*Letter)(nil),             // 152: demes.v1.Letter
-	(*LetterBody)(nil),         // 153: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 154: demes.v1.Acceptance
-	(*Slip)(nil),               // 155: demes.v1.Slip
-	(*Expulsion)(nil),          // 156: demes.v1.Expulsion
-	(*Subscription)(nil),       // 157: demes.v1.Subscription
-	(*Side)(nil),               // 158: demes.v1.Side
-	(*CouncilLetter)(nil),      // 159: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 160: demes.v1.VoterState
-	(*Dispatch)(nil),           // 161: demes.v1.Dispatch
-	(*Prepared)(nil),           // 162: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 163: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 164: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 165: demes.v1.FileLetter
-	(*FilePart)(nil),           // 166: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 167: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 168: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 169: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 170: demes.v1.Enclosed
-	(*Beat)(nil),               // 171: demes.v1.Beat
-	(*Hosting)(nil),            // 172: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 173: demes.v1.JoinAsk
-	(*Card)(nil),               // 174: demes.v1.Card
-	(*Admission)(nil),          // 175: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 176: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 177: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 178: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 179: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 180: demes.v1.AddedChat
-	(*Contact)(nil),            // 181: demes.v1.Contact
-	(*Ways)(nil),               // 182: demes.v1.Ways
-	(*Sleep)(nil),              // 183: demes.v1.Sleep
-	(*FileAsk)(nil),            // 184: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 185: demes.v1.ListChanges
-	(*ListRow)(nil),            // 186: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 187: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 188: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 189: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 190: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 191: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 192: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 193: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 194: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 195: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 196: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 197: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 198: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 199: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 200: demes.v1.FileKnown
-	(*Link)(nil),               // 201: demes.v1.Link
-	(*DeviceLink)(nil),         // 202: demes.v1.DeviceLink
-	(*Previews_Reader)(nil),    // 203: demes.v1.Previews.Reader
+	(*Anew)(nil),               // 65: demes.v1.Anew
+	(*Portrait)(nil),           // 66: demes.v1.Portrait
+	(*EventRef)(nil),           // 67: demes.v1.EventRef
+	(*Entry)(nil),              // 68: demes.v1.Entry
+	(*Continuation)(nil),       // 69: demes.v1.Continuation
+	(*Stand)(nil),              // 70: demes.v1.Stand
+	(*StandBody)(nil),          // 71: demes.v1.StandBody
+	(*Lines)(nil),              // 72: demes.v1.Lines
+	(*State)(nil),              // 73: demes.v1.State
+	(*Instant)(nil),            // 74: demes.v1.Instant
+	(*MemberState)(nil),        // 75: demes.v1.MemberState
+	(*KeeperState)(nil),        // 76: demes.v1.KeeperState
+	(*GoneState)(nil),          // 77: demes.v1.GoneState
+	(*InviteState)(nil),        // 78: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 79: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 80: demes.v1.HistoryEnd
+	(*Base)(nil),               // 81: demes.v1.Base
+	(*PrologueGrants)(nil),     // 82: demes.v1.PrologueGrants
+	(*Prologue)(nil),           // 83: demes.v1.Prologue
+	(*PrologueState)(nil),      // 84: demes.v1.PrologueState
+	(*PrologueEvent)(nil),      // 85: demes.v1.PrologueEvent
+	(*Retitled)(nil),           // 86: demes.v1.Retitled
+	(*Frame)(nil),              // 87: demes.v1.Frame
+	(*ServerOffer)(nil),        // 88: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 89: demes.v1.PushResult
+	(*PreviewKey)(nil),         // 90: demes.v1.PreviewKey
+	(*Previews)(nil),           // 91: demes.v1.Previews
+	(*PushNote)(nil),           // 92: demes.v1.PushNote
+	(*ServeAsk)(nil),           // 93: demes.v1.ServeAsk
+	(*SetupLink)(nil),          // 94: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 95: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 96: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 97: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 98: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 99: demes.v1.CallFeedback
+	(*Desk)(nil),               // 100: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 101: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 102: demes.v1.Deletions
+	(*Deletion)(nil),           // 103: demes.v1.Deletion
+	(*Knock)(nil),              // 104: demes.v1.Knock
+	(*SignedHead)(nil),         // 105: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 106: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 107: demes.v1.ProofLetter
+	(*Signers)(nil),            // 108: demes.v1.Signers
+	(*ContinueAsk)(nil),        // 109: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 110: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 111: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 112: demes.v1.Rejoin
+	(*Judge)(nil),              // 113: demes.v1.Judge
+	(*RevealAsk)(nil),          // 114: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 115: demes.v1.Revealed
+	(*Content)(nil),            // 116: demes.v1.Content
+	(*Raft)(nil),               // 117: demes.v1.Raft
+	(*Events)(nil),             // 118: demes.v1.Events
+	(*Appended)(nil),           // 119: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 120: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 121: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 122: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 123: demes.v1.Settled
+	(*SettledEntry)(nil),       // 124: demes.v1.SettledEntry
+	(*Have)(nil),               // 125: demes.v1.Have
+	(*Power)(nil),              // 126: demes.v1.Power
+	(*PowerHeard)(nil),         // 127: demes.v1.PowerHeard
+	(*Version)(nil),            // 128: demes.v1.Version
+	(*Versions)(nil),           // 129: demes.v1.Versions
+	(*VersionKnown)(nil),       // 130: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 131: demes.v1.Fetch
+	(*Suspicion)(nil),          // 132: demes.v1.Suspicion
+	(*Latency)(nil),            // 133: demes.v1.Latency
+	(*Report)(nil),             // 134: demes.v1.Report
+	(*Status)(nil),             // 135: demes.v1.Status
+	(*StatusDelta)(nil),        // 136: demes.v1.StatusDelta
+	(*Cells)(nil),              // 137: demes.v1.Cells
+	(*Forward)(nil),            // 138: demes.v1.Forward
+	(*Forwarded)(nil),          // 139: demes.v1.Forwarded
+	(*Held)(nil),               // 140: demes.v1.Held
+	(*KnownMarks)(nil),         // 141: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 142: demes.v1.Delivered
+	(*Marks)(nil),              // 143: demes.v1.Marks
+	(*Positions)(nil),          // 144: demes.v1.Positions
+	(*Goodbye)(nil),            // 145: demes.v1.Goodbye
+	(*Handover)(nil),           // 146: demes.v1.Handover
+	(*HandoverBody)(nil),       // 147: demes.v1.HandoverBody
+	(*Typing)(nil),             // 148: demes.v1.Typing
+	(*Hint)(nil),               // 149: demes.v1.Hint
+	(*Realtime)(nil),           // 150: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 151: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 152: demes.v1.Mailbox
+	(*Letter)(nil),             // 153: demes.v1.Letter
+	(*LetterBody)(nil),         // 154: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 155: demes.v1.Acceptance
+	(*Slip)(nil),               // 156: demes.v1.Slip
+	(*Expulsion)(nil),          // 157: demes.v1.Expulsion
+	(*Subscription)(nil),       // 158: demes.v1.Subscription
+	(*Side)(nil),               // 159: demes.v1.Side
+	(*CouncilLetter)(nil),      // 160: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 161: demes.v1.VoterState
+	(*Dispatch)(nil),           // 162: demes.v1.Dispatch
+	(*Prepared)(nil),           // 163: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 164: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 165: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 166: demes.v1.FileLetter
+	(*FilePart)(nil),           // 167: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 168: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 169: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 170: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 171: demes.v1.Enclosed
+	(*Beat)(nil),               // 172: demes.v1.Beat
+	(*Hosting)(nil),            // 173: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 174: demes.v1.JoinAsk
+	(*Card)(nil),               // 175: demes.v1.Card
+	(*Admission)(nil),          // 176: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 177: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 178: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 179: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 180: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 181: demes.v1.AddedChat
+	(*Contact)(nil),            // 182: demes.v1.Contact
+	(*Ways)(nil),               // 183: demes.v1.Ways
+	(*Sleep)(nil),              // 184: demes.v1.Sleep
+	(*FileAsk)(nil),            // 185: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 186: demes.v1.ListChanges
+	(*ListRow)(nil),            // 187: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 188: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 189: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 190: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 191: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 192: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 193: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 194: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 195: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 196: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 197: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 198: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 199: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 200: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 201: demes.v1.FileKnown
+	(*Link)(nil),               // 202: demes.v1.Link
+	(*DeviceLink)(nil),         // 203: demes.v1.DeviceLink
+	(*Previews_Reader)(nil),    // 204: demes.v1.Previews.Reader
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -17717,7 +17791,7 @@ var file_demes_proto_depIdxs = []int32{
 	39,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
 	18,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
 	18,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	66,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	67,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
 	63,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
 	62,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
 	52,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
@@ -17734,250 +17808,251 @@ var file_demes_proto_depIdxs = []int32{
 	54,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
 	60,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
 	58,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	66,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	67,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
 	57,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
 	64,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	65,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	151, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	18,  // 46: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	14,  // 47: demes.v1.Entry.event:type_name -> demes.v1.Event
-	22,  // 48: demes.v1.Entry.record:type_name -> demes.v1.Record
-	17,  // 49: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	28,  // 50: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	69,  // 51: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	74,  // 52: demes.v1.State.members:type_name -> demes.v1.MemberState
-	76,  // 53: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	77,  // 54: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	27,  // 55: demes.v1.State.plan:type_name -> demes.v1.Rank
-	44,  // 56: demes.v1.State.settings:type_name -> demes.v1.Settings
-	73,  // 57: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	75,  // 58: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	18,  // 59: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	73,  // 60: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	18,  // 61: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	18,  // 62: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	17,  // 63: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	72,  // 64: demes.v1.Base.state:type_name -> demes.v1.State
-	71,  // 65: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	14,  // 66: demes.v1.Base.found:type_name -> demes.v1.Event
-	85,  // 67: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	175, // 68: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	38,  // 69: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	85,  // 70: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	151, // 71: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	81,  // 72: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	107, // 73: demes.v1.Base.signers:type_name -> demes.v1.Signers
-	84,  // 74: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	83,  // 75: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	18,  // 76: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	66,  // 77: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	84,  // 78: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	14,  // 79: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	14,  // 80: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	116, // 81: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	117, // 82: demes.v1.Frame.events:type_name -> demes.v1.Events
-	122, // 83: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	124, // 84: demes.v1.Frame.have:type_name -> demes.v1.Have
-	130, // 85: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	131, // 86: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	71,  // 87: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	108, // 88: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	132, // 89: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	134, // 90: demes.v1.Frame.status:type_name -> demes.v1.Status
-	144, // 91: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	145, // 92: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	150, // 93: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	147, // 94: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	142, // 95: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	118, // 96: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	109, // 97: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	110, // 98: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	111, // 99: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	112, // 100: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	113, // 101: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	114, // 102: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	104, // 103: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	103, // 104: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	100, // 105: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	101, // 106: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	149, // 107: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	125, // 108: demes.v1.Frame.power:type_name -> demes.v1.Power
-	126, // 109: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	99,  // 110: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	94,  // 111: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	151, // 112: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	201, // 113: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	182, // 114: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	164, // 115: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	180, // 116: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	87,  // 117: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	162, // 118: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	163, // 119: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	137, // 120: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	138, // 121: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	148, // 122: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 123: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 124: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	96,  // 125: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	89,  // 126: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
-	88,  // 127: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	66,  // 128: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 129: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	203, // 130: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
-	16,  // 131: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	89,  // 132: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	90,  // 133: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	201, // 134: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	181, // 135: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 136: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	66,  // 137: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 138: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 139: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	95,  // 140: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 141: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 142: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	102, // 143: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 144: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	173, // 145: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	104, // 146: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 147: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	104, // 148: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 149: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 150: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	66,  // 151: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	115, // 152: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	39,  // 153: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	145, // 154: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	14,  // 155: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 156: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	119, // 157: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	143, // 158: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	120, // 159: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	143, // 160: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	120, // 161: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	123, // 162: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 163: demes.v1.Settled.head:type_name -> demes.v1.Head
-	104, // 164: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	14,  // 165: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	22,  // 166: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 167: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 168: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 169: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 170: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	127, // 171: demes.v1.Have.version:type_name -> demes.v1.Version
-	39,  // 172: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	125, // 173: demes.v1.Have.power:type_name -> demes.v1.Power
-	129, // 174: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	127, // 175: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	133, // 176: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	139, // 177: demes.v1.Status.held:type_name -> demes.v1.Held
-	133, // 178: demes.v1.Status.reports:type_name -> demes.v1.Report
-	104, // 179: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	135, // 180: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	136, // 181: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 182: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	143, // 183: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	139, // 184: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	141, // 185: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	143, // 186: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 187: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 188: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	143, // 189: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	143, // 190: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 191: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	66,  // 192: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	66,  // 193: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	124, // 194: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 195: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	122, // 196: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	167, // 197: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	169, // 198: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	173, // 199: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	159, // 200: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	158, // 201: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	86,  // 202: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	143, // 203: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 204: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	154, // 205: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	155, // 206: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	106, // 207: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	120, // 208: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 209: demes.v1.Slip.head:type_name -> demes.v1.Head
-	169, // 210: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	151, // 211: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	156, // 212: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 213: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	169, // 214: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	39,  // 215: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	71,  // 216: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	160, // 217: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	122, // 218: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 219: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	86,  // 220: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	201, // 221: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	180, // 222: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	166, // 223: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	66,  // 224: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	168, // 225: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	100, // 226: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	168, // 227: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	168, // 228: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	123, // 229: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	115, // 230: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	82,  // 231: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	101, // 232: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	84,  // 233: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	172, // 234: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 235: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	47,  // 236: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	177, // 237: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	201, // 238: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	180, // 239: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	180, // 240: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	174, // 241: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 242: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	92,  // 243: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	17,  // 244: demes.v1.Card.head:type_name -> demes.v1.Head
-	175, // 245: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	39,  // 246: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 247: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	80,  // 248: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	181, // 249: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	179, // 250: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	174, // 251: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 252: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 253: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	87,  // 254: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 255: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 256: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	180, // 257: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	181, // 258: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 259: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 260: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	189, // 261: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	197, // 262: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	190, // 263: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	193, // 264: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	185, // 265: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	185, // 266: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	186, // 267: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 268: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 269: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 270: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 271: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	66,  // 272: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	196, // 273: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 274: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	195, // 275: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	198, // 276: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	200, // 277: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	181, // 278: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	181, // 279: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	280, // [280:280] is the sub-list for method output_type
-	280, // [280:280] is the sub-list for method input_type
-	280, // [280:280] is the sub-list for extension type_name
-	280, // [280:280] is the sub-list for extension extendee
-	0,   // [0:280] is the sub-list for field type_name
+	66,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	152, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	65,  // 46: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	18,  // 47: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	14,  // 48: demes.v1.Entry.event:type_name -> demes.v1.Event
+	22,  // 49: demes.v1.Entry.record:type_name -> demes.v1.Record
+	17,  // 50: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	28,  // 51: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	70,  // 52: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	75,  // 53: demes.v1.State.members:type_name -> demes.v1.MemberState
+	77,  // 54: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	78,  // 55: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	27,  // 56: demes.v1.State.plan:type_name -> demes.v1.Rank
+	44,  // 57: demes.v1.State.settings:type_name -> demes.v1.Settings
+	74,  // 58: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	76,  // 59: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	18,  // 60: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	74,  // 61: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	18,  // 62: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	18,  // 63: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	17,  // 64: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	73,  // 65: demes.v1.Base.state:type_name -> demes.v1.State
+	72,  // 66: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	14,  // 67: demes.v1.Base.found:type_name -> demes.v1.Event
+	86,  // 68: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	176, // 69: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	38,  // 70: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	86,  // 71: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	152, // 72: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	82,  // 73: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
+	108, // 74: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	85,  // 75: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	84,  // 76: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	18,  // 77: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	67,  // 78: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	85,  // 79: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	14,  // 80: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	14,  // 81: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	117, // 82: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	118, // 83: demes.v1.Frame.events:type_name -> demes.v1.Events
+	123, // 84: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	125, // 85: demes.v1.Frame.have:type_name -> demes.v1.Have
+	131, // 86: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	132, // 87: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	72,  // 88: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	109, // 89: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	133, // 90: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	135, // 91: demes.v1.Frame.status:type_name -> demes.v1.Status
+	145, // 92: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	146, // 93: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	151, // 94: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	148, // 95: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	143, // 96: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	119, // 97: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	110, // 98: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	111, // 99: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	112, // 100: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	113, // 101: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	114, // 102: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	115, // 103: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	105, // 104: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	104, // 105: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	101, // 106: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	102, // 107: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	150, // 108: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	126, // 109: demes.v1.Frame.power:type_name -> demes.v1.Power
+	127, // 110: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	100, // 111: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	95,  // 112: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	152, // 113: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	202, // 114: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	183, // 115: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	165, // 116: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	181, // 117: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	88,  // 118: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	163, // 119: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	164, // 120: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	138, // 121: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	139, // 122: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	149, // 123: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 124: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 125: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	97,  // 126: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	90,  // 127: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	89,  // 128: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	67,  // 129: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 130: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	204, // 131: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	16,  // 132: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	90,  // 133: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	91,  // 134: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	202, // 135: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	182, // 136: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 137: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	67,  // 138: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 139: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 140: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	96,  // 141: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 142: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 143: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	103, // 144: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 145: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	174, // 146: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	105, // 147: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 148: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	105, // 149: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 150: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 151: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	67,  // 152: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	116, // 153: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	39,  // 154: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	146, // 155: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 156: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 157: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	120, // 158: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	144, // 159: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	121, // 160: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	144, // 161: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	121, // 162: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	124, // 163: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 164: demes.v1.Settled.head:type_name -> demes.v1.Head
+	105, // 165: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	14,  // 166: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	22,  // 167: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 168: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 169: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 170: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 171: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	128, // 172: demes.v1.Have.version:type_name -> demes.v1.Version
+	39,  // 173: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	126, // 174: demes.v1.Have.power:type_name -> demes.v1.Power
+	130, // 175: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	128, // 176: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	134, // 177: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	140, // 178: demes.v1.Status.held:type_name -> demes.v1.Held
+	134, // 179: demes.v1.Status.reports:type_name -> demes.v1.Report
+	105, // 180: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	136, // 181: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	137, // 182: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 183: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	144, // 184: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	140, // 185: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	142, // 186: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	144, // 187: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 188: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 189: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	144, // 190: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	144, // 191: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 192: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	67,  // 193: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	67,  // 194: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	125, // 195: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 196: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	123, // 197: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	168, // 198: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	170, // 199: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	174, // 200: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	160, // 201: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	159, // 202: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	87,  // 203: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	144, // 204: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 205: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	155, // 206: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	156, // 207: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	107, // 208: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	121, // 209: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 210: demes.v1.Slip.head:type_name -> demes.v1.Head
+	170, // 211: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	152, // 212: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	157, // 213: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 214: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	170, // 215: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	39,  // 216: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	72,  // 217: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	161, // 218: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	123, // 219: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 220: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	87,  // 221: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	202, // 222: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	181, // 223: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	167, // 224: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	67,  // 225: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	169, // 226: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	101, // 227: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	169, // 228: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	169, // 229: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	124, // 230: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	116, // 231: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	83,  // 232: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	102, // 233: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	85,  // 234: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	173, // 235: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 236: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	47,  // 237: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	178, // 238: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	202, // 239: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	181, // 240: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	181, // 241: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	175, // 242: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 243: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	93,  // 244: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	17,  // 245: demes.v1.Card.head:type_name -> demes.v1.Head
+	176, // 246: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	39,  // 247: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 248: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	81,  // 249: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	182, // 250: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	180, // 251: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	175, // 252: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 253: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 254: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	88,  // 255: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 256: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 257: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	181, // 258: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	182, // 259: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 260: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 261: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	190, // 262: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	198, // 263: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	191, // 264: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	194, // 265: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	186, // 266: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	186, // 267: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	187, // 268: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 269: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 270: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 271: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 272: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	67,  // 273: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	197, // 274: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 275: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	196, // 276: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	199, // 277: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	201, // 278: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	182, // 279: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	182, // 280: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	281, // [281:281] is the sub-list for method output_type
+	281, // [281:281] is the sub-list for method input_type
+	281, // [281:281] is the sub-list for extension type_name
+	281, // [281:281] is the sub-list for extension extendee
+	0,   // [0:281] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18029,12 +18104,13 @@ func file_demes_proto_init() {
 		(*BoardChange_History)(nil),
 		(*BoardChange_WebApp)(nil),
 		(*BoardChange_TimerS)(nil),
+		(*BoardChange_Anew)(nil),
 	}
-	file_demes_proto_msgTypes[53].OneofWrappers = []any{
+	file_demes_proto_msgTypes[54].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[72].OneofWrappers = []any{
+	file_demes_proto_msgTypes[73].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -18078,12 +18154,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[109].OneofWrappers = []any{
+	file_demes_proto_msgTypes[110].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[141].OneofWrappers = []any{
+	file_demes_proto_msgTypes[142].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -18097,7 +18173,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   190,
+			NumMessages:   191,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

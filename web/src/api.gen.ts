@@ -371,6 +371,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/chats/{chat}/anew": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Start a group anew, without some people. Any member can
+         * @description Creates a chat with the group's title, picture, description, settings and server, and invites its other people. The user is its founder and only admin. It answers with the new chat. The old one stays as it is.
+         */
+        post: operations["start-anew"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/chats/{chat}/apps": {
         parameters: {
             query?: never;
@@ -2311,6 +2331,18 @@ export interface components {
             /** @description The first 10 bytes of the code's SHA-256, in hexadecimal. The page of a browser that is not signed in shows it. */
             digest: string;
         };
+        Anew: {
+            /** @description The id of the old chat. The user may not be in it. */
+            chat: string;
+            /** @description The accounts of its people who were left out. Take their names from the old chat. */
+            without?: string[];
+        };
+        AnewInputBody: {
+            /** @description The user's first message in the new chat. Default: an English sentence that names the left-out. Earlier releases learn of them only from it. */
+            text?: string;
+            /** @description The accounts of the members who are left out. Those who are blocked or on their way out always are. */
+            without?: string[];
+        };
         Apart: {
             code?: string;
             /** @description With the step confirm: the voters who have not gone there, if they are a majority and still come. */
@@ -2647,6 +2679,8 @@ export interface components {
             type: "changes";
         };
         Chat: {
+            /** @description This chat says that it replaces another. Show that with the request. */
+            anew?: components["schemas"]["Anew"];
             apart?: components["schemas"]["Apart"];
             /** @description This device sends nothing until another member has been online and answered its letter. */
             awaits_member?: boolean;
@@ -2756,6 +2790,8 @@ export interface components {
             /** @description The one thing to tell the user about delivery. Missing while nothing waits. */
             status?: components["schemas"]["Status"];
             succession: components["schemas"]["Rank"][];
+            /** @description The id of the chat that replaces this one, once the user has accepted that. Warn the user before writing here: the left-out still read it. */
+            successor?: string;
             /** @description The user is the only admin of this group. Ask them to name a second, until they do or set admin_asked in the desk. */
             suggests_admin?: boolean;
             suite: string;
@@ -6062,6 +6098,42 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "start-anew": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The chat's id. */
+                chat: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["AnewInputBody"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Chat"];
+                };
             };
             /** @description Error */
             default: {

@@ -18,6 +18,7 @@ import (
 // Register adds all operations on chats.
 func Register(r *route.Registry) {
 	registerChats(r)
+	registerAnew(r)
 	registerInvites(r)
 	registerChanges(r)
 	registerConsent(r)

@@ -192,10 +192,10 @@ func (c *Contents) applyStoredBoard() error {
 var historyAppliedValue = storekey.NewChat("applied-history-setting", storekey.InBackup, storekey.KeptOnRejoin)
 
 // appliedSettings is the value of historyAppliedValue. Raise it when applyStoredHistorySetting covers another kind.
-const appliedSettings = 2
+const appliedSettings = 3
 
 // applyStoredHistorySetting is a migration that applies the changes of the history setting and of the browser app's
-// address, and the timer requests, which an earlier release has stored without knowing them.
+// address, the timer requests, and the name of a replaced chat, which an earlier release has stored without knowing them.
 func (c *Contents) applyStoredHistorySetting() error {
 	if !c.hasAmends {
 		return nil
@@ -204,8 +204,9 @@ func (c *Contents) applyStoredHistorySetting() error {
 	for _, about := range amends.Open(entries...) {
 		_, isSetting := about.Says.GetBoard().GetKind().(*wire.BoardChange_History)
 		_, isWebApp := about.Says.GetBoard().GetKind().(*wire.BoardChange_WebApp)
+		isAnew := about.Says.GetBoard().GetAnew() != nil
 		isSettled := about.Index >= max(c.facts.Log().First(), 1) && about.Void == ""
-		if isSettled && (isSetting || isWebApp || wire.IsTimerRequest(about.Says)) {
+		if isSettled && (isSetting || isWebApp || isAnew || wire.IsTimerRequest(about.Says)) {
 			c.applyAmend(about.Event, about.Index)
 		}
 	}

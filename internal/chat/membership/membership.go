@@ -119,7 +119,7 @@ func (m *Membership) Remove(device demes.DeviceID) error {
 	case device == m.facts.Self():
 		return demes.Problem(demes.CodeBadInput, "You cannot remove yourself", "To go, leave the chat.")
 	case target.Account != me.Account && target.Role == demes.RoleFounder:
-		return demes.Problem(demes.CodeNotAllowed, "Nobody can remove the founder", "You can leave the chat yourself.")
+		return demes.Problem(demes.CodeNotAllowed, "Nobody can remove the founder", "You can leave the chat yourself. To go on without them, start the group anew.")
 	case !ledger.MayRemove(me, target) && target.Role == demes.RoleAdmin:
 		return feature.NeedsRole(demes.RoleFounder, demes.Problem(demes.CodeNotAllowed, "Only the founder can remove an admin", "Ask the founder."))
 	case !ledger.MayRemove(me, target):

@@ -79,6 +79,7 @@ const (
 	partAdminsPost  part = "admins-post"
 	partHistory     part = "history"
 	partTimer       part = "asked-timer"
+	partAnew        part = "anew"
 	partWebApp      part = "browser-app" // sorts before the portraits, which may be cut off
 	portraitPrefix       = "portrait:"   // followed by an account
 )
@@ -110,6 +111,8 @@ func newPosting(e *demes.Event, plain []byte, says *wire.BoardChange, index uint
 		p.part = partAdminsPost
 	case *wire.BoardChange_History:
 		p.part = partHistory
+	case *wire.BoardChange_Anew:
+		p.part = partAnew
 	case *wire.BoardChange_TimerS:
 		if kind.TimerS <= ledger.MaxDisappear/1000 {
 			p.part = partTimer

@@ -35,10 +35,11 @@ func (md *Metadata) With(unsettled []feature.Change) View {
 	return v
 }
 
-// Show copies the description, the pictures, the browser app's address and the history setting into the chat's UI form v.
+// Show copies the description, the pictures, the browser app's address, the replaced chat and the history setting into the chat's UI form v.
 func (mv View) Show(v *demes.ChatView) {
 	v.Description, v.Picture = mv.board[partDescription].change.GetDescription(), mv.board[partPicture].picture
 	v.WebApp, _ = mv.WebApp()
+	v.Anew = mv.anew()
 	mv.showHistory(&v.Settings)
 	for i, m := range v.Members {
 		if !m.Keeper && len(mv.board) > 0 {

@@ -60,6 +60,7 @@ With --voice, a sound file is a voice message. DeMes does not decode it: give
 			return err
 		}
 		about.RemovePlace = !original
+		t.WarnOfSuccessor()
 		if len(files) > 0 {
 			return sendFiles(ctx, t, files, about)
 		}

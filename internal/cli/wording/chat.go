@@ -45,7 +45,18 @@ func StateOf(chat demes.ChatView) string {
 	if len(chat.Knocks) > 0 {
 		state += fmt.Sprintf(", %d asking to join (see demes member knocks)", len(chat.Knocks))
 	}
-	return state + consentState(chat) + preferencesState(chat.Desk)
+	return state + consentState(chat) + anewState(chat) + preferencesState(chat.Desk)
+}
+
+// anewState continues a chat's state with the chat that replaces it, or that it asks to replace.
+func anewState(chat demes.ChatView) string {
+	switch {
+	case chat.Successor != "":
+		return ", goes on in " + Short(chat.Successor)
+	case chat.Anew != nil && chat.Request != nil:
+		return ", starts " + Short(chat.Anew.Chat) + " anew"
+	}
+	return ""
 }
 
 // AdminQuestion asks a group's only admin to name a second.

@@ -65,6 +65,7 @@ func TestAFamilyFinishesByPushes(t *testing.T) {
 		{"a message", (*familyWorld).beginMessage, cy},
 		{"a private chat", (*familyWorld).beginPrivateChat, cy},
 		{"a group", (*familyWorld).beginGroup, di},
+		{"a group that starts anew", (*familyWorld).beginAnew, di},
 		{"a join by the voter's link", (*familyWorld).beginJoin, ben},
 		{"a join by a member's link", (*familyWorld).beginJoin, cy},
 		{"a removal", (*familyWorld).beginRemoval, ana},

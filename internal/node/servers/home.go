@@ -139,15 +139,35 @@ func (rs *Requests) AddToNew(ctx context.Context, id demes.ChatID) (homeChat dem
 	if h == nil {
 		return demes.ChatID{}, false, nil
 	}
-	r := h.request()
-	r.isRunning = h.isOnline
-	err = rs.begin(ctx, id, r)
-	if err == nil && h.isOnline {
+	return parseChat(h.Chat), true, rs.addToFounded(ctx, id, h.request(), h.isOnline)
+}
+
+// AddLike adds the server that another chat uses, if any, to a chat that the user has just founded. It waits like AddToNew.
+func (rs *Requests) AddLike(ctx context.Context, id demes.ChatID, other demes.ChatView) error {
+	var server *demes.MemberView
+	for _, m := range other.Members {
+		isInUse := m.Server != nil && m.Server.InUse
+		if isInUse && (server == nil || m.Online) { // a lost server may still be listed beside its replacement
+			server = &m
+		}
+	}
+	if server == nil {
+		return nil
+	}
+	r := &request{Keeper: parseDevice(server.Device), Origin: server.Server.Origin, TakesApp: other.WebApp == server.Server.Origin+"/"}
+	return rs.addToFounded(ctx, id, r, server.Online)
+}
+
+// addToFounded begins a request, and makes the first attempt if its server is online.
+func (rs *Requests) addToFounded(ctx context.Context, id demes.ChatID, r *request, isOnline bool) error {
+	r.isRunning = isOnline
+	err := rs.begin(ctx, id, r)
+	if err == nil && isOnline {
 		ctx, cancel := context.WithTimeout(ctx, foundTimeout)
 		defer cancel()
 		_ = rs.run(ctx, id, r) // the chat shows a failure
 	}
-	return parseChat(h.Chat), true, err
+	return err
 }
 
 // followReplacement looks for chats whose mailbox is with the lost predecessor of a home server.

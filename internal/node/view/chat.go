@@ -28,6 +28,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	}
 	f.cfg.Verified.Annotate(&v)
 	f.addConsent(c, &v)
+	f.addSuccessor(c, &v)
 	f.all.lastSeen.observe(f.cfg.Now(), c, &v)
 	f.addPaths(&v)
 	v.Receipts = c.Receipts().Audience(c.Facts().Self()).Runs()

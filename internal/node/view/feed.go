@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/feature/anew"
 	"github.com/demes-chat/demes/internal/journal"
 )
 
@@ -30,20 +31,21 @@ const (
 // Feed presents one chat to the UI: it builds the chat's view and publishes live events. Only the chat's goroutine
 // may use it, except for Last, Hide and Hidden.
 type Feed struct {
-	cfg       *Config
-	all       *Feeds
-	id        demes.ChatID
-	messages  Messages
-	built     func(*chat.Chat) // called after each view
-	prefs     chatPrefs
-	problem   *demes.ProblemView // the current storage error, or nil
-	code      epochCode
-	pending   pendingUpdates
-	outgoing  outgoing
-	held      held
-	shown     shown
-	unarrived int         // how many accounts the last view has left out; see offers.go
-	hidden    atomic.Bool // the user has deleted the chat, so no events are published
+	cfg        *Config
+	all        *Feeds
+	id         demes.ChatID
+	messages   Messages
+	built      func(*chat.Chat) // called after each view
+	prefs      chatPrefs
+	problem    *demes.ProblemView // the current storage error, or nil
+	code       epochCode
+	pending    pendingUpdates
+	outgoing   outgoing
+	held       held
+	shown      shown
+	unarrived  int          // how many accounts the last view has left out; see offers.go
+	claimsSeen *anew.Claims // from which the last view has its successor
+	hidden     atomic.Bool  // the user has deleted the chat, so no events are published
 
 	mu   sync.Mutex
 	last demes.ChatView // the most recently built view; all that remains of a stopped chat
@@ -63,7 +65,11 @@ func (f *Feed) Messages() Messages { return f.messages }
 
 // Hide stops publishing UI updates for a chat that the user has deleted. It reports whether the chat was visible
 // before the call.
-func (f *Feed) Hide() (wasShown bool) { return !f.hidden.Swap(true) }
+func (f *Feed) Hide() (wasShown bool) {
+	wasShown = !f.hidden.Swap(true)
+	f.setClaim(anew.Claim{})
+	return wasShown
+}
 
 // Hidden reports whether the user has deleted the chat.
 func (f *Feed) Hidden() bool { return f.hidden.Load() }
@@ -302,6 +308,7 @@ func (f *Feed) Update(c *chat.Chat) {
 	}
 	defer f.refreshNotification(c)
 	f.releaseHeld(c)
+	f.refreshSuccessor(c)
 	now := f.cfg.Now().Mono
 	if f.pending.due == 0 || now < f.pending.due {
 		return

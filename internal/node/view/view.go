@@ -54,6 +54,8 @@ type Config struct {
 	Path func(demes.DeviceID) (relay demes.DeviceID, relayed bool)
 	// IsUnreachable reports whether a connection to a device has lately failed although it was online.
 	IsUnreachable func(demes.DeviceID) bool
+	// WakeChats gives every chat a turn, and does not block.
+	WakeChats func()
 	// PersistsCodes stores each chat's epoch code, for a node that starts more often than the keys change.
 	PersistsCodes bool
 	// StayAwake prevents a phone from suspending while a notification is delayed. It is nil on other devices.
@@ -67,6 +69,7 @@ type Feeds struct {
 	cfg            Config
 	lastSeen       *lastSeen
 	notifySettings notifyConfig
+	claims         claims
 	settled        atomic.Uint64
 }
 

@@ -1,0 +1,59 @@
+package anew
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/demes-chat/demes"
+)
+
+var ana, oldAna, ben, cy = demes.AccountID{1}, demes.AccountID{2}, demes.AccountID{3}, demes.AccountID{4}
+
+func family() demes.ChatView {
+	return demes.ChatView{Phase: demes.PhaseLive, Members: []demes.MemberView{
+		{Account: ana.String(), Name: "Ana"},
+		{Account: oldAna.String(), Name: "Ana"},
+		{Account: ben.String(), Name: "Ben", Revoked: true},
+		{Account: ben.String(), Name: "Ben"},
+		{Account: cy.String(), Name: "Cy", Blocked: true},
+		{Name: "server", Keeper: true},
+	}}
+}
+
+func TestAPlanNamesAllWhoAreLeftOut(t *testing.T) {
+	plan, err := NewPlan(family(), ana, []demes.AccountID{oldAna})
+	text := "I have started this group anew, without Ana (" + oldAna.String()[:8] + "), Cy."
+	if err != nil || !slices.Equal(plan.Invited, []demes.AccountID{ben}) || !slices.Equal(plan.LeftOut, []demes.AccountID{oldAna, cy}) || plan.Text != text {
+		t.Fatalf("%+v, %v", plan, err)
+	}
+}
+
+func TestAPlanIsRefused(t *testing.T) {
+	private, large := family(), family()
+	private.Untitled, private.Members = true, private.Members[:2]
+	for i := range MaxPeople {
+		large.Members = append(large.Members, demes.MemberView{Account: demes.AccountID{9, byte(i)}.String()})
+	}
+	for _, c := range []struct {
+		chat    demes.ChatView
+		without []demes.AccountID
+		want    error
+	}{
+		{family(), []demes.AccountID{ana}, errSelf},
+		{family(), []demes.AccountID{{7}}, errUnknown},
+		{private, nil, errNoGroup},
+		{large, nil, errTooMany},
+	} {
+		_, err := NewPlan(c.chat, ana, c.without)
+		if err == nil || err.Error() != c.want.Error() {
+			t.Errorf("got %v, want %v", err, c.want)
+		}
+	}
+}
+
+func TestOnlyAMembersClaimCountsAndTheFirstWins(t *testing.T) {
+	claims := Claims{"a": {"old", cy.String()}, "b": {"other", ana.String()}, "c": {"old", ana.String()}, "d": {"old", ben.String()}}
+	if got := claims.Successor("old", func(founder demes.AccountID) bool { return founder != cy }); got != "c" {
+		t.Fatalf("the successor is %q", got)
+	}
+}

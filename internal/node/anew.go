@@ -1,0 +1,96 @@
+package node
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/feature/anew"
+)
+
+// StartAnew founds a chat like a group, and invites its people except some. Any member may. The new chat begins with
+// text as the user's message, or without one with an English sentence that names the left-out. Nothing is written in
+// the old chat.
+func (cs *chats) StartAnew(ctx context.Context, oldID demes.ChatID, without []demes.AccountID, text string) (demes.ChatView, error) {
+	var picture []byte
+	old, err := readChat(ctx, cs, oldID, func(r *runner, c *chat.Chat) (demes.ChatView, error) {
+		v := r.feed.Build(c)
+		if v.Picture != "" {
+			picture = c.Views().Provisional().Picture(v.Picture)
+		}
+		return v, checkMember(c)
+	})
+	if err != nil {
+		return demes.ChatView{}, err
+	}
+	plan, err := anew.NewPlan(old, cs.me.Account, without)
+	if err == nil {
+		err = cs.checkCanInviteAll(plan.Invited)
+	}
+	if err != nil {
+		return demes.ChatView{}, err
+	}
+	fresh, guests, err := cs.foundFor(ctx, titleAnew(old, len(plan.Invited)), plan.Invited)
+	if err != nil {
+		return demes.ChatView{}, err
+	}
+	id, _ := demes.ParseChatID(fresh.ID) // the node wrote it
+	steps := []func() error{
+		func() error { return cs.copyBoard(ctx, id, old, picture, plan.LeftOut) },
+		func() error { return cs.serverRequests.AddLike(ctx, id, old) },
+		func() error { return cs.inheritFrom(ctx, id, oldID) },
+		func() error { return cs.sendFirst(ctx, id, cmp.Or(text, plan.Text)) }, // before a timer is set
+		func() error { return cs.copySettings(ctx, id, anew.Settings(old.Settings, fresh.Settings)) },
+		func() error { return cs.addPeople(ctx, id, plan.Invited, true, guests) },
+	}
+	for _, step := range steps {
+		if err := step(); err != nil {
+			_ = cs.mutate(context.WithoutCancel(ctx), id, (*chat.Chat).Leave) // the old chat must not point to half a group
+			return demes.ChatView{}, err
+		}
+	}
+	return cs.Chat(ctx, id)
+}
+
+// titleAnew returns the title of the chat that replaces a group. Without one, two people would have a private chat.
+func titleAnew(old demes.ChatView, invited int) string {
+	switch {
+	case !old.Untitled:
+		return old.Title
+	case invited < 2:
+		return chat.UntitledGroup
+	}
+	return ""
+}
+
+// copyBoard gives a new chat the description, picture and app address of the one that it replaces, and names that.
+func (cs *chats) copyBoard(ctx context.Context, id demes.ChatID, old demes.ChatView, picture []byte, leftOut []demes.AccountID) error {
+	oldID, _ := demes.ParseChatID(old.ID) // the node wrote it
+	return cs.mutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error {
+		board := c.At(now).Metadata()
+		err := board.SetAnew(oldID, leftOut)
+		if err == nil && old.Description != "" {
+			err = board.Describe(old.Description)
+		}
+		if err == nil && len(picture) > 0 {
+			err = board.SetPicture(picture)
+		}
+		if err == nil && old.WebApp != "" {
+			err = board.SetWebApp(old.WebApp)
+		}
+		return err
+	})
+}
+
+func (cs *chats) sendFirst(ctx context.Context, id demes.ChatID, text string) error {
+	_, err := cs.SendMessage(ctx, id, text, nil, "")
+	return err
+}
+
+func (cs *chats) copySettings(ctx context.Context, id demes.ChatID, change demes.SettingsChange) error {
+	if change == (demes.SettingsChange{}) {
+		return nil
+	}
+	return cs.SetSettings(ctx, id, change)
+}
