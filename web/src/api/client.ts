@@ -116,6 +116,8 @@ export class Api {
     this.#send('post', '/chats', { body: { title, with: people, history, no_server: noServer || undefined }, timeoutMs: SLOW_TIMEOUT_MS })
   /** Returns the user's notes to self, which are created if there are none. */
   openNotes = () => this.#send('post', '/chats', { body: { notes: true } })
+  startAnew = (chat: string, without: string[], text: string) =>
+    this.#send('post', '/chats/{chat}/anew', { path: { chat }, body: { without, text }, timeoutMs: SLOW_TIMEOUT_MS })
   addPeople = (chat: string, accounts: string[]) => this.#send('post', '/chats/{chat}/members', { path: { chat }, body: { accounts } })
   start = (chat: string) => this.#send('post', '/chats/{chat}/start', { path: { chat }, body: {} })
   leave = (chat: string) => this.#send('post', '/chats/{chat}/leave', { path: { chat }, body: {} })

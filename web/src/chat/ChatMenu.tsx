@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import { canStartAnew } from '../anew/rules'
 import type { Chat, DeskChange } from '../api/types'
 import { FolderChoice, NameDialog } from '../folders/FolderChoice'
 import { ImportDialog } from '../imports/useDrop'
@@ -13,6 +14,7 @@ import { laterDialog } from '../ui/later'
 import { t } from '../words/words'
 import { currentNotifications, notificationChange, notificationOptions } from './muting'
 
+const AnewDialog = laterDialog(async () => (await import('../anew/AnewDialog')).AnewDialog)
 const ClearDialog = laterDialog(async () => (await import('./ClearDialog')).ClearDialog)
 const DeleteChatDialog = laterDialog(async () => (await import('./DeleteChatDialog')).DeleteChatDialog)
 const SaveDialog = laterDialog(async () => (await import('./SaveDialog')).SaveDialog)
@@ -50,6 +52,7 @@ export function useChatMenu({ chat, onSearch, onInvite, onDetails, onDate }: Cha
   const [saving, setSaving] = useState(false)
   const [naming, setNaming] = useState(false)
   const [importing, setImporting] = useState(false)
+  const [startingAnew, setStartingAnew] = useState(false)
   const canImport = useCan('imports')
   const others = people(chat, chat.me).filter((person) => person.account !== accountOf(chat, chat.me))
   const other = others.length === 1 ? others[0]?.primary : undefined
@@ -79,6 +82,7 @@ export function useChatMenu({ chat, onSearch, onInvite, onDetails, onDate }: Cha
       <MenuGroup icon="menu" label={t('Manage chat')}>
         {chat.phase !== 'lobby' && <MenuItem icon="down" onClick={() => setSaving(true)}>{t('Save as a file')}</MenuItem>}
         {chat.phase === 'live' && canImport && <MenuItem icon="import" onClick={() => setImporting(true)}>{t('Import a chat')}</MenuItem>}
+        {canStartAnew(chat) && <MenuItem icon="people" onClick={() => setStartingAnew(true)}>{t('Start this group anew')}</MenuItem>}
         {chat.phase !== 'lobby' && <MenuItem icon="trash" danger onClick={() => setClearing(true)}>{t('Clear history')}</MenuItem>}
         {chat.phase !== 'left' && chat.phase !== 'removed' && chat.notes !== true && <MenuItem icon="leave" danger onClick={() => setLeaving(true)}>{t('Leave chat')}</MenuItem>}
         {other !== undefined && other.blocked !== true && <MenuItem icon="block" danger onClick={() => setBlocking(true)}>{t('Block {name}', { name: nameOf(other) })}</MenuItem>}
@@ -94,6 +98,7 @@ export function useChatMenu({ chat, onSearch, onInvite, onDetails, onDate }: Cha
       <StarsDialog chat={chat.id} open={starsOpen} onClose={() => setStarsOpen(false)} />
       <NameDialog open={naming} onSave={(folder) => session.api.setDesk(chat.id, { folder })} onClose={() => setNaming(false)} />
       <ImportDialog chat={chat} open={importing} onClose={() => setImporting(false)} />
+      <AnewDialog chat={chat} open={startingAnew} onClose={() => setStartingAnew(false)} />
       <DeleteChatDialog chat={chat} open={deleting} onClose={() => setDeleting(false)} />
       <ClearDialog chat={chat} open={clearing} onClose={() => setClearing(false)} />
       <LeaveDialog chat={chat} open={leaving} onClose={() => setLeaving(false)} />

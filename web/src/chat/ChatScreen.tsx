@@ -33,6 +33,7 @@ import { useComposerTarget } from './useComposerTarget'
 import { findShortcut } from '../ui/shortcut'
 
 const AdminHint = later(async () => (await import('../members/AdminHint')).AdminHint)
+const SuccessorBar = soon(async () => (await import('../anew/SuccessorBar')).SuccessorBar)
 const WakingHint = soon(async () => (await import('../notifications/NotifyHint')).WakingHint)
 const StatusLine = soon(async () => (await import('../status/StatusLine')).StatusLine)
 const ServerRequestLine = later(async () => (await import('../server/ServerRequestLine')).ServerRequestLine)
@@ -89,6 +90,16 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
   const isInCall = useCalls(({ own }) => own !== null)
   useChatKeys({ 'Alt+M': panel.toggle, 'Alt+I': () => live && isGroup(chat) && setInviting(true) })
   const content = <Panel chat={chat} names={names} me={me} />
+  const foot = chat.blocked === true ? <BlockedBar chat={chat} /> : live && !canPost(chat, me) && target.editing === null ? <AdminsPostBar /> : live ? (
+    <Composer
+      chat={chat} names={names} thread={room.thread?.id} replyTo={target.replyTo} onReplyEnd={target.endReply}
+      editing={target.editing} onEditEnd={target.endEdit} onEditLast={target.editLast}
+    />
+  ) : (
+    <p className="chat-over">
+      {whyOver(chat)}
+    </p>
+  )
   return (
     <Faces chat={chat} me={me}>
       <main className="chat">
@@ -120,16 +131,9 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <StatusLine room={room} names={names} />
         <Boundary><ScheduledLine chat={chat} /></Boundary>
         <Typing typing={room.typing} names={names} />
-        {chat.blocked === true ? <BlockedBar chat={chat} /> : live && !canPost(chat, me) && target.editing === null ? <AdminsPostBar /> : live ? (
-          <Composer
-            chat={chat} names={names} thread={room.thread?.id} replyTo={target.replyTo} onReplyEnd={target.endReply}
-            editing={target.editing} onEditEnd={target.endEdit} onEditLast={target.editLast}
-          />
-        ) : (
-          <p className="chat-over">
-            {whyOver(chat)}
-          </p>
-        )}
+        {live && chat.successor !== undefined
+          ? <SuccessorBar successor={chat.successor} isWriting={target.replyTo !== null || target.editing !== null}>{foot}</SuccessorBar>
+          : foot}
       </main>
       {panel.beside && panel.open && (
         <aside className="panel" aria-label={t('Chat details')} data-region tabIndex={0}>{content}</aside>

@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import { AnewNote } from '../anew/AnewNote'
 import type { Chat, Named } from '../api/types'
 import { BlockDialog } from '../members/BlockDialog'
 import { useSession, usePersonName } from '../state/context'
@@ -21,9 +22,10 @@ export function RequestBanner({ chat, by }: { chat: Chat; by: Named }) {
           <strong>{tRich('{name} added you to this chat.', { name: <bdi>{nameOf(by)}</bdi> })}</strong>{' '}
           {t('Until you accept or write, it notifies you once at most, and nobody sees whether you read or type.')}
         </p>
+        {chat.anew !== undefined && <AnewNote anew={chat.anew} />}
         <div className="banner-actions">
           <Button look="primary" onClick={() => void session.attempt(session.api.accept(chat.id))}>{t('Accept')}</Button>
-          <Button onClick={() => setAsking('delete')}>{t('Delete')}</Button>
+          <Button onClick={() => setAsking('delete')}>{chat.anew === undefined ? t('Delete') : t('Decline')}</Button>
           <Button onClick={() => setAsking('block')}>{t('Block')}</Button>
         </div>
       </div>

@@ -1,5 +1,6 @@
 /** The card of a person: who they are, and all that the user can do with them. */
 import { type ReactNode, useState } from 'react'
+import { canStartAnew, isUnremovable } from '../anew/rules'
 import type { Chat, Member, Named } from '../api/types'
 import { usePersonName, useSession, useStore } from '../state/context'
 import { useIsConnected, useKnowsPresence } from '../state/presence'
@@ -11,6 +12,7 @@ import { Avatar } from '../ui/Avatar'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { Dialog } from '../ui/Dialog'
 import { Icon, type IconName } from '../ui/Icon'
+import { laterDialog } from '../ui/later'
 import { t } from '../words/words'
 import { BlockDialog } from './BlockDialog'
 import { OwnPictureButtons } from './OwnPicture'
@@ -18,6 +20,8 @@ import { devicePresence, presence, usesBrowser } from './presence'
 import { RoleTag } from './RoleTag'
 import { Safety } from './Safety'
 import { versionNote } from './versions'
+
+const AnewDialog = laterDialog(async () => (await import('../anew/AnewDialog')).AnewDialog)
 
 /** As much of a device's id as `demes member list` shows. */
 const SHORT = 8
@@ -94,7 +98,7 @@ interface CardProps {
 function Actions({ chat, me, who, onClose, member, name }: CardProps & { member: Member | undefined; name: string }) {
   const session = useSession()
   const { account } = who
-  const [asking, setAsking] = useState<'safety' | 'remove' | 'block' | null>(null)
+  const [asking, setAsking] = useState<'safety' | 'remove' | 'anew' | 'block' | null>(null)
   const known = useStore((state) => knownPeople(state.rooms).some((one) => one.account === account))
   const blocked = useStore((state) => Object.values(state.rooms).some((room) => room.chat.members.some((one) => one.account === account && one.blocked === true)))
   const group = isGroup(chat)
@@ -111,10 +115,19 @@ function Actions({ chat, me, who, onClose, member, name }: CardProps & { member:
       {member !== undefined && <Action icon="lock" onClick={() => setAsking('safety')}>{member.verified ? t('Show safety number') : t('Verify safety number')}</Action>}
       {group && member !== undefined && canChangeRole(chat, me, member) && <RoleAction chat={chat} member={member} name={name} />}
       {group && member !== undefined && canRemove(chat, me, member) && <Action icon="leave" danger onClick={() => setAsking('remove')}>{t('Remove from chat')}</Action>}
+      {member !== undefined && canStartAnew(chat) && isUnremovable(chat, member) && (
+        <Action icon="people" onClick={() => setAsking('anew')}>
+          <span className="member-words">
+            {t('Start anew without {name}', { name })}
+            <span className="hint">{member.role === 'founder' ? t('Nobody can remove the group’s first admin.') : t('No admin who could remove them is around.')}</span>
+          </span>
+        </Action>
+      )}
       <Action icon="block" danger={!blocked} onClick={() => (blocked ? void session.attempt(session.api.setBlocked(account, false)) : setAsking('block'))}>
         {blocked ? t('Unblock {name}', { name }) : t('Block {name}', { name })}
       </Action>
       {asking === 'safety' && <Safety chat={chat.id} account={account} name={name} onClose={close} />}
+      <AnewDialog chat={chat} without={account} open={asking === 'anew'} onClose={close} />
       <BlockDialog person={who} open={asking === 'block'} onClose={close} />
       <ConfirmDialog
         open={asking === 'remove'}

@@ -12,7 +12,7 @@ import { PersonLink } from './PersonLink'
 beforeAll(preloadParts)
 afterEach(cleanup)
 
-const [alice, bob] = [member('alice', { role: 'founder' }), member('bob')]
+const [alice, bob, carol] = [member('alice', { role: 'founder' }), member('bob'), member('carol')]
 
 /** Opens the card of a person, and returns what it offers. */
 function open(of: Chat, name: string, api: object = {}) {
@@ -22,15 +22,20 @@ function open(of: Chat, name: string, api: object = {}) {
   )
   Object.defineProperty(session, 'api', { value: api })
   fireEvent.keyDown(screen.getByRole('button', { name: 'who' }), { key: 'Enter' })
-  return within(screen.getByRole('dialog', { name })).getAllByRole('button').slice(1).map((button) => button.textContent.replace(/Admins can.*/u, ''))
+  return within(screen.getByRole('dialog', { name })).getAllByRole('button').slice(1).map((button) => button.textContent.replace(/(Admins can|Nobody can|No admin).*/u, ''))
 }
 
 describe('the card of a person', () => {
   it.each([
     ['an admin', chat(), 'bob', ['Message bob', 'Verify safety number', 'Make admin', 'Remove from chat', 'Block bob']],
-    ['a member', chat({ me: 'dev-bob' }), 'alice', ['Message alice', 'Verify safety number', 'Block alice']],
+    ['a member', chat({ me: 'dev-bob' }), 'alice', ['Message alice', 'Verify safety number', 'Start anew without alice', 'Block alice']],
+    ['a member whose admin is online', chat({ me: 'dev-bob', members: [alice, bob, carol] }), 'carol', ['Message carol', 'Verify safety number', 'Block carol']],
+    [
+      'a member whose admin is away', chat({ me: 'dev-bob', members: [{ ...alice, online: false }, bob, carol] }), 'carol',
+      ['Message carol', 'Verify safety number', 'Start anew without carol', 'Block carol'],
+    ],
     ['a chat of two', chat({ untitled: true, members: [alice, bob] }), 'bob', ['Verify safety number', 'Block bob']],
-    ['who has blocked them', chat({ me: 'dev-bob', members: [{ ...alice, blocked: true }, bob] }), 'alice', ['Verify safety number', 'Unblock alice']],
+    ['who has blocked them', chat({ me: 'dev-bob', members: [{ ...alice, blocked: true }, bob] }), 'alice', ['Verify safety number', 'Start anew without alice', 'Unblock alice']],
     ['somebody who has left', chat(), 'dora', ['Block dora']],
     ['oneself', chat(), 'alice', ['Choose a picture', 'Note to self']],
   ])('offers what is possible: %s', (_, of, name, actions) => expect(open(of, name)).toEqual(actions))

@@ -245,6 +245,8 @@ export class Session {
     return startChat(this, { title, people, history }, (created) => this.#show(created))
   }
 
+  startAnew = (chat: string, without: string[], text: string) => this.#show(this.api.startAnew(chat, without, text))
+
   openNotes = () => this.#show(this.api.openNotes())
 
   async #show(opened: Promise<{ id: string }>): Promise<boolean> {
