@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -44,6 +45,34 @@ func (cs *chats) homeChats() (ids []demes.ChatID) {
 		}
 	}
 	return ids
+}
+
+// HomeChats returns the chats whose members may bring further chats to this server.
+func (n *Node) HomeChats() ([]demes.ChatID, error) {
+	if n.server == nil {
+		return nil, errNoServer
+	}
+	return n.homeChats(), nil
+}
+
+// MoveHomeChat makes a chat of this server a home chat in place of another. Whoever is only in the old one can then
+// bring no more chats.
+func (n *Node) MoveHomeChat(ctx context.Context, from, to demes.ChatID) error {
+	homes, err := n.HomeChats()
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(homes, from) || from == to || !(keptChats{n}).Serves(to) {
+		return demes.Problem(demes.CodeBadInput, "Name a home chat of this server, and another of its chats", "List them with: demes node home-chat")
+	}
+	tag, err := readChat(ctx, n.chats, from, func(_ *runner, c *chat.Chat) (string, error) {
+		return wire.ServerTag(c.Facts().State().Group.ID()), nil
+	})
+	if err == nil {
+		err = n.admissions.MoveHome(from, tag, to)
+	}
+	n.wakeAll() // the two chats send new offers
+	return err
 }
 
 // isIn reports whether this device is in the chat. Any goroutine may call it.

@@ -1772,6 +1772,40 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/network/server/home-chats": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** On a server: the chats whose members may bring further chats */
+        get: operations["list-home-chats"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/network/server/home-chats/move": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** On a server: make one of its chats a home chat in place of another. All chats stay on the server */
+        post: operations["move-home-chat"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/network/settings": {
         parameters: {
             query?: never;
@@ -3240,6 +3274,10 @@ export interface components {
             /** @description The chats that were left out because they have stopped, and the imports that were not searched to the end. */
             skipped?: components["schemas"]["Skipped"][];
         };
+        HomeChatsOutput: {
+            /** @description Their ids. */
+            chats: string[];
+        };
         HomeServer: {
             /**
              * Format: int64
@@ -3885,6 +3923,12 @@ export interface components {
             id: string;
             /** Format: int64 */
             position: number;
+        };
+        MoveHomeChatInputBody: {
+            /** @description The id of a home chat. */
+            from: string;
+            /** @description The id of the chat that takes its place. */
+            to: string;
         };
         Network: {
             /** Format: int64 */
@@ -9968,6 +10012,68 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ServerChecksOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "list-home-chats": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HomeChatsOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "move-home-chat": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MoveHomeChatInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HomeChatsOutput"];
                 };
             };
             /** @description Error */

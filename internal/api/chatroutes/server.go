@@ -19,6 +19,7 @@ func registerServer(r *route.Registry) {
 	route.Register(r, route.Operation("renew-certificate", http.MethodPost, "/network/server/certificate/renew", http.StatusAccepted,
 		"On a server: order a certificate now, unless an order is running. get-certificate has the result once ordering is false"), renewCertificate)
 	registerServerSetup(r)
+	registerHomeChats(r)
 }
 
 type serverInput struct {

@@ -31,6 +31,7 @@ type Announcer struct {
 
 	access   Access
 	warnings session.ServerWarnings
+	isHome   bool                      // as of the last review
 	reviewed demes.Head                // from which access was derived
 	callers  map[demes.DeviceID]uint64 // those that the relay for calls admits, each with the index at which it joined
 }
@@ -48,9 +49,11 @@ func (a *Announcer) Access() Access {
 	return a.access
 }
 
-// Review replaces the pass when a member is out, and sends the new one to the others. It also sends new warnings.
+// Review replaces the pass when a member is out, and sends the new one to the others. It also sends new warnings,
+// and that the chat has become a home chat or is none any more.
 func (a *Announcer) Review() {
 	a.reviewWarnings()
+	a.reviewHome()
 	state, cfg := a.facts.State(), a.facts.Config()
 	isServer := cfg.Server.Origin != "" && a.facts.IsKeeper()
 	if !isServer || a.reviewed == state.Head {
@@ -62,6 +65,18 @@ func (a *Announcer) Review() {
 		return
 	}
 	a.access = Access{wire.ServerTag(state.Group.ID()), wire.ServerPass(cfg.Key, a.facts.ChatID(), generation), generation}
+	for _, d := range a.peers.ConnectedMembers() {
+		a.SendOffer(d)
+	}
+}
+
+func (a *Announcer) reviewHome() {
+	homes := a.facts.Config().Server.Homes
+	isHome := homes != nil && homes.IsHome(a.facts.ChatID())
+	if isHome == a.isHome {
+		return
+	}
+	a.isHome = isHome
 	for _, d := range a.peers.ConnectedMembers() {
 		a.SendOffer(d)
 	}

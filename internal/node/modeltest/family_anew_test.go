@@ -137,3 +137,39 @@ func TestAGroupStartsAnewWithoutAPreparedChat(t *testing.T) {
 		}
 	})
 }
+
+func TestTheLeftOutBringNoChatsOnceTheHomeChatHasMoved(t *testing.T) {
+	longtest.OrRace(t)
+	familyScene(t, func(f *familyWorld, ben, _, cy, di *phone) {
+		ben.isLost = true
+		c := f.startAnew(cy, func() *phone { return ben })
+		f.finish(c.undertaking)
+		if f.server.MoveHomeChat(ctx, c.chat, f.chat) == nil || f.server.MoveHomeChat(ctx, f.chat, f.chat) == nil || f.server.MoveHomeChat(ctx, f.chat, demes.ChatID{1}) == nil {
+			f.fatalf("the server moves what is no home chat, or to no other chat of its own")
+		}
+		f.visit(di, func() {
+			f.must(di.AcceptChat(ctx, c.chat))
+			f.must(f.server.MoveHomeChat(ctx, f.chat, c.chat))
+			f.pass(phoneVisit)
+			if home := di.ServerRequests().Home(); home == nil || home.Chat != c.chat.String() {
+				f.fatalf("Di's home server is %+v", home)
+			}
+		})
+		f.server.stop()
+		f.server.start()
+		brings := func(p *phone) (isTaken bool) {
+			f.visit(p, func() {
+				chat := f.chatID(p.FoundLive(ctx, "Geese"))
+				f.must(p.ServerRequests().AddLike(ctx, chat, p.view()))
+				f.pass(phoneVisit)
+				_, err := f.server.Chat(ctx, chat)
+				isTaken = err == nil
+			})
+			return isTaken
+		}
+		if brings(ben) || !brings(di) {
+			f.fatalf("the lost phone brings a chat, or Di cannot")
+		}
+		f.finish(f.beginMessage(cy)) // the old chat keeps its mailbox
+	})
+}

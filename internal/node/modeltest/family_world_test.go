@@ -124,7 +124,7 @@ func (f *familyWorld) followPrompts(p *phone) {
 		}
 	}
 	if home := p.ServerRequests().Home(); home != nil && home.Use == nil {
-		f.must(p.ServerRequests().Answer(f.chat, true))
+		f.must(p.ServerRequests().Answer(f.chatID(demes.ChatView{ID: home.Chat}, nil), true))
 	}
 	f.subscribe(p)
 	p.onOpen = slices.DeleteFunc(p.onOpen, func(do func() bool) bool { return do() })

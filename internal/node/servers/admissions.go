@@ -55,7 +55,7 @@ type setupLink struct {
 }
 
 type brought struct {
-	By  string // an account
+	By  string // an account; empty for a former home chat
 	Tag string
 }
 
@@ -78,11 +78,29 @@ func OpenAdmissions(values Values, keeper Keeper, now func() demes.Now) (*Admiss
 	return a, err
 }
 
-// BroughtBy returns the account that has brought a chat, or "" for a home chat.
+// BroughtBy returns the account that has brought a chat, or "" if the operator has.
 func (a *Admissions) BroughtBy(id demes.ChatID) string { return a.state.Load().Brought[id.String()].By }
 
 // IsHome reports whether a chat's members may bring further chats.
-func (a *Admissions) IsHome(id demes.ChatID) bool { return a.BroughtBy(id) == "" }
+func (a *Admissions) IsHome(id demes.ChatID) bool {
+	_, isBrought := a.state.Load().Brought[id.String()]
+	return !isBrought
+}
+
+// MoveHome makes a chat a home chat in place of another. That one stays on the server, with its tag, like a brought chat.
+func (a *Admissions) MoveHome(from demes.ChatID, fromTag string, to demes.ChatID) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	next := a.edit()
+	promoted, wasBrought := next.Brought[to.String()]
+	delete(next.Brought, to.String())
+	next.Brought[from.String()] = brought{Tag: fromTag}
+	err := a.commit(next)
+	if err == nil && wasBrought {
+		a.tags.Store(promoted.Tag, to)
+	}
+	return err
+}
 
 // ClaimTag reports whether a chat may have the mailbox of a tag. A founder can choose the tag, so a brought chat gets
 // only the one with which it was admitted, and never that of a home chat.

@@ -1,0 +1,31 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
+)
+
+func TestTheOperatorMovesTheHomeChat(t *testing.T) {
+	longtest.Only(t)
+	ann, dir, origin := t.TempDir(), t.TempDir(), "http://"+freeAddress(t)
+	run := func(dir, command string) string { return command1(t, dir, strings.Fields(command), "") }
+	member := startServer(t, ann, "run", "--port", "0", "--local-mailboxes")
+	defer member.stop()
+	run(ann, "new Garden")
+	containsAll(t, run(ann, "node home-chat"), "This node is no server", "exit 1")
+	server := startServer(t, dir, "serve", "--web", origin, linkOf(t, ann, "--keeper"))
+	defer server.stop()
+	awaitOutput(t, ann, "chat server on", "The chat uses "+origin)
+
+	fresh := run(ann, "chat anew")[:8]
+	awaitOutput(t, dir, "node home-chat", fresh+"  no")
+	containsAll(t, run(dir, "node home-chat nothing"), "exit 1")
+	for range 2 { // repeating it changes nothing
+		list := run(dir, "node home-chat "+fresh)
+		if !strings.Contains(list, fresh+"  yes") || strings.Count(list, "  yes") != 1 {
+			t.Fatalf("after the move:\n%s", list)
+		}
+	}
+}
