@@ -16,8 +16,10 @@ type AccountView struct {
 	BackupFailed bool `json:"backup_failed,omitempty"`
 	// RestoreCutShort: DeMes stopped while a backup was being restored here. Nothing of it was kept, and it can be repeated.
 	RestoreCutShort bool `json:"restore_cut_short,omitempty"`
-	// Recovered: the account came here by its 24 words, which bring no chats.
+	// Recovered: the account came here by its 24 words, which bring chats only from a server.
 	Recovered bool `json:"recovered,omitempty"`
+	// ServerFile is nil unless a chat has a server.
+	ServerFile *ServerFileView `json:"server_file,omitempty"`
 	// Revoked: another device has removed this one from the account. It can only show what it has.
 	Revoked bool `json:"revoked,omitempty"`
 	// Unreachable: in the last 45 minutes, the device and this one were online together and could not connect.

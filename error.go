@@ -54,6 +54,7 @@ const (
 	CodeWrongPassphrase Code = "wrong-passphrase"
 	CodeNoPassphrase    Code = "no-passphrase"
 	CodeNoWords         Code = "no-words"
+	CodeNoAccountFile   Code = "no-account-file"
 	CodeProfileExists   Code = "profile-exists"
 	CodeNoKeychain      Code = "no-keychain"
 )

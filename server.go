@@ -68,6 +68,9 @@ type CertificateView struct {
 // ServerMailPath begins the path of every mailbox at a server.
 const ServerMailPath = "/demes/mail/"
 
+// ServerAccountPath, followed by a locator, is where a server has an account file.
+const ServerAccountPath = "/demes/account/"
+
 // ServerProofPath, followed by a nonce, is where a server proves that it has its keeper's key.
 const ServerProofPath = "/demes/proof/"
 
@@ -105,3 +108,18 @@ const (
 	ServerCopyStored    ServerCopy = "stored"
 	ServerCopyFull      ServerCopy = "full"
 )
+
+// ServerFileView says whether the servers of the user's chats store the account file, with which the 24 words alone
+// bring the chats back.
+type ServerFileView struct {
+	Use     *bool             `json:"use,omitempty" doc:"The user's answer on this device. Missing if there is none."`
+	Servers []ServerFileState `json:"servers"`
+}
+
+// ServerFileState is the state of the account file at one server.
+type ServerFileState struct {
+	Origin   string       `json:"origin"`
+	StoredAt *time.Time   `json:"stored_at,omitempty" doc:"When it last took the file from this device."`
+	Waits    bool         `json:"waits,omitempty" doc:"It has yet to get the latest file, or the withdrawal."`
+	Problem  *ProblemView `json:"problem,omitempty" doc:"Why the last attempt has failed. It is repeated."`
+}

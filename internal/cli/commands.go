@@ -91,7 +91,7 @@ var nouns = []struct {
 	}, nil},
 	{limited(accountcmd.Account), []verb{
 		is("rename", accountcmd.Rename), is("picture", filecmd.OwnPicture), is("privacy", accountcmd.Privacy), is("words", accountcmd.Words),
-		is("backup", accountcmd.Backup), is("recover", accountcmd.Recover),
+		is("backup", accountcmd.Backup), is("server-file", accountcmd.ServerFile), is("recover", accountcmd.Recover),
 		nounOnly("export", exportcmd.ExportAccount), is("import", accountcmd.Import, "restore"),
 	}, nil},
 	{limited(devicecmd.Device), []verb{is("list", devicecmd.List), is("pair", devicecmd.Pair), is("browsers", devicecmd.Browsers), is("push", devicecmd.Push)}, nil},

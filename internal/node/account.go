@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/node/backup"
 	"github.com/demes-chat/demes/internal/node/devices"
 	"github.com/demes-chat/demes/internal/node/profile"
@@ -21,6 +22,7 @@ func (n *Node) Account(context.Context) (demes.AccountView, error) {
 	v, err := n.me.View()
 	backups := n.backups.View()
 	v.Revoked, v.HistorySaved, v.BackupFailed = n.isRevoked(), backups.Last != nil, backups.Failure != nil && backups.Schedule != nil
+	v.ServerFile = n.accountFile.View()
 	v.RestoreCutShort = v.RestoreCutShort && !n.restoring.Load() && len(n.allRunners()) == 0 // a user who has chats has moved on from the interrupted restore
 	return v, err
 }
@@ -73,5 +75,5 @@ func (n *Node) Restore(ctx context.Context, from demes.RestoreFrom) (demes.Resto
 	case backup.IsBackup(from.File):
 		return n.RestoreFile(ctx, bytes.NewReader(from.File), from.Passphrase)
 	}
-	return devices.Restore(ctx, n.store, n.account(), n.transport, n.mail, from)
+	return devices.Restore(ctx, n.store, n.account(), n.transport, n.mail, nostr.ClientForTypedAddress(n.cfg.Mail.Client), from)
 }

@@ -37,6 +37,7 @@ type announcer struct {
 	consentVersions map[demes.DeviceID]uint64    // the version of the blocks and chat requests that each own device has acknowledged
 	syncStates      map[demes.DeviceID]syncState // what was last queued for each own device that has no link
 	placesMailed    map[vacancy]demes.ChatID     // the chat in whose mailbox each offer is queued
+	sweepShelfAt    int64                        // Mono ms
 
 	joins atomic.Pointer[join.Joins] // nil: the node is still opening
 }
@@ -126,6 +127,7 @@ func (a *announcer) isDue(name string, to demes.DeviceID, pause time.Duration) b
 // invitations, and prompts devices to join the chats that they are missing.
 func (a *announcer) announce(ctx context.Context) {
 	a.chats.serverRequests.Review(ctx)
+	defer a.reviewAccountFiles(ctx) // last, since it may wait for a server
 	a.applyMailedSyncs(ctx)
 	a.acceptMailedOffers(ctx)
 	a.chats.reviewPrepared(ctx) // after the offers, which may need the secrets that it evicts

@@ -69,6 +69,9 @@ func (d *joinServer) HandleJoin(ctx context.Context, from demes.DeviceID, addres
 	if ask := request.GetServe(); ask != nil {
 		return d.announcer.handleServe(ctx, hold, from, ask)
 	}
+	if ask := request.GetAccountFile(); ask != nil {
+		return d.chats.handleAccountFile(ctx, from, ask)
+	}
 	if link := request.GetOffer(); link != nil {
 		return d.announcer.handleOffer(ctx, from, link)
 	}

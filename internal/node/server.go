@@ -18,6 +18,8 @@ type Server interface {
 	SetPushBoxes(demes.ChatID, []demes.Hash, func(context.Context, demes.Hash, []byte) error)
 	// SetCallers sets the password of each device that may use the relay for a chat's calls.
 	SetCallers(demes.ChatID, map[demes.DeviceID]string)
+	// SetAccountFiles sets the function that returns the account file with a locator, or nil.
+	SetAccountFiles(lookup func(locator string) ([]byte, error))
 	// Expect opens the mailbox of a chat that the keeper is joining.
 	Expect(chat demes.ChatID, tag string) (release func())
 	// MailBytes returns the size of the mailboxes, by chat.

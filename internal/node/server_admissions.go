@@ -13,8 +13,13 @@ import (
 // keptChats gives a server's admissions access to its chats. It implements servers.Keeper.
 type keptChats struct{ n *Node }
 
-func (k keptChats) ChatsOf(ctx context.Context, d demes.DeviceID) (ids []demes.ChatID, account demes.AccountID) {
-	for _, r := range k.n.runners() {
+func (k keptChats) ChatsOf(ctx context.Context, d demes.DeviceID) ([]demes.ChatID, demes.AccountID) {
+	return k.n.chatsOf(ctx, d)
+}
+
+// chatsOf returns the chats in which a device is a member and not being removed, and its account.
+func (cs *chats) chatsOf(ctx context.Context, d demes.DeviceID) (ids []demes.ChatID, account demes.AccountID) {
+	for _, r := range cs.runners() {
 		if in := r.members.Load(); in != nil && in.devices[d] == nil { // a chat that has just started has no list yet
 			continue
 		}

@@ -28,6 +28,8 @@ func (s *fakeServer) configure(cfg *node.Config)          { cfg.Keeper, cfg.Serv
 func (s *fakeServer) Offer() session.Server               { return session.Server{Origin: s.origin, Calls: s.calls} }
 func (*fakeServer) SetAccess(demes.ChatID, server.Access) {}
 
+func (*fakeServer) SetAccountFiles(func(string) ([]byte, error)) {}
+
 func (*fakeServer) SetCallers(demes.ChatID, map[demes.DeviceID]string) {}
 
 func (*fakeServer) SetPushBoxes(demes.ChatID, []demes.Hash, func(context.Context, demes.Hash, []byte) error) {

@@ -193,6 +193,7 @@ func (n *Node) openComponents() (err error) {
 	if err != nil && n.server != nil {
 		return fmt.Errorf("open the server's admissions: %w", err)
 	}
+	n.openAccountFiles()
 	if err := n.openFeatures(); err != nil {
 		return err
 	}

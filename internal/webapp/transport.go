@@ -20,7 +20,7 @@ var errJoinsByMail = errors.New("the browser app joins only by mail")
 // Join lets only a request to a server pass.
 func (t membersOnly) Join(ctx context.Context, to wire.Target, raw []byte) ([]byte, demes.DeviceID, error) {
 	ask := &wire.JoinAsk{}
-	if wire.Unmarshal(raw, ask) != nil || ask.GetServe() == nil {
+	if wire.Unmarshal(raw, ask) != nil || ask.GetServe() == nil && ask.GetAccountFile() == nil {
 		return nil, demes.DeviceID{}, errJoinsByMail
 	}
 	return t.Transport.Join(ctx, to, raw)

@@ -283,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81, 0}
+	return file_demes_proto_rawDescGZIP(), []int{82, 0}
 }
 
 type CallPresence_Picture int32
@@ -332,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81, 1}
+	return file_demes_proto_rawDescGZIP(), []int{82, 1}
 }
 
 type CallPresence_Pairing int32
@@ -381,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81, 2}
+	return file_demes_proto_rawDescGZIP(), []int{82, 2}
 }
 
 type Cells_Column int32
@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123, 0}
+	return file_demes_proto_rawDescGZIP(), []int{124, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142, 0}
+	return file_demes_proto_rawDescGZIP(), []int{143, 0}
 }
 
 type VoterState_Role int32
@@ -543,7 +543,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147, 0}
+	return file_demes_proto_rawDescGZIP(), []int{148, 0}
 }
 
 type JoinAnswer_State int32
@@ -601,7 +601,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165, 0}
+	return file_demes_proto_rawDescGZIP(), []int{166, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -651,7 +651,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169, 0}
+	return file_demes_proto_rawDescGZIP(), []int{170, 0}
 }
 
 type Sleep_Minder int32
@@ -700,7 +700,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170, 0}
+	return file_demes_proto_rawDescGZIP(), []int{171, 0}
 }
 
 // Why there are no notes, or not all.
@@ -765,7 +765,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181, 0}
+	return file_demes_proto_rawDescGZIP(), []int{182, 0}
 }
 
 type Event struct {
@@ -7849,6 +7849,75 @@ func (x *ServeAsk) GetSetup() []byte {
 	return nil
 }
 
+// AccountFileAsk stores the account file of the sender's person at a server (spec/server.md#account-files).
+type AccountFileAsk struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Sealed        []byte                 `protobuf:"bytes,1,opt,name=sealed,proto3" json:"sealed,omitempty"`     // empty: withdraw it
+	Locator       []byte                 `protobuf:"bytes,2,opt,name=locator,proto3" json:"locator,omitempty"`   // SHA-256 of the last segment of its address
+	Replaces      []byte                 `protobuf:"bytes,3,opt,name=replaces,proto3" json:"replaces,omitempty"` // SHA-256 of the last file that the sender has seen there
+	Agrees        bool                   `protobuf:"varint,4,opt,name=agrees,proto3" json:"agrees,omitempty"`    // the user has just agreed, which ends a withdrawal
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AccountFileAsk) Reset() {
+	*x = AccountFileAsk{}
+	mi := &file_demes_proto_msgTypes[80]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AccountFileAsk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AccountFileAsk) ProtoMessage() {}
+
+func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[80]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AccountFileAsk.ProtoReflect.Descriptor instead.
+func (*AccountFileAsk) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{80}
+}
+
+func (x *AccountFileAsk) GetSealed() []byte {
+	if x != nil {
+		return x.Sealed
+	}
+	return nil
+}
+
+func (x *AccountFileAsk) GetLocator() []byte {
+	if x != nil {
+		return x.Locator
+	}
+	return nil
+}
+
+func (x *AccountFileAsk) GetReplaces() []byte {
+	if x != nil {
+		return x.Replaces
+	}
+	return nil
+}
+
+func (x *AccountFileAsk) GetAgrees() bool {
+	if x != nil {
+		return x.Agrees
+	}
+	return false
+}
+
 // SetupLink is the content of a setup link.
 type SetupLink struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7862,7 +7931,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7874,7 +7943,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7887,7 +7956,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -7946,7 +8015,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7958,7 +8027,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7971,7 +8040,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8113,7 +8182,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8125,7 +8194,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8138,7 +8207,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8183,7 +8252,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8195,7 +8264,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8208,7 +8277,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8267,7 +8336,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8279,7 +8348,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8292,7 +8361,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8390,7 +8459,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8402,7 +8471,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8415,7 +8484,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8445,7 +8514,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8457,7 +8526,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8470,7 +8539,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -8513,7 +8582,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8525,7 +8594,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8538,7 +8607,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -8573,7 +8642,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8585,7 +8654,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8598,7 +8667,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -8633,7 +8702,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8645,7 +8714,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8658,7 +8727,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -8686,7 +8755,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8698,7 +8767,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8711,7 +8780,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -8742,7 +8811,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8754,7 +8823,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8767,7 +8836,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -8813,7 +8882,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8825,7 +8894,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8838,7 +8907,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -8895,7 +8964,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8907,7 +8976,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8920,7 +8989,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -8954,7 +9023,7 @@ type Signers struct {
 
 func (x *Signers) Reset() {
 	*x = Signers{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8966,7 +9035,7 @@ func (x *Signers) String() string {
 func (*Signers) ProtoMessage() {}
 
 func (x *Signers) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8979,7 +9048,7 @@ func (x *Signers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signers.ProtoReflect.Descriptor instead.
 func (*Signers) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Signers) GetExcept() [][]byte {
@@ -8999,7 +9068,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9011,7 +9080,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9024,7 +9093,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9037,7 +9106,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9049,7 +9118,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9062,7 +9131,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9082,7 +9151,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9094,7 +9163,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9107,7 +9176,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9135,7 +9204,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9147,7 +9216,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9160,7 +9229,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9188,7 +9257,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9200,7 +9269,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9213,7 +9282,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9243,7 +9312,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9255,7 +9324,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9268,7 +9337,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9312,7 +9381,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9324,7 +9393,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9337,7 +9406,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9387,7 +9456,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9399,7 +9468,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9412,7 +9481,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9448,7 +9517,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9460,7 +9529,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9473,7 +9542,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9499,7 +9568,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9511,7 +9580,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9524,7 +9593,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9546,7 +9615,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9558,7 +9627,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9571,7 +9640,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9601,7 +9670,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9613,7 +9682,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9626,7 +9695,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -9670,7 +9739,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9682,7 +9751,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9695,7 +9764,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9736,7 +9805,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9748,7 +9817,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9761,7 +9830,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9788,7 +9857,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9800,7 +9869,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9813,7 +9882,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -9891,7 +9960,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9903,7 +9972,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9916,7 +9985,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10024,7 +10093,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10036,7 +10105,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10049,7 +10118,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10150,7 +10219,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10162,7 +10231,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10175,7 +10244,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10223,7 +10292,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10235,7 +10304,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10248,7 +10317,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10270,7 +10339,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10282,7 +10351,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10295,7 +10364,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10329,7 +10398,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10341,7 +10410,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10354,7 +10423,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10375,7 +10444,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10387,7 +10456,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10400,7 +10469,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10435,7 +10504,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10447,7 +10516,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10460,7 +10529,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10489,7 +10558,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10501,7 +10570,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10514,7 +10583,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10549,7 +10618,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10561,7 +10630,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10574,7 +10643,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10599,7 +10668,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10611,7 +10680,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10624,7 +10693,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10692,7 +10761,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10704,7 +10773,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10717,7 +10786,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10783,7 +10852,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10795,7 +10864,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10808,7 +10877,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -10851,7 +10920,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10863,7 +10932,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10876,7 +10945,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -10913,7 +10982,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10925,7 +10994,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10938,7 +11007,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -10980,7 +11049,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10992,7 +11061,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11005,7 +11074,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11036,7 +11105,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11048,7 +11117,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11061,7 +11130,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11110,7 +11179,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11122,7 +11191,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11135,7 +11204,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11163,7 +11232,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11175,7 +11244,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11188,7 +11257,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11225,7 +11294,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11237,7 +11306,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11250,7 +11319,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11335,7 +11404,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11347,7 +11416,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11360,7 +11429,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11393,7 +11462,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11405,7 +11474,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11418,7 +11487,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11433,7 +11502,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11445,7 +11514,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11458,7 +11527,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11495,7 +11564,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11507,7 +11576,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11520,7 +11589,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11566,7 +11635,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11578,7 +11647,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11591,7 +11660,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11605,7 +11674,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11617,7 +11686,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11630,7 +11699,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11658,7 +11727,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11670,7 +11739,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11683,7 +11752,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11710,7 +11779,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11722,7 +11791,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11735,7 +11804,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11762,7 +11831,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11774,7 +11843,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11787,7 +11856,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -11858,7 +11927,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11870,7 +11939,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11883,7 +11952,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -11949,7 +12018,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11961,7 +12030,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11974,7 +12043,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12226,7 +12295,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12238,7 +12307,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12251,7 +12320,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12288,7 +12357,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12300,7 +12369,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12313,7 +12382,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12444,7 +12513,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12456,7 +12525,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12469,7 +12538,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12514,7 +12583,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12526,7 +12595,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12539,7 +12608,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12591,7 +12660,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12603,7 +12672,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12616,7 +12685,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12668,7 +12737,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12680,7 +12749,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12693,7 +12762,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12745,7 +12814,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12757,7 +12826,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12770,7 +12839,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -12861,7 +12930,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12873,7 +12942,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12886,7 +12955,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -12913,7 +12982,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12925,7 +12994,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12938,7 +13007,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -12959,7 +13028,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12971,7 +13040,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12984,7 +13053,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13012,7 +13081,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13024,7 +13093,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13037,7 +13106,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -13071,7 +13140,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13083,7 +13152,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13096,7 +13165,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13168,7 +13237,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13180,7 +13249,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13193,7 +13262,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13239,7 +13308,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13251,7 +13320,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13264,7 +13333,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13320,7 +13389,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13332,7 +13401,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13345,7 +13414,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13376,7 +13445,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13388,7 +13457,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13401,7 +13470,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13452,7 +13521,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13464,7 +13533,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13477,7 +13546,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13531,7 +13600,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13543,7 +13612,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13556,7 +13625,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13615,7 +13684,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13627,7 +13696,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13640,7 +13709,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13691,23 +13760,24 @@ type JoinAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Request       *JoinRequest           `protobuf:"bytes,1,opt,name=request,proto3" json:"request,omitempty"`
 	KeyPackage    []byte                 `protobuf:"bytes,2,opt,name=key_package,json=keyPackage,proto3" json:"key_package,omitempty"`
-	Device        *DeviceAsk             `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`                    // instead of a request
-	Returns       bool                   `protobuf:"varint,4,opt,name=returns,proto3" json:"returns,omitempty"`                 // the person was a member; if that is over, refuse this and do not treat it as a knock
-	Offer         *Link                  `protobuf:"bytes,5,opt,name=offer,proto3" json:"offer,omitempty"`                      // instead of a request: an invite for the receiver (spec/members.md#offers)
-	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`                          // instead of a request: a chat of another device of the receiver's account
-	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`                      // instead of a request: a chat of a revoked device of the receiver's account
-	Consent       []byte                 `protobuf:"bytes,8,opt,name=consent,proto3" json:"consent,omitempty"`                  // instead of a request: blocks and requests of the receiver's account (spec/members.md#consent)
-	Card          *Card                  `protobuf:"bytes,9,opt,name=card,proto3" json:"card,omitempty"`                        // alone, or with the request of a device that enters again
-	Revocations   []*Revocation          `protobuf:"bytes,10,rep,name=revocations,proto3" json:"revocations,omitempty"`         // with the request of a device that returns: those of its account
-	BeganMs       int64                  `protobuf:"varint,11,opt,name=began_ms,json=beganMs,proto3" json:"began_ms,omitempty"` // when the user began the join, by the joiner's clock; 0: just now
-	Serve         *ServeAsk              `protobuf:"bytes,12,opt,name=serve,proto3" json:"serve,omitempty"`                     // instead of a request
+	Device        *DeviceAsk             `protobuf:"bytes,3,opt,name=device,proto3" json:"device,omitempty"`                               // instead of a request
+	Returns       bool                   `protobuf:"varint,4,opt,name=returns,proto3" json:"returns,omitempty"`                            // the person was a member; if that is over, refuse this and do not treat it as a knock
+	Offer         *Link                  `protobuf:"bytes,5,opt,name=offer,proto3" json:"offer,omitempty"`                                 // instead of a request: an invite for the receiver (spec/members.md#offers)
+	Own           *AddedChat             `protobuf:"bytes,6,opt,name=own,proto3" json:"own,omitempty"`                                     // instead of a request: a chat of another device of the receiver's account
+	Place         *AddedChat             `protobuf:"bytes,7,opt,name=place,proto3" json:"place,omitempty"`                                 // instead of a request: a chat of a revoked device of the receiver's account
+	Consent       []byte                 `protobuf:"bytes,8,opt,name=consent,proto3" json:"consent,omitempty"`                             // instead of a request: blocks and requests of the receiver's account (spec/members.md#consent)
+	Card          *Card                  `protobuf:"bytes,9,opt,name=card,proto3" json:"card,omitempty"`                                   // alone, or with the request of a device that enters again
+	Revocations   []*Revocation          `protobuf:"bytes,10,rep,name=revocations,proto3" json:"revocations,omitempty"`                    // with the request of a device that returns: those of its account
+	BeganMs       int64                  `protobuf:"varint,11,opt,name=began_ms,json=beganMs,proto3" json:"began_ms,omitempty"`            // when the user began the join, by the joiner's clock; 0: just now
+	Serve         *ServeAsk              `protobuf:"bytes,12,opt,name=serve,proto3" json:"serve,omitempty"`                                // instead of a request
+	AccountFile   *AccountFileAsk        `protobuf:"bytes,20,opt,name=account_file,json=accountFile,proto3" json:"account_file,omitempty"` // instead of a request
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13719,7 +13789,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13732,7 +13802,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13819,6 +13889,13 @@ func (x *JoinAsk) GetServe() *ServeAsk {
 	return nil
 }
 
+func (x *JoinAsk) GetAccountFile() *AccountFileAsk {
+	if x != nil {
+		return x.AccountFile
+	}
+	return nil
+}
+
 // Card is what a device says of its side of a chat, to a member who may be on another (spec/log.md#cards).
 type Card struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
@@ -13843,7 +13920,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13855,7 +13932,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13868,7 +13945,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Card) GetChat() []byte {
@@ -13981,7 +14058,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13993,7 +14070,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14006,7 +14083,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14044,7 +14121,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14056,7 +14133,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14069,7 +14146,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14127,7 +14204,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14139,7 +14216,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14152,7 +14229,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14197,16 +14274,17 @@ type JoinAnswer struct {
 	NeedsOwn  bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
 	Server    *ServerOffer  `protobuf:"bytes,16,opt,name=server,proto3" json:"server,omitempty"`                        // in answer to a ServeAsk, without a pass
 	// WAITING: what detail says in English, for a receiver that translates it. Earlier releases send only detail.
-	Awaited       []string `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"`     // the names of members who are offline
-	Needed        uint32   `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`      // how many of them have to come online
-	Departure     []*Event `protobuf:"bytes,19,rep,name=departure,proto3" json:"departure,omitempty"` // of a device that is out, to a member that still lists it (spec/log.md#cards)
+	Awaited       []string `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"`                            // the names of members who are offline
+	Needed        uint32   `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`                             // how many of them have to come online
+	Departure     []*Event `protobuf:"bytes,19,rep,name=departure,proto3" json:"departure,omitempty"`                        // of a device that is out, to a member that still lists it (spec/log.md#cards)
+	AccountFile   []byte   `protobuf:"bytes,25,opt,name=account_file,json=accountFile,proto3" json:"account_file,omitempty"` // WAITING to an AccountFileAsk: the file that the sender has not seen
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14218,7 +14296,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14231,7 +14309,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14367,6 +14445,13 @@ func (x *JoinAnswer) GetDeparture() []*Event {
 	return nil
 }
 
+func (x *JoinAnswer) GetAccountFile() []byte {
+	if x != nil {
+		return x.AccountFile
+	}
+	return nil
+}
+
 // DeviceAdded makes the receiver a device of the sender's account.
 type DeviceAdded struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -14381,7 +14466,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14393,7 +14478,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14406,7 +14491,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14461,7 +14546,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14473,7 +14558,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14486,7 +14571,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14569,7 +14654,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14581,7 +14666,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14594,7 +14679,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14678,7 +14763,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14690,7 +14775,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14703,7 +14788,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14785,7 +14870,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14797,7 +14882,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14810,7 +14895,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -14922,7 +15007,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14934,7 +15019,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14947,7 +15032,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15024,7 +15109,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15036,7 +15121,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15049,7 +15134,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15076,7 +15161,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15088,7 +15173,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15101,7 +15186,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15129,7 +15214,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15141,7 +15226,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15154,7 +15239,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15184,7 +15269,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15196,7 +15281,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15209,7 +15294,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15251,7 +15336,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15263,7 +15348,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15276,7 +15361,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15305,7 +15390,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15317,7 +15402,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15330,7 +15415,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15366,7 +15451,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15378,7 +15463,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15391,7 +15476,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15430,7 +15515,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15442,7 +15527,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15455,7 +15540,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15519,7 +15604,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15531,7 +15616,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15544,7 +15629,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15574,7 +15659,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15586,7 +15671,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15599,7 +15684,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15648,7 +15733,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15660,7 +15745,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15673,7 +15758,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15708,7 +15793,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15720,7 +15805,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15733,7 +15818,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15761,7 +15846,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15773,7 +15858,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15786,7 +15871,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15806,7 +15891,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15818,7 +15903,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15831,7 +15916,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -15859,7 +15944,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15871,7 +15956,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15884,7 +15969,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -15914,7 +15999,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15926,7 +16011,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15939,7 +16024,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -15994,7 +16079,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16006,7 +16091,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16019,7 +16104,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16091,7 +16176,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16103,7 +16188,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16116,7 +16201,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16157,7 +16242,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16169,7 +16254,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16798,7 +16883,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x04test\x18\x11 \x01(\bR\x04test\"D\n" +
 	"\bServeAsk\x12\"\n" +
 	"\x04link\x18\x01 \x01(\v2\x0e.demes.v1.LinkR\x04link\x12\x14\n" +
-	"\x05setup\x18\x02 \x01(\fR\x05setup\"\x8a\x01\n" +
+	"\x05setup\x18\x02 \x01(\fR\x05setup\"v\n" +
+	"\x0eAccountFileAsk\x12\x16\n" +
+	"\x06sealed\x18\x01 \x01(\fR\x06sealed\x12\x18\n" +
+	"\alocator\x18\x02 \x01(\fR\alocator\x12\x1a\n" +
+	"\breplaces\x18\x03 \x01(\fR\breplaces\x12\x16\n" +
+	"\x06agrees\x18\x04 \x01(\bR\x06agrees\"\x8a\x01\n" +
 	"\tSetupLink\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x16\n" +
 	"\x06secret\x18\x02 \x01(\fR\x06secret\x12+\n" +
@@ -17294,7 +17384,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04host\x18\x04 \x01(\fR\x04host\x12\"\n" +
 	"\x04head\x18\x05 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x18\n" +
-	"\awatched\x18\x06 \x01(\bR\awatched\"\xd5\x03\n" +
+	"\awatched\x18\x06 \x01(\bR\awatched\"\x92\x04\n" +
 	"\aJoinAsk\x12/\n" +
 	"\arequest\x18\x01 \x01(\v2\x15.demes.v1.JoinRequestR\arequest\x12\x1f\n" +
 	"\vkey_package\x18\x02 \x01(\fR\n" +
@@ -17309,7 +17399,8 @@ const file_demes_proto_rawDesc = "" +
 	"\vrevocations\x18\n" +
 	" \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x12\x19\n" +
 	"\bbegan_ms\x18\v \x01(\x03R\abeganMs\x12(\n" +
-	"\x05serve\x18\f \x01(\v2\x12.demes.v1.ServeAskR\x05serve\"\x88\x03\n" +
+	"\x05serve\x18\f \x01(\v2\x12.demes.v1.ServeAskR\x05serve\x12;\n" +
+	"\faccount_file\x18\x14 \x01(\v2\x18.demes.v1.AccountFileAskR\vaccountFile\"\x88\x03\n" +
 	"\x04Card\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05proof\x18\x02 \x01(\fR\x05proof\x12\"\n" +
@@ -17341,7 +17432,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tDeviceAsk\x12\x14\n" +
 	"\x05proof\x18\x01 \x01(\fR\x05proof\x12\x14\n" +
 	"\x05label\x18\x02 \x01(\tR\x05label\x12!\n" +
-	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\xe1\x05\n" +
+	"\fprivate_code\x18\x03 \x01(\bR\vprivateCode\"\x84\x06\n" +
 	"\n" +
 	"JoinAnswer\x120\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x1a.demes.v1.JoinAnswer.StateR\x05state\x12\x12\n" +
@@ -17364,7 +17455,8 @@ const file_demes_proto_rawDesc = "" +
 	"\x06server\x18\x10 \x01(\v2\x15.demes.v1.ServerOfferR\x06server\x12\x18\n" +
 	"\aawaited\x18\x11 \x03(\tR\aawaited\x12\x16\n" +
 	"\x06needed\x18\x12 \x01(\rR\x06needed\x12-\n" +
-	"\tdeparture\x18\x13 \x03(\v2\x0f.demes.v1.EventR\tdeparture\"[\n" +
+	"\tdeparture\x18\x13 \x03(\v2\x0f.demes.v1.EventR\tdeparture\x12!\n" +
+	"\faccount_file\x18\x19 \x01(\fR\vaccountFile\"[\n" +
 	"\x05State\x12\x0f\n" +
 	"\vUNSPECIFIED\x10\x00\x12\f\n" +
 	"\bKNOCKING\x10\x01\x12\v\n" +
@@ -17558,7 +17650,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 191)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 192)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -17654,117 +17746,118 @@ var file_demes_proto_goTypes = []any{
 	(*Previews)(nil),           // 91: demes.v1.Previews
 	(*PushNote)(nil),           // 92: demes.v1.PushNote
 	(*ServeAsk)(nil),           // 93: demes.v1.ServeAsk
-	(*SetupLink)(nil),          // 94: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 95: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 96: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 97: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 98: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 99: demes.v1.CallFeedback
-	(*Desk)(nil),               // 100: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 101: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 102: demes.v1.Deletions
-	(*Deletion)(nil),           // 103: demes.v1.Deletion
-	(*Knock)(nil),              // 104: demes.v1.Knock
-	(*SignedHead)(nil),         // 105: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 106: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 107: demes.v1.ProofLetter
-	(*Signers)(nil),            // 108: demes.v1.Signers
-	(*ContinueAsk)(nil),        // 109: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 110: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 111: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 112: demes.v1.Rejoin
-	(*Judge)(nil),              // 113: demes.v1.Judge
-	(*RevealAsk)(nil),          // 114: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 115: demes.v1.Revealed
-	(*Content)(nil),            // 116: demes.v1.Content
-	(*Raft)(nil),               // 117: demes.v1.Raft
-	(*Events)(nil),             // 118: demes.v1.Events
-	(*Appended)(nil),           // 119: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 120: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 121: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 122: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 123: demes.v1.Settled
-	(*SettledEntry)(nil),       // 124: demes.v1.SettledEntry
-	(*Have)(nil),               // 125: demes.v1.Have
-	(*Power)(nil),              // 126: demes.v1.Power
-	(*PowerHeard)(nil),         // 127: demes.v1.PowerHeard
-	(*Version)(nil),            // 128: demes.v1.Version
-	(*Versions)(nil),           // 129: demes.v1.Versions
-	(*VersionKnown)(nil),       // 130: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 131: demes.v1.Fetch
-	(*Suspicion)(nil),          // 132: demes.v1.Suspicion
-	(*Latency)(nil),            // 133: demes.v1.Latency
-	(*Report)(nil),             // 134: demes.v1.Report
-	(*Status)(nil),             // 135: demes.v1.Status
-	(*StatusDelta)(nil),        // 136: demes.v1.StatusDelta
-	(*Cells)(nil),              // 137: demes.v1.Cells
-	(*Forward)(nil),            // 138: demes.v1.Forward
-	(*Forwarded)(nil),          // 139: demes.v1.Forwarded
-	(*Held)(nil),               // 140: demes.v1.Held
-	(*KnownMarks)(nil),         // 141: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 142: demes.v1.Delivered
-	(*Marks)(nil),              // 143: demes.v1.Marks
-	(*Positions)(nil),          // 144: demes.v1.Positions
-	(*Goodbye)(nil),            // 145: demes.v1.Goodbye
-	(*Handover)(nil),           // 146: demes.v1.Handover
-	(*HandoverBody)(nil),       // 147: demes.v1.HandoverBody
-	(*Typing)(nil),             // 148: demes.v1.Typing
-	(*Hint)(nil),               // 149: demes.v1.Hint
-	(*Realtime)(nil),           // 150: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 151: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 152: demes.v1.Mailbox
-	(*Letter)(nil),             // 153: demes.v1.Letter
-	(*LetterBody)(nil),         // 154: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 155: demes.v1.Acceptance
-	(*Slip)(nil),               // 156: demes.v1.Slip
-	(*Expulsion)(nil),          // 157: demes.v1.Expulsion
-	(*Subscription)(nil),       // 158: demes.v1.Subscription
-	(*Side)(nil),               // 159: demes.v1.Side
-	(*CouncilLetter)(nil),      // 160: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 161: demes.v1.VoterState
-	(*Dispatch)(nil),           // 162: demes.v1.Dispatch
-	(*Prepared)(nil),           // 163: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 164: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 165: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 166: demes.v1.FileLetter
-	(*FilePart)(nil),           // 167: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 168: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 169: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 170: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 171: demes.v1.Enclosed
-	(*Beat)(nil),               // 172: demes.v1.Beat
-	(*Hosting)(nil),            // 173: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 174: demes.v1.JoinAsk
-	(*Card)(nil),               // 175: demes.v1.Card
-	(*Admission)(nil),          // 176: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 177: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 178: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 179: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 180: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 181: demes.v1.AddedChat
-	(*Contact)(nil),            // 182: demes.v1.Contact
-	(*Ways)(nil),               // 183: demes.v1.Ways
-	(*Sleep)(nil),              // 184: demes.v1.Sleep
-	(*FileAsk)(nil),            // 185: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 186: demes.v1.ListChanges
-	(*ListRow)(nil),            // 187: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 188: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 189: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 190: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 191: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 192: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 193: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 194: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 195: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 196: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 197: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 198: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 199: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 200: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 201: demes.v1.FileKnown
-	(*Link)(nil),               // 202: demes.v1.Link
-	(*DeviceLink)(nil),         // 203: demes.v1.DeviceLink
-	(*Previews_Reader)(nil),    // 204: demes.v1.Previews.Reader
+	(*AccountFileAsk)(nil),     // 94: demes.v1.AccountFileAsk
+	(*SetupLink)(nil),          // 95: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 96: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 97: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 98: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 99: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 100: demes.v1.CallFeedback
+	(*Desk)(nil),               // 101: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 102: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 103: demes.v1.Deletions
+	(*Deletion)(nil),           // 104: demes.v1.Deletion
+	(*Knock)(nil),              // 105: demes.v1.Knock
+	(*SignedHead)(nil),         // 106: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 107: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 108: demes.v1.ProofLetter
+	(*Signers)(nil),            // 109: demes.v1.Signers
+	(*ContinueAsk)(nil),        // 110: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 111: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 112: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 113: demes.v1.Rejoin
+	(*Judge)(nil),              // 114: demes.v1.Judge
+	(*RevealAsk)(nil),          // 115: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 116: demes.v1.Revealed
+	(*Content)(nil),            // 117: demes.v1.Content
+	(*Raft)(nil),               // 118: demes.v1.Raft
+	(*Events)(nil),             // 119: demes.v1.Events
+	(*Appended)(nil),           // 120: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 121: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 122: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 123: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 124: demes.v1.Settled
+	(*SettledEntry)(nil),       // 125: demes.v1.SettledEntry
+	(*Have)(nil),               // 126: demes.v1.Have
+	(*Power)(nil),              // 127: demes.v1.Power
+	(*PowerHeard)(nil),         // 128: demes.v1.PowerHeard
+	(*Version)(nil),            // 129: demes.v1.Version
+	(*Versions)(nil),           // 130: demes.v1.Versions
+	(*VersionKnown)(nil),       // 131: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 132: demes.v1.Fetch
+	(*Suspicion)(nil),          // 133: demes.v1.Suspicion
+	(*Latency)(nil),            // 134: demes.v1.Latency
+	(*Report)(nil),             // 135: demes.v1.Report
+	(*Status)(nil),             // 136: demes.v1.Status
+	(*StatusDelta)(nil),        // 137: demes.v1.StatusDelta
+	(*Cells)(nil),              // 138: demes.v1.Cells
+	(*Forward)(nil),            // 139: demes.v1.Forward
+	(*Forwarded)(nil),          // 140: demes.v1.Forwarded
+	(*Held)(nil),               // 141: demes.v1.Held
+	(*KnownMarks)(nil),         // 142: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 143: demes.v1.Delivered
+	(*Marks)(nil),              // 144: demes.v1.Marks
+	(*Positions)(nil),          // 145: demes.v1.Positions
+	(*Goodbye)(nil),            // 146: demes.v1.Goodbye
+	(*Handover)(nil),           // 147: demes.v1.Handover
+	(*HandoverBody)(nil),       // 148: demes.v1.HandoverBody
+	(*Typing)(nil),             // 149: demes.v1.Typing
+	(*Hint)(nil),               // 150: demes.v1.Hint
+	(*Realtime)(nil),           // 151: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 152: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 153: demes.v1.Mailbox
+	(*Letter)(nil),             // 154: demes.v1.Letter
+	(*LetterBody)(nil),         // 155: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 156: demes.v1.Acceptance
+	(*Slip)(nil),               // 157: demes.v1.Slip
+	(*Expulsion)(nil),          // 158: demes.v1.Expulsion
+	(*Subscription)(nil),       // 159: demes.v1.Subscription
+	(*Side)(nil),               // 160: demes.v1.Side
+	(*CouncilLetter)(nil),      // 161: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 162: demes.v1.VoterState
+	(*Dispatch)(nil),           // 163: demes.v1.Dispatch
+	(*Prepared)(nil),           // 164: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 165: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 166: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 167: demes.v1.FileLetter
+	(*FilePart)(nil),           // 168: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 169: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 170: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 171: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 172: demes.v1.Enclosed
+	(*Beat)(nil),               // 173: demes.v1.Beat
+	(*Hosting)(nil),            // 174: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 175: demes.v1.JoinAsk
+	(*Card)(nil),               // 176: demes.v1.Card
+	(*Admission)(nil),          // 177: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 178: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 179: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 180: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 181: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 182: demes.v1.AddedChat
+	(*Contact)(nil),            // 183: demes.v1.Contact
+	(*Ways)(nil),               // 184: demes.v1.Ways
+	(*Sleep)(nil),              // 185: demes.v1.Sleep
+	(*FileAsk)(nil),            // 186: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 187: demes.v1.ListChanges
+	(*ListRow)(nil),            // 188: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 189: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 190: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 191: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 192: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 193: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 194: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 195: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 196: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 197: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 198: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 199: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 200: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 201: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 202: demes.v1.FileKnown
+	(*Link)(nil),               // 203: demes.v1.Link
+	(*DeviceLink)(nil),         // 204: demes.v1.DeviceLink
+	(*Previews_Reader)(nil),    // 205: demes.v1.Previews.Reader
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -17812,7 +17905,7 @@ var file_demes_proto_depIdxs = []int32{
 	57,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
 	64,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	66,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	152, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	153, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	65,  // 46: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
 	18,  // 47: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	14,  // 48: demes.v1.Entry.event:type_name -> demes.v1.Event
@@ -17836,12 +17929,12 @@ var file_demes_proto_depIdxs = []int32{
 	72,  // 66: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	14,  // 67: demes.v1.Base.found:type_name -> demes.v1.Event
 	86,  // 68: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	176, // 69: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	177, // 69: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	38,  // 70: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	86,  // 71: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	152, // 72: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	153, // 72: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	82,  // 73: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	108, // 74: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	109, // 74: demes.v1.Base.signers:type_name -> demes.v1.Signers
 	85,  // 75: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
 	84,  // 76: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
 	18,  // 77: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
@@ -17849,210 +17942,211 @@ var file_demes_proto_depIdxs = []int32{
 	85,  // 79: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
 	14,  // 80: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
 	14,  // 81: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	117, // 82: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	118, // 83: demes.v1.Frame.events:type_name -> demes.v1.Events
-	123, // 84: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	125, // 85: demes.v1.Frame.have:type_name -> demes.v1.Have
-	131, // 86: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	132, // 87: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	118, // 82: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	119, // 83: demes.v1.Frame.events:type_name -> demes.v1.Events
+	124, // 84: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	126, // 85: demes.v1.Frame.have:type_name -> demes.v1.Have
+	132, // 86: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	133, // 87: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
 	72,  // 88: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	109, // 89: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	133, // 90: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	135, // 91: demes.v1.Frame.status:type_name -> demes.v1.Status
-	145, // 92: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	146, // 93: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	151, // 94: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	148, // 95: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	143, // 96: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	119, // 97: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	110, // 98: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	111, // 99: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	112, // 100: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	113, // 101: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	114, // 102: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	115, // 103: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	105, // 104: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	104, // 105: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	101, // 106: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	102, // 107: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	150, // 108: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	126, // 109: demes.v1.Frame.power:type_name -> demes.v1.Power
-	127, // 110: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	100, // 111: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	95,  // 112: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	152, // 113: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	202, // 114: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	183, // 115: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	165, // 116: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	181, // 117: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	110, // 89: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	134, // 90: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	136, // 91: demes.v1.Frame.status:type_name -> demes.v1.Status
+	146, // 92: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	147, // 93: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	152, // 94: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	149, // 95: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	144, // 96: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	120, // 97: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	111, // 98: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	112, // 99: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	113, // 100: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	114, // 101: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	115, // 102: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	116, // 103: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	106, // 104: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	105, // 105: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	102, // 106: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	103, // 107: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	151, // 108: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	127, // 109: demes.v1.Frame.power:type_name -> demes.v1.Power
+	128, // 110: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	101, // 111: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	96,  // 112: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	153, // 113: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	203, // 114: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	184, // 115: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	166, // 116: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	182, // 117: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
 	88,  // 118: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	163, // 119: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	164, // 120: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	138, // 121: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	139, // 122: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	149, // 123: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	164, // 119: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	165, // 120: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	139, // 121: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	140, // 122: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	150, // 123: demes.v1.Frame.hint:type_name -> demes.v1.Hint
 	20,  // 124: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
 	2,   // 125: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	97,  // 126: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	98,  // 126: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
 	90,  // 127: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
 	89,  // 128: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
 	67,  // 129: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
 	3,   // 130: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	204, // 131: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	205, // 131: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
 	16,  // 132: demes.v1.PushNote.held:type_name -> demes.v1.Mark
 	90,  // 133: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
 	91,  // 134: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	202, // 135: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	182, // 136: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	203, // 135: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	183, // 136: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
 	4,   // 137: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
 	67,  // 138: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
 	5,   // 139: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
 	6,   // 140: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	96,  // 141: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	97,  // 141: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
 	17,  // 142: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
 	16,  // 143: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	103, // 144: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	104, // 144: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
 	14,  // 145: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	174, // 146: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	105, // 147: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	175, // 146: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	106, // 147: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
 	17,  // 148: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	105, // 149: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	106, // 149: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
 	17,  // 150: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
 	17,  // 151: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
 	67,  // 152: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	116, // 153: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	117, // 153: demes.v1.Revealed.contents:type_name -> demes.v1.Content
 	39,  // 154: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	146, // 155: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	147, // 155: demes.v1.Raft.note:type_name -> demes.v1.Handover
 	14,  // 156: demes.v1.Events.events:type_name -> demes.v1.Event
 	16,  // 157: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	120, // 158: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	144, // 159: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	121, // 160: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	144, // 161: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	121, // 162: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	124, // 163: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	121, // 158: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	145, // 159: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	122, // 160: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	145, // 161: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	122, // 162: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	125, // 163: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
 	17,  // 164: demes.v1.Settled.head:type_name -> demes.v1.Head
-	105, // 165: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	106, // 165: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
 	14,  // 166: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
 	22,  // 167: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
 	16,  // 168: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
 	17,  // 169: demes.v1.Have.head:type_name -> demes.v1.Head
 	16,  // 170: demes.v1.Have.marks:type_name -> demes.v1.Mark
 	17,  // 171: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	128, // 172: demes.v1.Have.version:type_name -> demes.v1.Version
+	129, // 172: demes.v1.Have.version:type_name -> demes.v1.Version
 	39,  // 173: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	126, // 174: demes.v1.Have.power:type_name -> demes.v1.Power
-	130, // 175: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	128, // 176: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	134, // 177: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	140, // 178: demes.v1.Status.held:type_name -> demes.v1.Held
-	134, // 179: demes.v1.Status.reports:type_name -> demes.v1.Report
-	105, // 180: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	136, // 181: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	137, // 182: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	127, // 174: demes.v1.Have.power:type_name -> demes.v1.Power
+	131, // 175: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	129, // 176: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	135, // 177: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	141, // 178: demes.v1.Status.held:type_name -> demes.v1.Held
+	135, // 179: demes.v1.Status.reports:type_name -> demes.v1.Report
+	106, // 180: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	137, // 181: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	138, // 182: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
 	7,   // 183: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	144, // 184: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	140, // 185: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	142, // 186: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	144, // 187: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	145, // 184: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	141, // 185: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	143, // 186: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	145, // 187: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
 	17,  // 188: demes.v1.Marks.head:type_name -> demes.v1.Head
 	16,  // 189: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	144, // 190: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	144, // 191: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	145, // 190: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	145, // 191: demes.v1.Positions.except:type_name -> demes.v1.Positions
 	0,   // 192: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
 	67,  // 193: demes.v1.Hint.app:type_name -> demes.v1.EventRef
 	67,  // 194: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	125, // 195: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	126, // 195: demes.v1.LetterBody.have:type_name -> demes.v1.Have
 	14,  // 196: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	123, // 197: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	168, // 198: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	170, // 199: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	174, // 200: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	160, // 201: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	159, // 202: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	124, // 197: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	169, // 198: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	171, // 199: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	175, // 200: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	161, // 201: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	160, // 202: demes.v1.LetterBody.side:type_name -> demes.v1.Side
 	87,  // 203: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	144, // 204: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	145, // 204: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
 	19,  // 205: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	155, // 206: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	156, // 207: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	107, // 208: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	121, // 209: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	156, // 206: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	157, // 207: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	108, // 208: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	122, // 209: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
 	17,  // 210: demes.v1.Slip.head:type_name -> demes.v1.Head
-	170, // 211: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	152, // 212: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	157, // 213: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	171, // 211: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	153, // 212: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	158, // 213: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
 	8,   // 214: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	170, // 215: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	171, // 215: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
 	39,  // 216: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
 	72,  // 217: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	161, // 218: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	123, // 219: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	162, // 218: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	124, // 219: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
 	9,   // 220: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
 	87,  // 221: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	202, // 222: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	181, // 223: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	167, // 224: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	203, // 222: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	182, // 223: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	168, // 224: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
 	67,  // 225: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	169, // 226: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	101, // 227: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	169, // 228: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	169, // 229: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	124, // 230: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	116, // 231: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	170, // 226: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	102, // 227: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	170, // 228: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	170, // 229: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	125, // 230: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	117, // 231: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
 	83,  // 232: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	102, // 233: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	103, // 233: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
 	85,  // 234: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	173, // 235: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	174, // 235: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
 	17,  // 236: demes.v1.Hosting.head:type_name -> demes.v1.Head
 	47,  // 237: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	178, // 238: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	202, // 239: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	181, // 240: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	181, // 241: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	175, // 242: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	179, // 238: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	203, // 239: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	182, // 240: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	182, // 241: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	176, // 242: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
 	19,  // 243: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
 	93,  // 244: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	17,  // 245: demes.v1.Card.head:type_name -> demes.v1.Head
-	176, // 246: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	39,  // 247: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 248: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	81,  // 249: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	182, // 250: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	180, // 251: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	175, // 252: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 253: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 254: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	88,  // 255: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 256: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 257: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	181, // 258: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	182, // 259: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 260: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 261: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	190, // 262: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	198, // 263: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	191, // 264: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	194, // 265: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	186, // 266: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	186, // 267: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	187, // 268: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 269: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 270: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 271: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 272: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	67,  // 273: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	197, // 274: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 275: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	196, // 276: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	199, // 277: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	201, // 278: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	182, // 279: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	182, // 280: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	281, // [281:281] is the sub-list for method output_type
-	281, // [281:281] is the sub-list for method input_type
-	281, // [281:281] is the sub-list for extension type_name
-	281, // [281:281] is the sub-list for extension extendee
-	0,   // [0:281] is the sub-list for field type_name
+	94,  // 245: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 246: demes.v1.Card.head:type_name -> demes.v1.Head
+	177, // 247: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	39,  // 248: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 249: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	81,  // 250: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	183, // 251: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	181, // 252: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	176, // 253: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 254: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 255: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	88,  // 256: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 257: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 258: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	182, // 259: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	183, // 260: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 261: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 262: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	191, // 263: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	199, // 264: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	192, // 265: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	195, // 266: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	187, // 267: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	187, // 268: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	188, // 269: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 270: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 271: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 272: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 273: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	67,  // 274: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	198, // 275: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 276: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	197, // 277: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	200, // 278: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	202, // 279: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	183, // 280: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	183, // 281: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	282, // [282:282] is the sub-list for method output_type
+	282, // [282:282] is the sub-list for method input_type
+	282, // [282:282] is the sub-list for extension type_name
+	282, // [282:282] is the sub-list for extension extendee
+	0,   // [0:282] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18154,12 +18248,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[110].OneofWrappers = []any{
+	file_demes_proto_msgTypes[111].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[142].OneofWrappers = []any{
+	file_demes_proto_msgTypes[143].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -18173,7 +18267,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   191,
+			NumMessages:   192,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

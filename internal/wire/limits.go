@@ -12,6 +12,8 @@ const (
 	MaxQueue = 8 << 20
 	// MaxBeat limits one heartbeat. The hosts of 1,700 chats fit.
 	MaxBeat = 256 << 10
+	// MaxAccountFile limits a sealed account file at a server, so that it fits a JoinAsk.
+	MaxAccountFile = 60 << 10
 	// MaxJoinAsk and MaxJoinAnswer limit the messages of the join protocol.
 	MaxJoinAsk    = 64 << 10
 	MaxJoinAnswer = 6 << 20

@@ -126,6 +126,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/account/server-file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Store the account file at the servers of the user's chats, or withdraw it */
+        put: operations["set-server-file"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/account/words": {
         parameters: {
             query?: never;
@@ -2343,6 +2360,7 @@ export interface components {
             recovered?: boolean;
             restore_cut_short?: boolean;
             revoked?: boolean;
+            server_file?: components["schemas"]["ServerFile"];
             unreachable?: boolean;
             words_saved: boolean;
         };
@@ -4596,6 +4614,8 @@ export interface components {
             name?: string;
             /** @description The passphrase of the file. */
             passphrase?: string;
+            /** @description With the words: the address of a server that stores the account file, which has the name and the chats. If it has none, the code is no-account-file, and nothing changes. */
+            server?: string;
             /** @description The 24 words of the account. */
             words?: string;
         };
@@ -4790,6 +4810,27 @@ export interface components {
         };
         ServerDependentsOutput: {
             titles: string[];
+        };
+        ServerFile: {
+            servers: components["schemas"]["ServerFileState"][];
+            /** @description The user's answer on this device. Missing if there is none. */
+            use?: boolean;
+        };
+        ServerFileInputBody: {
+            /** @description If true, whoever has the 24 words can find the user's chats. See server_file in the answer for the result. */
+            use: boolean;
+        };
+        ServerFileState: {
+            origin: string;
+            /** @description Why the last attempt has failed. It is repeated. */
+            problem?: components["schemas"]["ProblemNote"];
+            /**
+             * Format: date-time
+             * @description When it last took the file from this device.
+             */
+            stored_at?: string;
+            /** @description It has yet to get the latest file, or the withdrawal. */
+            waits?: boolean;
         };
         ServerInputBody: {
             /**
@@ -5483,6 +5524,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Restore"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "set-server-file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ServerFileInputBody"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Account"];
                 };
             };
             /** @description Error */

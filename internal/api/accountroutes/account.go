@@ -39,6 +39,7 @@ func (a accounts) registerAccount() {
 		})
 	route.Register(a.routes, route.Operation("note-words", http.MethodPatch, "/account", http.StatusOK, "Remember that the user has written down the 24 words"), setWordsSaved)
 	route.Register(a.routes, route.Operation("show-words", http.MethodPost, "/account/words", http.StatusOK, "The 24 words of the account. If there is a passphrase, it is needed again"), a.showWords)
+	route.Register(a.routes, route.Operation("set-server-file", http.MethodPut, "/account/server-file", http.StatusOK, "Store the account file at the servers of the user's chats, or withdraw it"), setServerFile)
 	route.Register(a.routes, route.Operation("export-account", http.MethodPost, "/account/export", http.StatusOK, "Export the account to an encrypted file"), a.exportAccount)
 	route.Register(a.routes, route.Operation("restore-account", http.MethodPost, "/account/restore", http.StatusOK, "Use an account that the user has already, in a profile without chats"), a.restoreAccount)
 }
@@ -51,6 +52,19 @@ type noteWordsInput struct {
 
 func setWordsSaved(ctx context.Context, n *node.Node, in *noteWordsInput) (*route.Answer[demes.AccountView], error) {
 	if err := n.SetWordsSaved(ctx, in.Body.WordsSaved); err != nil {
+		return nil, err
+	}
+	return route.Answered(n.Account(ctx))
+}
+
+type serverFileInput struct {
+	Body struct {
+		Use bool `json:"use" doc:"If true, whoever has the 24 words can find the user's chats. See server_file in the answer for the result."`
+	}
+}
+
+func setServerFile(ctx context.Context, n *node.Node, in *serverFileInput) (*route.Answer[demes.AccountView], error) {
+	if err := n.SetServerFile(in.Body.Use); err != nil {
 		return nil, err
 	}
 	return route.Answered(n.Account(ctx))
@@ -88,6 +102,7 @@ type restoreInput struct {
 		Passphrase string `json:"passphrase,omitempty" doc:"The passphrase of the file."`
 		Link       string `json:"link,omitempty" doc:"Or a device link. Repeat the call until it is done: the user has to confirm the code on the other device."`
 		Name       string `json:"name,omitempty" doc:"With the words, which do not contain it: the name that others see. Without it, the profile keeps its present name."`
+		Server     string `json:"server,omitempty" doc:"With the words: the address of a server that stores the account file, which has the name and the chats. If it has none, the code is no-account-file, and nothing changes."`
 	}
 }
 

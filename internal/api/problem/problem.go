@@ -84,6 +84,7 @@ var Statuses = map[demes.Code]int{
 	demes.CodeLocked:          http.StatusLocked,
 	demes.CodeWrongPassphrase: http.StatusForbidden,
 	demes.CodeNoPassphrase:    http.StatusConflict,
+	demes.CodeNoAccountFile:   http.StatusNotFound,
 	demes.CodeNoWords:         http.StatusConflict,
 	demes.CodeProfileExists:   http.StatusConflict,
 	demes.CodeNoKeychain:      http.StatusConflict,

@@ -37,6 +37,9 @@ func Account(p *task.Program) *cobra.Command {
 			device += " (removed from your account)"
 		}
 		rows := [][]string{{"account", account.Account}, {"device", device}, {"24 words", words}}
+		if account.ServerFile != nil {
+			rows = append(rows, []string{"file at a server", describeChoice(account.ServerFile) + ": see demes account server-file"})
+		}
 		switch {
 		case account.BackupFailed:
 			rows = append(rows, []string{"backup file", "the last one has failed: see demes account backup"})
@@ -83,8 +86,8 @@ func Words(p *task.Program) *cobra.Command {
 		Short: "Show the 24 words that restore your account",
 		Long: `Show the 24 words that restore your account when you lose this device: see demes
 account recover. Write them down on paper, and keep them secret: anyone who has
-them can act as you. They bring back neither your name nor your chats. A backup
-file does: demes account backup save FILE.` + task.AboutPassphrase,
+them can act as you. For your name and your chats, you also need a backup
+file (demes account backup save FILE), or a server (demes account server-file).` + task.AboutPassphrase,
 		Args: cmdline.OptionalDash,
 	}, func(ctx context.Context, t *task.Task) error {
 		body, err := t.CurrentPassphrase(ctx, "passphrase")

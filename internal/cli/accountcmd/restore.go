@@ -25,13 +25,14 @@ import (
 
 // Recover makes "demes account recover".
 func Recover(p *task.Program) *cobra.Command {
-	var name string
+	var name, server string
 	command := &cobra.Command{
 		Use:   "recover [-]",
 		Short: "Restore your account from its 24 words",
 		Long: `Restore your account from its 24 words, in a new profile. The words do not
-contain your name or your chats. If you have a backup file, use demes account import
-instead: it brings back both.
+contain your name or your chats. With --server, both come from a server that stores
+your account file (demes account server-file). If you have a backup file, use
+demes account import instead: it also has your messages.
 
 The words stay hidden while you type. "-" reads them from standard input.
 Paste them as they are, also with numbers, in columns or on several lines.`,
@@ -44,6 +45,9 @@ Paste them as they are, also with numbers, in columns or on several lines.`,
 			seed, err := identity.ReadPhrase(text)
 			if err != nil {
 				return err
+			}
+			if server != "" {
+				return recoverFromServer(cmd.Context(), p, server, seed)
 			}
 			if name == "" && len(args) == 0 {
 				if name, err = p.AskName(cmd.Context(), nodeprofile.SystemName()); err != nil {
@@ -61,6 +65,8 @@ Paste them as they are, also with numbers, in columns or on several lines.`,
 		},
 	}
 	command.Flags().StringVar(&name, "name", "", "your `NAME`, as others see it")
+	command.Flags().StringVar(&server, "server", "", "get your name and chats from the server at this `ADDRESS`")
+	command.MarkFlagsMutuallyExclusive("name", "server")
 	return command
 }
 

@@ -107,7 +107,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		network := networkOf(conn.RemoteAddr())
+		network := networkOf(conn.RemoteAddr().String())
 		if l.acquire(network) {
 			return countedConn{conn, sync.OnceFunc(func() { l.release(network) })}, nil
 		}
@@ -115,8 +115,8 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 	}
 }
 
-func networkOf(address net.Addr) netip.Prefix {
-	at, _ := netip.ParseAddrPort(address.String()) // it is a TCP address
+func networkOf(address string) netip.Prefix {
+	at, _ := netip.ParseAddrPort(address) // it is a TCP address
 	ip := at.Addr().Unmap()
 	network, _ := ip.Prefix(min(ip.BitLen(), 64))
 	return network

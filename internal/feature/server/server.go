@@ -4,6 +4,7 @@
 //	server.go       the routes, and their lifetime
 //	access.go       which paths lead to a mailbox
 //	push_boxes.go   the notes that ask for pushes
+//	account_files.go the look-up of account files
 //	listen.go       ports, and their limits
 //	tls_port.go     HTTPS and TURN on one port
 //	certificate.go  the certificate, and the pauses between orders
@@ -81,6 +82,7 @@ type Server struct {
 	log          *slog.Logger
 	relay        *relay.Relay
 	pushBoxes    pushBoxes
+	accountFiles accountFiles
 	calls        callRelay
 	certificates *certificates // nil: plain HTTP
 	instance     string        // tells Check that it has reached this process
@@ -145,6 +147,7 @@ func (s *Server) Serve(listener net.Listener, links http.Handler) {
 	routes.Handle("GET "+demes.ServerMailPath, s.relay)
 	routes.Handle("OPTIONS "+demes.ServerMailPath, s.relay)
 	routes.HandleFunc("GET "+demes.ServerProofPath+"{nonce}", s.serveProof)
+	routes.Handle("GET "+demes.ServerAccountPath+"{locator}", &s.accountFiles)
 	routes.Handle("GET "+pipe.Path, links)
 	routes.HandleFunc("GET "+checkPath, s.serveCheck)
 	if s.opts.SiteDir != "" {

@@ -630,6 +630,12 @@ end
 
 -- The rest is made from demes.proto by "go generate ./internal/inspect/traffic". Do not edit it.
 schema = {
+  ["account_file_ask"] = {
+    [1] = { name = "sealed", form = "size", encoding = 2 },
+    [2] = { name = "locator", form = "size", encoding = 2 },
+    [3] = { name = "replaces", form = "id", encoding = 2 },
+    [4] = { name = "agrees", form = "bool", encoding = 0 },
+  },
   ["account_news"] = {
     [1] = { name = "revocations", form = "message", encoding = 2, repeated = true, inner = "revocation" },
     [2] = { name = "elsewhere", form = "message", encoding = 2, repeated = true, inner = "device_cert" },
@@ -1086,6 +1092,7 @@ schema = {
     [17] = { name = "awaited", form = "size", encoding = 2, repeated = true },
     [18] = { name = "needed", form = "uint", encoding = 0 },
     [19] = { name = "departure", form = "message", encoding = 2, repeated = true, inner = "event" },
+    [25] = { name = "account_file", form = "size", encoding = 2 },
   },
   ["join_ask"] = {
     [1] = { name = "request", form = "message", encoding = 2, inner = "join_request" },
@@ -1100,6 +1107,7 @@ schema = {
     [10] = { name = "revocations", form = "message", encoding = 2, repeated = true, inner = "revocation" },
     [11] = { name = "began_ms", form = "int", encoding = 0 },
     [12] = { name = "serve", form = "message", encoding = 2, inner = "serve_ask" },
+    [20] = { name = "account_file", form = "message", encoding = 2, inner = "account_file_ask" },
   },
   ["join_body"] = {
     [1] = { name = "chat", form = "id", encoding = 2 },

@@ -75,7 +75,7 @@ func (l line) Join(ctx context.Context, _ wire.Target, raw []byte) ([]byte, deme
 // restore uses the maker's link once in a profile.
 func (m maker) restore(t *testing.T, values profile.Values) (demes.RestoreView, error) {
 	own := open(values, "New")
-	return devices.Restore(t.Context(), values, own, line{own.Me.Device, m}, nil, demes.RestoreFrom{Link: m.link})
+	return devices.Restore(t.Context(), values, own, line{own.Me.Device, m}, nil, nil, demes.RestoreFrom{Link: m.link})
 }
 
 func TestADeviceIsAddedOnceItsCodeIsConfirmed(t *testing.T) {
@@ -145,7 +145,7 @@ func TestARequestShowsItsCodeOnceAndWaits(t *testing.T) {
 // sibling makes another device of an account from its words.
 func sibling(of devices.Account) devices.Account {
 	values, words := profile.Draft{}, strings.Join(must(of.Me.Words()), " ")
-	must(devices.Restore(context.Background(), values, open(values, "New"), nil, nil, demes.RestoreFrom{Words: words}))
+	must(devices.Restore(context.Background(), values, open(values, "New"), nil, nil, nil, demes.RestoreFrom{Words: words}))
 	return open(values, "")
 }
 

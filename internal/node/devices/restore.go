@@ -5,9 +5,11 @@ import (
 	"context"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/accountfile"
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/node/join"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/platform/webclient"
 )
 
 // Restore replaces the profile's account, effective at the next start. The new account comes from a device pairing
@@ -15,7 +17,7 @@ import (
 //
 // Pairing needs the user's confirmation on the other device. Until then, Restore replaces nothing and returns a
 // verification code for the user to compare.
-func Restore(ctx context.Context, values profile.Values, own Account, network Network, mail join.Mail, from demes.RestoreFrom) (demes.RestoreView, error) {
+func Restore(ctx context.Context, values profile.Values, own Account, network Network, mail join.Mail, web *webclient.Client, from demes.RestoreFrom) (demes.RestoreView, error) {
 	draft := profile.Draft{}
 	var err error
 	switch {
@@ -31,15 +33,28 @@ func Restore(ctx context.Context, values profile.Values, own Account, network Ne
 			err = export.Import(draft)
 		}
 	default:
-		var seed []byte
-		if seed, err = identity.ReadPhrase(from.Words); err == nil {
-			err = profile.Recover(draft, seed, cmp.Or(from.Name, own.Me.Name()))
-		}
+		err = recoverFromWords(ctx, draft, own, web, from)
 	}
 	if err == nil {
 		err = profile.Replace(values, draft)
 	}
 	return demes.RestoreView{Done: err == nil}, err
+}
+
+// recoverFromWords saves the account of the 24 words in the draft profile, with what a server has of it.
+func recoverFromWords(ctx context.Context, draft profile.Draft, own Account, web *webclient.Client, from demes.RestoreFrom) error {
+	seed, err := identity.ReadPhrase(from.Words)
+	if err != nil {
+		return err
+	}
+	if from.Server == "" {
+		return profile.Recover(draft, seed, cmp.Or(from.Name, own.Me.Name()))
+	}
+	export, err := accountfile.Fetch(ctx, web, from.Server, seed)
+	if err != nil {
+		return err
+	}
+	return export.Import(draft)
 }
 
 // enrol uses a pairing link to request that this device join an existing account. Until the user confirms, it

@@ -236,6 +236,13 @@ func (n *Syncer) HandleJoinRevocations(from demes.DeviceID, sent []*wire.Revocat
 	n.applyRevocations(from, slices.DeleteFunc(slices.Clone(sent), func(r *wire.Revocation) bool { return people[wire.Certified(r.GetBy()).Account] == nil }))
 }
 
+// HandleOwnRevocations applies the revocations that another device of the user has stored.
+func (n *Syncer) HandleOwnRevocations(all []*wire.Revocation) {
+	for part := range slices.Chunk(all, wire.MaxNews) {
+		n.applyRevocations(n.cfg.Me.Device, part)
+	}
+}
+
 // applyRevocations verifies the revocations received from a peer. If any is new, it persists them and notifies the
 // chats, the UI and peers.
 func (n *Syncer) applyRevocations(from demes.DeviceID, sent []*wire.Revocation) {

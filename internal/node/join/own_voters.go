@@ -21,14 +21,9 @@ func (s *Joins) mayHaveChats() bool {
 }
 
 // recordOwnVoters stores what a WAITING response says about the user's other devices, and reports whether it names the
-// first of them. It ignores certificates that the account has not signed.
+// first of them.
 func (j *join) recordOwnVoters(waiting *wire.JoinAnswer) (isFirst bool) {
-	me, own := j.joins.cfg.Profile, &wire.JoinAnswer{}
-	for _, cert := range waiting.GetOwnVoters()[:min(len(waiting.GetOwnVoters()), maxVoters)] {
-		if me.Owns(cert) && wire.Device(cert.GetDevice()) != me.Device {
-			own.OwnVoters, own.NeedsOwn = append(own.OwnVoters, wire.BareCert(cert)), waiting.GetNeedsOwn()
-		}
-	}
+	own := j.ownVotersIn(waiting)
 	if len(own.OwnVoters) == 0 {
 		own.OwnVoters = j.own.Load().GetOwnVoters() // their revocations stay in the request
 	}
@@ -39,6 +34,17 @@ func (j *join) recordOwnVoters(waiting *wire.JoinAnswer) (isFirst bool) {
 	j.joins.cfg.Publish(demes.LiveEvent{Type: "account"})
 	j.signalRevocation() // the user may have revoked it before
 	return len(before.GetOwnVoters()) == 0
+}
+
+// ownVotersIn returns a response's word on the user's other devices, without certificates that the account has not signed.
+func (j *join) ownVotersIn(waiting *wire.JoinAnswer) *wire.JoinAnswer {
+	me, own := j.joins.cfg.Profile, &wire.JoinAnswer{}
+	for _, cert := range waiting.GetOwnVoters()[:min(len(waiting.GetOwnVoters()), maxVoters)] {
+		if me.Owns(cert) && wire.Device(cert.GetDevice()) != me.Device {
+			own.OwnVoters, own.NeedsOwn = append(own.OwnVoters, wire.BareCert(cert)), waiting.GetNeedsOwn()
+		}
+	}
+	return own
 }
 
 // OwnVoters returns the certificates of the user's devices that members have named, once for each chat that this

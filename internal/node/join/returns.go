@@ -80,7 +80,20 @@ func (s *Joins) newReturn(one profile.Return) (*join, error) {
 		j.setServer(wire.Device(one.Server))
 	}
 	j.setVoters(j.contacts)
+	j.own.Store(j.ownVotersIn(neededBy(one)))
 	return j, nil
+}
+
+// neededBy returns what a member would say of the user's voters, so that the user need not wait for one.
+func neededBy(r profile.Return) *wire.JoinAnswer {
+	waiting := &wire.JoinAnswer{NeedsOwn: true}
+	for _, raw := range r.NeededDevices {
+		cert := &wire.DeviceCert{}
+		if wire.Unmarshal(raw, cert) == nil {
+			waiting.OwnVoters = append(waiting.OwnVoters, cert)
+		}
+	}
+	return waiting
 }
 
 // contactsOf converts r.Contacts, the devices to contact when rejoining a chat, to wire form. The user's own

@@ -2,6 +2,7 @@ package modeltest
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -156,6 +157,65 @@ func (f *familyWorld) beginReturn(lost *phone) undertaking {
 	return f.enters(p)
 }
 
+// storeAccountFile has a phone's user agree to the account file, and returns the 24 words.
+func (f *familyWorld) storeAccountFile(p *phone) (words string) {
+	f.visit(p, func() {
+		f.must(p.SetServerFile(true))
+		f.awaitServerFile(p)
+		all, err := p.Words(ctx)
+		f.must(err)
+		words = strings.Join(all, " ")
+	})
+	return words
+}
+
+// awaitServerFile waits until a running phone has nothing more to tell the server, and returns what it shows.
+func (f *familyWorld) awaitServerFile(p *phone) (v *demes.ServerFileView) {
+	f.await(time.Minute, func() bool {
+		account, err := p.Account(ctx)
+		f.must(err)
+		v = account.ServerFile
+		return !v.Servers[0].Waits || v.Servers[0].Problem != nil
+	})
+	return v
+}
+
+// typeWords has a person enter the words and the server on a new phone, which has not been opened since.
+func (f *familyWorld) typeWords(owner *person, words string) (*device, error) {
+	d := f.addDevice(owner)
+	d.hasWords = true
+	d.start()
+	defer d.stop()
+	_, err := d.Restore(ctx, demes.RestoreFrom{Words: words, Server: serverName})
+	return d, err
+}
+
+// beginReturnByWords has somebody lose their only phone, and come back with the 24 words alone.
+func (f *familyWorld) beginReturnByWords(lost *phone) undertaking {
+	_, begun := f.returnByWords(lost, f.storeAccountFile(lost))
+	return begun
+}
+
+// returnByWords is finished when the new phone has the group, with the texts that the lost one had there.
+func (f *familyWorld) returnByWords(lost *phone, words string) (*phone, undertaking) {
+	f.tracef("%s is lost", lost.name)
+	lost.isLost = true
+	d, err := f.typeWords(lost.owner, words)
+	f.must(err)
+	p := f.addPhone(f.addVisitorOf(d), lost.manner)
+	p.onOpen = append(p.onOpen, func() bool {
+		return p.isMember() && (!lost.isListedIn(p.view()) || f.did(p.visitor, "revokes "+lost.name, p.RevokeDevice(ctx, lost.id)))
+	})
+	f.visit(p, nil)
+	parts := []undertaking{f.enters(p)}
+	for _, it := range f.items {
+		if it.chat == f.chat && lost.has(it) {
+			parts = append(parts, f.reaches(&it, p))
+		}
+	}
+	return p, allOf(parts...)
+}
+
 // beginDevice links a second browser. Its user closes the first as soon as the codes are confirmed.
 func (f *familyWorld) beginDevice(first *phone) undertaking {
 	added := f.addDevice(first.owner)
@@ -199,7 +259,7 @@ func (f *familyWorld) beginAnything() undertaking {
 		urn = append(urn, f.beginJoin, f.beginJoin)
 	}
 	if len(p.owner.devices) == 1 && len(f.phones) <= maxDenseDevices {
-		urn = append(urn, f.beginReturn, f.beginDevice)
+		urn = append(urn, f.beginReturn, f.beginReturnByWords, f.beginDevice)
 	}
 	if f.isAdmin(p.owner) {
 		urn = append(urn, f.beginRemoval, f.beginRemoval)

@@ -122,7 +122,7 @@ const exportVersion = 1
 // or the passphrase is unacceptable.
 func (p *Profile) CheckExport(passphrase string) error {
 	if p.seed == nil {
-		return noWordsError()
+		return NoWordsError()
 	}
 	return identity.CheckPassphrase(passphrase)
 }
@@ -143,12 +143,20 @@ func (p *Profile) Export(passphrase string, chats []Return) ([]byte, error) {
 
 // Exportable returns the account as unencrypted JSON, for an export or a backup. The JSON holds the key seed,
 // display name, settings, verified and blocked accounts, device names, revocations and the given chats.
-func (p *Profile) Exportable(chats []Return) ([]byte, error) {
+func (p *Profile) Exportable(chats []Return) ([]byte, error) { return p.exportable(p.seed, chats) }
+
+// SeedlessExport is like Exportable, for a reader who has the 24 words.
+func (p *Profile) SeedlessExport(chats []Return) ([]byte, error) { return p.exportable(nil, chats) }
+
+// Seed returns the account's seed, or nil if this device does not have it.
+func (p *Profile) Seed() []byte { return p.seed }
+
+func (p *Profile) exportable(seed []byte, chats []Return) ([]byte, error) {
 	chosen, err := exportSettings(p.values)
 	if err != nil {
 		return nil, err
 	}
-	b := accountExport{Version: exportVersion, Seed: base64.StdEncoding.EncodeToString(p.seed), Name: p.Name(), Chats: chats, Settings: chosen}
+	b := accountExport{Version: exportVersion, Seed: base64.StdEncoding.EncodeToString(seed), Name: p.Name(), Chats: chats, Settings: chosen}
 	for name, into := range map[storekey.Profile]*[]byte{
 		valueVerified: (*[]byte)(&b.Verified), valueConsent: (*[]byte)(&b.Consent), valueRevocations: &b.Revocations, valueDeviceNames: &b.DeviceNames,
 	} {
@@ -176,6 +184,7 @@ func (p *Profile) View() (demes.AccountView, error) {
 type Exported struct {
 	content accountExport
 	seed    []byte
+	byWords bool // the user has entered the seed
 }
 
 // OpenExport decrypts an exported account file with the passphrase and validates it.
@@ -193,7 +202,29 @@ func ReadExport(raw []byte) (*Exported, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Exported{b, seed}, nil
+	return &Exported{content: b, seed: seed}, nil
+}
+
+// ReadSeedlessExport is like ReadExport, for the result of SeedlessExport and the seed from the 24 words.
+func ReadSeedlessExport(raw, seed []byte) (*Exported, error) {
+	b, _, err := parseExportWith(raw, seed)
+	if err != nil {
+		return nil, err
+	}
+	return &Exported{content: b, seed: seed, byWords: true}, nil
+}
+
+// Chats returns the chats to return to.
+func (e *Exported) Chats() []Return { return e.content.Chats }
+
+// Consent returns what Consent.Merge takes, or nothing.
+func (e *Exported) Consent() []byte { return e.content.Consent }
+
+// Revocations returns the revocations that the exporting device knew.
+func (e *Exported) Revocations() []*wire.Revocation {
+	news := &wire.AccountNews{}
+	_ = wire.Unmarshal(e.content.Revocations, news) // it was validated
+	return news.GetRevocations()
 }
 
 // Import installs the exported account in an empty profile. At its first start the profile gets a new device,
@@ -203,7 +234,12 @@ func (e *Exported) Import(values Values) error {
 		return err
 	}
 	return install(values, func(d Draft) error {
-		d[valueName], d[valueBackupSaved] = []byte(e.content.Name), []byte{1}
+		d[valueName] = []byte(e.content.Name)
+		if e.byWords {
+			d[valueWordsSaved], d[valueRecovered] = []byte{1}, []byte{1}
+		} else {
+			d[valueBackupSaved] = []byte{1}
+		}
 		d[valueVerified], d[valueConsent] = e.content.Verified, e.content.Consent
 		d[valueRevocations], d[valueDeviceNames] = e.content.Revocations, e.content.DeviceNames
 		return errors.Join(setReturns(d, e.content.Chats), importSettings(d, e.content.Settings), d.setAccount(e.seed))
@@ -212,7 +248,10 @@ func (e *Exported) Import(values Values) error {
 
 // parseExport decodes and validates an account export, and also returns the account's seed. Validation is needed
 // because another version or program may have written the file.
-func parseExport(raw []byte) (b accountExport, seed []byte, err error) {
+func parseExport(raw []byte) (accountExport, []byte, error) { return parseExportWith(raw, nil) }
+
+// parseExportWith is like parseExport. A given seed replaces the file's.
+func parseExportWith(raw, given []byte) (b accountExport, seed []byte, err error) {
 	err = json.Unmarshal(raw, &b) // it reads the version even if another field has another type
 	if b.Version > exportVersion || err == nil && b.Version != exportVersion {
 		return b, nil, demes.Problem(demes.CodeBadInput, "The file was made by another version of DeMes", "Update DeMes, then import it again.")
@@ -223,7 +262,10 @@ func parseExport(raw []byte) (b accountExport, seed []byte, err error) {
 	if err != nil {
 		return b, nil, badExportError(err)
 	}
-	seed, err = base64.StdEncoding.DecodeString(b.Seed)
+	seed = given
+	if given == nil {
+		seed, err = base64.StdEncoding.DecodeString(b.Seed)
+	}
 	switch {
 	case err != nil:
 		return b, nil, badExportError(err)

@@ -47,7 +47,7 @@ func TestAnInterruptedRestoreLeavesTheWholeAccountOrNothing(t *testing.T) {
 	cert := wire.SealCert(ed25519.NewKeyFromSeed(seed), demes.DeviceID(device.Public().(ed25519.PublicKey)), 1)
 	for name, restore := range map[string]func(Values) error{
 		"words": func(v Values) error { return Recover(v, seed, "Ann before") },
-		"file":  (&Exported{accountExport{Name: "Ann before"}, seed}).Import,
+		"file":  (&Exported{content: accountExport{Name: "Ann before"}, seed: seed}).Import,
 		"link": func(v Values) error {
 			return Enrol(v, accountOf(seed), device, &wire.DeviceAdded{Cert: cert, Name: "Ann before"})
 		},

@@ -200,12 +200,13 @@ func (p *Profile) HasWords() bool { return p.seed != nil }
 // Words returns the account's 24-word recovery phrase. The caller is responsible for access control.
 func (p *Profile) Words() ([]string, error) {
 	if p.seed == nil {
-		return nil, noWordsError()
+		return nil, NoWordsError()
 	}
 	return identity.Phrase(p.seed)
 }
 
-func noWordsError() error {
+// NoWordsError returns the user-facing error of a device that lacks the account's seed.
+func NoWordsError() error {
 	return demes.Problem(demes.CodeNoWords, "The account's words are not on this device",
 		"Another device added this one to the account: look there, or on paper.")
 }
@@ -216,7 +217,7 @@ func (p *Profile) SetWordsSaved(saved bool) error {
 		return p.values.SetValue(valueWordsSaved, nil)
 	}
 	if p.seed == nil {
-		return noWordsError()
+		return NoWordsError()
 	}
 	return p.values.SetValue(valueWordsSaved, []byte{1})
 }

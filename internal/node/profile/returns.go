@@ -36,6 +36,8 @@ type Return struct {
 	Relays    []string `json:"relays,omitempty"`
 	ReturnKey []byte   `json:"return_key,omitempty"`
 	Server    []byte   `json:"server,omitempty"` // the keeper that wakes a returning browser
+	// NeededDevices are the encoded certificates of the user's voters, if the other voters are no majority.
+	NeededDevices [][]byte `json:"needed_devices,omitempty"`
 	// Invitee is the account that has not joined this private chat yet (spec/members.md#offers).
 	Invitee []byte `json:"invitee,omitempty"`
 }

@@ -60,6 +60,7 @@ export class Api {
   setPassphrase = (change: { old?: string; new?: string }) => this.#send('put', '/lock', { body: change, timeoutMs: SLOW_TIMEOUT_MS })
   account = () => this.#send('get', '/account')
   setWordsSaved = (saved: boolean) => this.#send('patch', '/account', { body: { words_saved: saved } })
+  setServerFile = (use: boolean) => this.#send('put', '/account/server-file', { body: { use } })
   words = async (passphrase?: string) =>
     (await this.#send('post', '/account/words', { body: { passphrase }, timeoutMs: SLOW_TIMEOUT_MS })).words ?? []
   exportAccount = (passphrase: string, current?: string) =>

@@ -8,6 +8,7 @@ import { PrivacyPart } from '../account/PrivacyPart'
 import { StoragePart } from '../account/StoragePart'
 import type { AccountState } from '../account/useAccount'
 import type { DevicesState } from '../account/useDevices'
+import { ServerFilePart } from '../account/ServerFilePart'
 import { WordsPart } from '../account/WordsPart'
 import type { Node } from '../api/types'
 import { BackupPart } from '../backup/BackupPart'
@@ -39,6 +40,7 @@ function Recovery({ account, lock, refresh }: AccountState) {
   return (
     <>
       <WordsPart account={account} lock={lock} onDone={refresh} />
+      <ServerFilePart account={account} onChanged={refresh} />
       {account.has_words && <BackupPart lock={lock} />}
       {account.has_words && <Fold title={t('Back up without messages')}><ExportPart lock={lock} onDone={refresh} /></Fold>}
     </>

@@ -1,13 +1,15 @@
 import { useAccount } from '../account/useAccount'
+import { useStore } from '../state/context'
 import { t } from '../words/words'
 
 /** Says what the 24 words have brought back, and what is left to do. */
 export function Recovered() {
   const account = useAccount()?.account
+  const isReturning = useStore((state) => state.returning.length > 0)
   if (account?.restore_cut_short === true) {
     return <p className="card recovered" role="alert">{t('Restoring your backup was cut short. Choose “I already use DeMes” to repeat it.')}</p>
   }
-  if (account?.recovered !== true) return null
+  if (account?.recovered !== true || isReturning) return null
   return (
     <section className="card recovered" aria-labelledby="recovered">
       <h2 id="recovered">{t('Your account is restored')}</h2>

@@ -1,6 +1,6 @@
 import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
 import type { Api } from '../api/client'
-import type { RestoreFrom } from '../api/types'
+import type { Problem, RestoreFrom } from '../api/types'
 import { useRequest } from '../account/useRequest'
 import { Question, useUnasked } from '../mailbox/Question'
 import { useCan, useSession } from '../state/context'
@@ -8,6 +8,7 @@ import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
 import { ProblemText } from '../ui/ProblemText'
+import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 
 /** The pause between two questions whether the user has confirmed on the other device. */
@@ -22,9 +23,10 @@ async function holdsLink(api: Api, text: string): Promise<boolean> {
   return kind === 'device' || kind === 'invite'
 }
 
-/** What the user entered: a device link, or 24 words and a name. */
-async function fromInput(api: Api, words: string, name: string): Promise<RestoreFrom> {
-  return (await holdsLink(api, words)) ? { link: words } : { words, name }
+/** What the user entered: a device link, or 24 words with a server or else a name. */
+async function fromInput(api: Api, words: string, name: string, server: string): Promise<RestoreFrom> {
+  if (await holdsLink(api, words)) return { link: words }
+  return server === '' ? { words, name } : { words, server }
 }
 
 /** Whether something was entered in which the node finds no link. */
@@ -39,6 +41,8 @@ function useLooksLikeWords(text: string): boolean {
   }, [api, text])
   return words
 }
+
+const lacksServerFile = (problem: Problem | null) => problem?.code === 'no-account-file' || problem?.code === 'unreachable'
 
 /** Asks until the account is here, and shows the code that the other device should show. */
 function useRestore() {
@@ -77,16 +81,17 @@ function RestoreForm({ begin }: { begin: string }) {
   const session = useSession()
   const [words, setWords] = useState(begin)
   const [name, setName] = useState('')
+  const [server, setServer] = useState(isWebapp() ? location.origin.replace('https://', '') : '')
   const [file, setFile] = useState<File | null>(null)
   const [passphrase, setPassphrase] = useState('')
   const { problem, busy, code, mailed, restore, sent, restoreFile, clearProblem } = useRestore()
-  const asksForMailbox = useUnasked() && problem?.code === 'unreachable' && file === null
+  const byWords = useLooksLikeWords(words) && file === null
+  const asksForMailbox = useUnasked() && problem?.code === 'unreachable' && file === null && !byWords
   const canLock = useCan('passphrase')
   const [field, chooser] = [useId(), useId()]
-  const byWords = useLooksLikeWords(words) && file === null
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    void (file === null ? restore(fromInput(session.api, words.trim(), name.trim())) : restoreFile(file, passphrase))
+    void (file === null ? restore(fromInput(session.api, words.trim(), name.trim(), server.trim())) : restoreFile(file, passphrase))
   }
   if (code !== null) {
     return (
@@ -109,6 +114,12 @@ function RestoreForm({ begin }: { begin: string }) {
       </div>
       {byWords && (
         <Field
+          label={t('Your group’s server')} hint={`${t('If it stores your list of chats, they come back.')} ${t('Notes and imports come back only from a backup file.')}`}
+          dir="ltr" value={server} onChange={setServer} autoComplete="off" spellCheck={false}
+        />
+      )}
+      {byWords && server.trim() === '' && (
+        <Field
           label={t('Your name')} hint={t('The 24 words don’t contain it. Other members see this name.')}
           value={name} onChange={setName} autoComplete="nickname" required
         />
@@ -130,6 +141,9 @@ function RestoreForm({ begin }: { begin: string }) {
         </div>
       )}
       <ProblemText problem={problem} />
+      {byWords && server.trim() !== '' && lacksServerFile(problem) && (
+        <Button onClick={() => { setServer(''); clearProblem() }}>{t('Go on with the words alone')}</Button>
+      )}
       {asksForMailbox && <Question onAnswer={(yes) => { if (yes) void restore(Promise.resolve({ link: words.trim() })) }} />}
       <Button look="primary" type="submit" disabled={busy || (file === null ? words.trim() === '' : passphrase === '')}>{t('Continue')}</Button>
     </form>

@@ -84,6 +84,8 @@ async function returnByWords({ link, ana, dan, step }, fresh) {
   await choose(fresh, 'I already use DeMes')
   const form = fresh.getByRole('dialog')
   await form.getByLabel('Device link or 24 words').fill(words.join(' '))
+  await button(form, 'Continue').click()
+  await button(form, 'Go on with the words alone').click() // he has stored no list of chats
   await form.getByLabel('Your name').fill('Dan')
   await button(form, 'Continue').click()
   await choose(fresh, 'Join in this browser')
