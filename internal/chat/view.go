@@ -47,7 +47,7 @@ func (c *Chat) View() demes.ChatView {
 	relays := c.mailbox.ProvisionalRelays(shown.Unsettled)
 	v.Mailbox, v.OwnMailbox = len(relays) > 0, c.mailbox.Servers().HasAny(relays)
 	v.Linked = c.links.isLinkedBrowser()
-	v.ServerOffer = c.servers.Question()
+	v.ServerOffer, v.ReplaceableOrigins = c.servers.Question(), c.servers.ReplaceableOrigins()
 	v.Mail, v.Unposted = c.mailbox.State(), c.mailbox.HasUnposted()
 	v.Behind = c.mailbox.Behind()
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
@@ -231,11 +231,15 @@ func memberViews(c *Chat) []demes.MemberView {
 	for _, d := range demes.SortedDevices(c.facts.State().Keepers) {
 		k := c.facts.State().Keepers[d]
 		_, account, _ := c.facts.Checker().OpenCert(k.Cert) // verified when the keeper joined
-		out = append(out, demes.MemberView{
+		view := demes.MemberView{
 			Device: d.String(), Account: account.String(), Name: k.Name, Online: c.hosts.Online(d), Role: demes.RoleMember, Keeper: true,
 			Held: c.reads.HeldBy(d), Asleep: c.hosts.IsAsleep(d), Server: c.servers.View(d),
-		})
-		c.links.showVersion(&out[len(out)-1], d)
+		}
+		if by := c.servers.ReplacementOf(d); !by.IsZero() {
+			view.ReplacedBy = by.String()
+		}
+		c.links.showVersion(&view, d)
+		out = append(out, view)
 	}
 	return out
 }

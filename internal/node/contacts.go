@@ -14,9 +14,10 @@ import (
 // connect and disconnect, and tells the manager which peers the chat needs.
 type contacts struct {
 	links   *links.Chat
-	stale   bool        // the chat's members may have changed since SetContacts
-	line    uint64      // the chat's line (log branch) at that time
-	phase   demes.Phase // its phase at that time
+	stale   bool             // the chat's members may have changed since SetContacts
+	line    uint64           // the chat's line (log branch) at that time
+	phase   demes.Phase      // its phase at that time
+	keepers []demes.DeviceID // its keepers at that time, without the replaced ones
 	former  former
 	surveys uint64 // how many round-trip surveys the chat has requested
 
@@ -75,6 +76,9 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 	}
 	if phase := c.Facts().Phase(); phase != t.phase {
 		t.phase, t.stale = phase, true
+	}
+	if keepers := c.Servers().ActiveKeepers(); !slices.Equal(keepers, t.keepers) {
+		t.keepers, t.stale = keepers, true
 	}
 	if next := t.former.next; next != 0 && next <= now.Mono {
 		t.stale = true

@@ -75,7 +75,7 @@ func replicationInfo(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
 			out.Peers[d] = replicate.Peer{Account: m.Account}
 		}
 	}
-	for d := range c.Facts().State().Keepers {
+	for _, d := range c.Servers().ActiveKeepers() {
 		out.Peers[d] = replicate.Peer{Keeper: true}
 	}
 	out.Mine = out.Peers[self].Account

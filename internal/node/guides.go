@@ -32,7 +32,7 @@ func (s *services) guestContacts(c *chat.Chat, maxMembers int) []*wire.Contact {
 	}
 	contacts[0].Keeper = c.Facts().IsKeeper()
 	members := len(contacts)
-	for _, d := range demes.SortedDevices(c.Facts().State().Keepers) {
+	for _, d := range c.Servers().ActiveKeepers() {
 		if d != s.me.Device && len(contacts) < members+maxLinkKeepers {
 			addresses := trimAddresses(c.Facts().State().Keepers[d].Addresses)
 			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: addresses, WakesGuests: d == c.PushNotes().StepWaker()})

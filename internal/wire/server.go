@@ -69,6 +69,12 @@ func ServerRelay(origin, tag, pass string) string {
 	return "ws" + strings.TrimPrefix(origin, "http") + demes.ServerMailPath + tag + "/" + pass
 }
 
+// ServerOrigin returns the origin in the URL of a mailbox at a server.
+func ServerOrigin(relay string) string {
+	base, _, _ := strings.Cut(relay, demes.ServerMailPath)
+	return "http" + strings.TrimPrefix(base, "ws")
+}
+
 // SplitServerPath returns the tag and the pass in the path or URL of a mailbox at a server.
 func SplitServerPath(path string) (tag, pass string) {
 	_, rest, _ := strings.Cut(path, demes.ServerMailPath)

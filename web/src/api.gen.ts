@@ -1377,7 +1377,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Add a server to the chat, use it, and remove a lost one of the same name. That takes seconds. If it has to wait, the chat has a server_request */
+        /** Add a server to the chat, use it, and remove a lost one of the same name. Whoever is no admin can add one only at the chat's replaceable_origins. That takes seconds. If it has to wait, the chat has a server_request */
         post: operations["add-server"];
         /** Stop adding a server, or dismiss the failure */
         delete: operations["cancel-server-request"];
@@ -2833,6 +2833,8 @@ export interface components {
             receipts?: components["schemas"]["ReceiptRun"][];
             /** @description People whose removal waits for those in waiting_for, perhaps the user. They get no new messages, and theirs may reach nobody. */
             removing?: components["schemas"]["Person"][];
+            /** @description The chat's mailbox is there, no server is connected there, and the user may invite. add-server then takes a server with such an origin from any member. */
+            replaceable_origins?: string[];
             request?: components["schemas"]["Person"];
             /** @description Ask the user whether the chat is to use this server, and call answer-server. */
             server_offer?: components["schemas"]["Server"];
@@ -3844,6 +3846,8 @@ export interface components {
             rejoined_at?: string;
             /** @enum {string} */
             release?: "older" | "newer";
+            /** @description Only for a lost keeper: the device of the one that now serves at its origin. It then has no server, and an admin can remove it. */
+            replaced_by?: string;
             revoked?: boolean;
             /** @enum {string} */
             role: "founder" | "admin" | "member";

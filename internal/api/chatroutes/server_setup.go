@@ -16,7 +16,7 @@ func registerServerSetup(r *route.Registry) {
 	route.Register(r, route.Operation("check-setup-link", http.MethodPost, "/setup-link/check", http.StatusOK,
 		"Ask the server of a setup link whether that still works. This does not use it up"), checkSetupLink)
 	route.Register(r, route.Operation("add-server", http.MethodPost, "/chats/{chat}/server-request", http.StatusOK,
-		"Add a server to the chat, use it, and remove a lost one of the same name. That takes seconds. If it has to wait, the chat has a server_request"), addServer)
+		"Add a server to the chat, use it, and remove a lost one of the same name. Whoever is no admin can add one only at the chat's replaceable_origins. That takes seconds. If it has to wait, the chat has a server_request"), addServer)
 	route.Register(r, route.Operation("cancel-server-request", http.MethodDelete, "/chats/{chat}/server-request", http.StatusOK,
 		"Stop adding a server, or dismiss the failure"), cancelServerRequest)
 	route.Register(r, route.Operation("list-server-dependents", http.MethodGet, "/chats/{chat}/server/dependents", http.StatusOK,

@@ -69,7 +69,7 @@ func (o offer) shownCallPort() (port int, isClosed bool) {
 // a keeper can name no other host.
 func (o *Offers) CallRelays() []demes.CallRelay {
 	all := []demes.CallRelay{}
-	for _, d := range demes.SortedDevices(o.facts.State().Keepers) {
+	for _, d := range o.ActiveKeepers() {
 		one := o.all[d]
 		if urls := one.callURLs(); one.Calls.username != "" && len(urls) > 0 {
 			all = append(all, demes.CallRelay{URLs: urls, Username: one.Calls.username, Credential: one.Calls.password})
@@ -80,7 +80,7 @@ func (o *Offers) CallRelays() []demes.CallRelay {
 
 // OffersCalls reports whether the chat has a server whose release knows calls with browsers.
 func (o *Offers) OffersCalls() bool {
-	for d := range o.facts.State().Keepers {
+	for _, d := range o.ActiveKeepers() {
 		if o.all[d].Calls.Port != 0 {
 			return true
 		}

@@ -36,6 +36,8 @@ type offer struct {
 	Warnings session.ServerWarnings `json:",omitzero"`
 	Calls    callRelay              `json:",omitzero"`
 
+	Replaces []demes.DeviceID `json:",omitempty"` // the lost keepers that had its origin, sorted
+
 	isCurrent bool // it was received in this run
 	isDue     bool // its pass has yet to be compared with the chat's relays
 }
@@ -90,11 +92,14 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 		return nil
 	}
 	asksForMore := last.Origin != m.GetOrigin() || m.GetServesApp() && !last.ServesApp
+	if last.Origin != m.GetOrigin() {
+		last.Replaces = nil
+	}
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
 		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
 		SendsPushes: sendsPushes, WakesForSteps: m.GetWakesForSteps(), ShowsCards: m.GetShowsCards(),
-		Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()),
+		Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()), Replaces: last.Replaces,
 	})
 	return nil
 }
@@ -105,6 +110,7 @@ func (o *Offers) Review() {
 	if len(o.all) == 0 {
 		return
 	}
+	o.reviewReplacements()
 	for _, d := range demes.SortedDevices(o.all) {
 		one := o.all[d]
 		hasItsLog := o.peers.IsConnected(d) && o.peers.SettledBy(d) <= o.facts.State().Head.Index
@@ -152,16 +158,17 @@ func (o *Offers) isAccepted(one offer) bool {
 	return one.isAmong(relays) && (!one.ServesApp || o.isWebApp(one))
 }
 
-// View describes a keeper as a server. It returns nil if the keeper has offered nothing.
+// View describes a keeper as a server. It returns nil if the keeper has offered nothing, or is replaced.
 func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 	one, exists := o.all[keeper]
-	if !exists || o.facts.State().Keepers[keeper] == nil {
+	if !exists || o.facts.State().Keepers[keeper] == nil || o.IsReplaced(keeper) {
 		return nil
 	}
+	hasServed := one.HasServed || slices.ContainsFunc(one.Replaces, func(lost demes.DeviceID) bool { return o.all[lost].HasServed })
 	relays, _ := o.chosenRelays()
 	callPort, isCallPortClosed := one.shownCallPort()
 	return &demes.ServerView{
-		Keeper: keeper.String(), Origin: one.Origin, ServesApp: one.HasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats,
+		Keeper: keeper.String(), Origin: one.Origin, ServesApp: hasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats,
 		SendsPushes: one.SendsPushes, ShowsCards: one.ShowsCards, Room: one.Warnings.Room, CertificateEnds: one.certificateEnds(),
 		CallPort: callPort, CallPortClosed: isCallPortClosed,
 	}
@@ -169,7 +176,7 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 
 // Question returns the server about which the user has to decide, or nil.
 func (o *Offers) Question() *demes.ServerView {
-	for _, d := range demes.SortedDevices(o.facts.State().Keepers) {
+	for _, d := range o.ActiveKeepers() {
 		one, exists := o.all[d]
 		isUnanswered := exists && !one.Answered
 		if isUnanswered && o.mailbox.MaySetRelays() && !o.isAccepted(one) {
@@ -189,11 +196,16 @@ func (o *Offers) Relay(keeper demes.DeviceID) string {
 
 // Endpoints returns where the chat's keepers are servers, by their offers and by their addresses in the log.
 func (o *Offers) Endpoints() (all mailbox.Servers) {
-	for d, keeper := range o.facts.State().Keepers {
-		all = slices.Concat(all, mailbox.ServersAt(o.Relay(d)), mailbox.ServerOfKeeper(keeper.Addresses))
+	for d := range o.facts.State().Keepers {
+		all = append(all, o.endpointsOf(d)...)
 	}
 	slices.Sort(all)
 	return all
+}
+
+// endpointsOf is Endpoints for one of the chat's keepers.
+func (o *Offers) endpointsOf(keeper demes.DeviceID) mailbox.Servers {
+	return slices.Concat(mailbox.ServersAt(o.Relay(keeper)), mailbox.ServerOfKeeper(o.facts.State().Keepers[keeper].Addresses))
 }
 
 // IsKnown reports whether a server's mailbox was offered to the chat, or is in use.

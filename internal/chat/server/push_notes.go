@@ -186,14 +186,20 @@ func (b *pushBox) recordTold(keys []string, now int64) {
 	}
 }
 
-// Pusher returns the server that sends the chat's pushes, or zero. A replacement precedes the keeper that it replaces.
+// Pusher returns the server that sends the chat's pushes, or zero. That is the one whose pass the chat has, and otherwise
+// the oldest at the chat's mailbox. A replaced one sends none.
 func (n *PushNotes) Pusher() (found demes.DeviceID) {
+	keepers := n.facts.State().Keepers
 	for _, d := range demes.SortedDevices(n.boxes) {
 		relay := n.offers.Relay(d)
+		if relay == "" || n.offers.IsReplaced(d) {
+			continue
+		}
 		if slices.Contains(n.mailbox.Relays(), relay) {
 			return d
 		}
-		if relay != "" && (offer{Relay: relay}).isAmong(n.mailbox.Relays()) {
+		isOldest := found.IsZero() || keepers[d].SinceIndex < keepers[found].SinceIndex
+		if isOldest && (offer{Relay: relay}).isAmong(n.mailbox.Relays()) {
 			found = d
 		}
 	}

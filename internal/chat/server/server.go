@@ -1,5 +1,6 @@
 // Package server is a chat's side of its own server: a keeper that also runs a relay (spec/server.md). The keeper
 // offers its mailbox to the members (this file), and an admin decides whether the chat uses it (offers.go).
+// replacement.go says which keeper has taken the place of a lost one.
 // The server wakes closed browsers (pushes.go), by what the members post to it (push_notes.go), for a join
 // (push_guests.go), and for a call (ring.go). subscribers.go has whom it can wake, cards.go what a push says,
 // previews.go the texts that authors seal for it, and results.go what the push services answer. It admits their calls to its relay

@@ -37,7 +37,8 @@ func Server(p *task.Program) *cobra.Command {
 
 "add" takes a server's setup link: the server joins, the chat uses it, and a lost
 server of the same name is removed. Without a link, it adds the server of your
-other chats. If that has to wait for members, "cancel" ends it.
+other chats. If that has to wait for members, "cancel" ends it. Any member who
+may invite can replace a lost server that way, but only at the same name.
 
 "always" and "never" say whether the chats that you start get this chat's server.
 It then sees who is in them, who writes when, and the size of files.

@@ -121,6 +121,8 @@ func presence(m demes.MemberView) string {
 	switch {
 	case m.Revoked:
 		return "revoked by its owner"
+	case m.ReplacedBy != "":
+		return "replaced by " + wording.Short(m.ReplacedBy)
 	case m.Incompatible && m.Release == demes.ReleaseNewer:
 		return "cannot connect: update your DeMes"
 	case m.Incompatible:

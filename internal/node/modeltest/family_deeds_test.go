@@ -254,7 +254,7 @@ func (f *familyWorld) beginRemoval(admin *phone) undertaking {
 // beginAnything has a drawn phone begin something that it may.
 func (f *familyWorld) beginAnything() undertaking {
 	p := pick(f.world, f.present())
-	urn := []func(*phone) undertaking{f.beginMessage, f.beginMessage, f.beginPrivateChat, f.beginPrivateChat, f.beginPrivateChat, f.beginGroup, f.beginAnew}
+	urn := []func(*phone) undertaking{f.beginMessage, f.beginMessage, f.beginPrivateChat, f.beginPrivateChat, f.beginPrivateChat, f.beginGroup, f.beginAnew, f.beginReplacement}
 	if hasRoom := len(f.phones) <= maxDenseDevices; hasRoom {
 		urn = append(urn, f.beginJoin, f.beginJoin)
 	}

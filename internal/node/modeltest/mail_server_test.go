@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +31,8 @@ var serverEvents = []string{"absence", "remove", "leave", "return", "guests", "c
 type ownServer struct {
 	*device
 	web *server.Server
+
+	otherName string // in place of serverName
 
 	mu       sync.Mutex
 	listener *pipeListener
@@ -69,7 +72,7 @@ func (s *ownServer) dial(context.Context, string, string) (net.Conn, error) {
 func (s *ownServer) start() {
 	w := s.world
 	var err error
-	s.web, err = server.Open(filepath.Join(w.dir, s.name+"-web"), server.Options{Origin: "https://" + serverName}, w.log)
+	s.web, err = server.Open(filepath.Join(w.dir, s.name+"-web"), server.Options{Origin: "https://" + cmp.Or(s.otherName, serverName)}, w.log)
 	w.must(err)
 	s.server = s.web
 	s.device.start()

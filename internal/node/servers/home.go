@@ -173,16 +173,25 @@ func (rs *Requests) addToFounded(ctx context.Context, id demes.ChatID, r *reques
 // followReplacement looks for chats whose mailbox is with the lost predecessor of a home server.
 func (rs *Requests) followReplacement(ctx context.Context) {
 	views := rs.cfg.Chats.Views()
-	isInUse := func(m demes.MemberView) bool { return m.Server.InUse }
 	for _, h := range slices.DeleteFunc(homesIn(views), func(h *home) bool { return !h.isOnline }) {
 		for _, v := range views {
 			key := [2]string{v.ID, h.Keeper}
-			if v.ID != h.Chat && !rs.followed[key] && slices.ContainsFunc(replacedBy(v, h.Keeper, h.Origin), isInUse) {
+			if v.ID != h.Chat && !rs.followed[key] && hadMailboxAtPredecessor(v, h) {
 				rs.followed[key] = true
 				rs.follow(ctx, parseChat(v.ID), h.Keeper)
 			}
 		}
 	}
+}
+
+// hadMailboxAtPredecessor reports whether a chat lists a lost keeper at a server's origin, and has its mailbox there.
+func hadMailboxAtPredecessor(v demes.ChatView, h *home) bool {
+	lost := replacedBy(v, h.Keeper, h.Origin)
+	isInUse := func(m demes.MemberView) bool { return m.Server != nil && m.Server.InUse }
+	if joined := findKeeper(v, h.Keeper); joined != nil && isInUse(*joined) {
+		return len(lost) > 0
+	}
+	return slices.ContainsFunc(lost, isInUse)
 }
 
 // follow asks a keeper to join a chat in place of its predecessor, if the user has agreed to it as the home server.
@@ -193,7 +202,7 @@ func (rs *Requests) follow(ctx context.Context, id demes.ChatID, keeper string) 
 	}
 	r := h.request()
 	r.TakesApp = false
-	if rs.isAsking(id.String(), r.Keeper) || rs.cfg.Chats.CheckMayChoose(ctx, id) != nil {
+	if rs.isAsking(id.String(), r.Keeper) || rs.checkMayAdd(ctx, id, r.Origin) != nil {
 		return
 	}
 	if err := rs.begin(ctx, id, r); err != nil {

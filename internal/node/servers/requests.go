@@ -37,6 +37,7 @@ var (
 	errLinkSpent   = demes.Problem(demes.CodeRefused, "This setup link is used or has expired", "To get a new one, run demes node setup-link on the server.")
 	errNotItsOwn   = demes.Problem(demes.CodeRefused, "The server takes no chats from you", "Ask whoever runs it for a setup link.")
 	errFull        = demes.Problem(demes.CodeChatFull, "The server takes no more chats", "Remove it from a chat that you no longer need, or ask whoever runs it.")
+	errOtherOrigin = demes.Problem(demes.CodeNotAllowed, "Only admins can move this chat to another address", "Start the new server with the name of the lost one.")
 	errOutdated    = demes.Problem(demes.CodeRefused, "The server's answer cannot be read", "Update DeMes here and on the server.")
 )
 
@@ -138,9 +139,10 @@ func (rs *Requests) readLink(ctx context.Context, text string) (*request, demes.
 }
 
 // Add adds the server of a pasted setup link to a chat, or without one the user's home server. It returns after one
-// attempt. If the chat's voters are away, the request stays open.
+// attempt. If the chat's voters are away, the request stays open. A user who may not choose the chat's server can only
+// replace a lost one.
 func (rs *Requests) Add(ctx context.Context, id demes.ChatID, text string) error {
-	err := rs.cfg.Chats.CheckMayChoose(ctx, id)
+	_, err := rs.allowedOrigins(ctx, id)
 	if err != nil {
 		return err
 	}
@@ -149,6 +151,9 @@ func (rs *Requests) Add(ctx context.Context, id demes.ChatID, text string) error
 		r, err = rs.requestToHome()
 	} else {
 		r, _, err = rs.readLink(ctx, text)
+	}
+	if err == nil {
+		err = rs.checkMayAdd(ctx, id, r.Origin)
 	}
 	if err == nil {
 		r.isRunning = true
@@ -160,6 +165,29 @@ func (rs *Requests) Add(ctx context.Context, id demes.ChatID, text string) error
 	err = rs.run(ctx, id, r)
 	if err != nil {
 		_ = rs.Cancel(ctx, id) // otherwise the chat shows the same problem
+	}
+	return err
+}
+
+// allowedOrigins returns the origins at which the user may add a server to a chat, or nil for any. It returns an error
+// if there is none.
+func (rs *Requests) allowedOrigins(ctx context.Context, id demes.ChatID) ([]string, error) {
+	refusal := rs.cfg.Chats.CheckMayChoose(ctx, id)
+	if refusal == nil {
+		return nil, nil
+	}
+	v, err := rs.cfg.Chats.Chat(ctx, id)
+	if err != nil || len(v.ReplaceableOrigins) == 0 {
+		return nil, refusal
+	}
+	return v.ReplaceableOrigins, nil
+}
+
+// checkMayAdd returns an error unless the user may add a server with an origin to a chat.
+func (rs *Requests) checkMayAdd(ctx context.Context, id demes.ChatID, origin string) error {
+	allowed, err := rs.allowedOrigins(ctx, id)
+	if allowed != nil && !slices.Contains(allowed, origin) {
+		return errOtherOrigin
 	}
 	return err
 }
@@ -191,7 +219,7 @@ func (rs *Requests) removeReplaced(ctx context.Context, id demes.ChatID, r *requ
 func replacedBy(v demes.ChatView, keeper, origin string) (lost []demes.MemberView) {
 	for _, m := range v.Members {
 		hasOrigin := m.Server != nil && m.Server.Origin == origin
-		if hasOrigin && m.Device != keeper && !m.Online {
+		if m.ReplacedBy == keeper || hasOrigin && m.Device != keeper && !m.Online {
 			lost = append(lost, m)
 		}
 	}
@@ -303,7 +331,7 @@ func (rs *Requests) run(ctx context.Context, id demes.ChatID, r *request) error 
 	return err
 }
 
-// attempt has the server join, and then moves the chat there.
+// attempt has the server join, and then moves the chat there. A replacement serves the mailbox without that.
 func (rs *Requests) attempt(ctx context.Context, id demes.ChatID, r *request) (isDone bool, err error) {
 	link, err := rs.linkFor(ctx, id, r)
 	if err != nil {
@@ -320,7 +348,10 @@ func (rs *Requests) attempt(ctx context.Context, id demes.ChatID, r *request) (i
 	if offer.Origin != r.Origin { // the user has agreed to that name, and is asked about another
 		return true, nil
 	}
-	err = rs.cfg.Chats.Use(ctx, id, r.Keeper, r.TakesApp)
+	onlyReplaces := offer.InUse && rs.cfg.Chats.CheckMayChoose(ctx, id) != nil
+	if !onlyReplaces {
+		err = rs.cfg.Chats.Use(ctx, id, r.Keeper, r.TakesApp)
+	}
 	if err == nil {
 		err = rs.removeReplaced(ctx, id, r)
 	}

@@ -103,12 +103,12 @@ func (b *backlog) addMessage(c *chat.Chat, v *demes.ChatView, m demes.MessageVie
 		return isLastText && len(lacking) > 0
 	}
 	id := parseValidEventID(m.ID)
-	for keeper := range c.Facts().State().Keepers {
+	for _, keeper := range c.Servers().ActiveKeepers() {
 		hasSettled := m.Position != nil && c.Reads().HeldBy(keeper) >= *m.Position
 		b.isAtKeeper = b.isAtKeeper || hasSettled
 	}
 	for d, peer := range c.Peers().All() {
-		isKeeper := c.Facts().State().Keepers[d] != nil
+		isKeeper := c.Facts().State().Keepers[d] != nil && !c.Servers().IsReplaced(d)
 		b.isAtKeeper = b.isAtKeeper || isKeeper && peer.Holds()[id.Device] >= id.Seq
 	}
 	b.isMailed, b.isExpiring = m.Mailed, m.ExpiresAt != nil

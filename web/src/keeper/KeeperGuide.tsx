@@ -5,6 +5,7 @@ import type { Chat, Member } from '../api/types'
 import { useMailbox } from '../mailbox/useMailbox'
 import { LocalOnlyHint } from '../members/LocalOnlyHint'
 import { AddServer } from '../server/AddServer'
+import { hostOf } from '../server/trust'
 import { useCan, useSession, useStore } from '../state/context'
 import { people } from '../state/people'
 import { canInvite } from '../state/rights'
@@ -18,7 +19,7 @@ import { Icon } from '../ui/Icon'
 import { ManualLink } from '../ui/ProjectLink'
 import { ProblemText } from '../ui/ProblemText'
 import { useLastValue } from '../ui/useLastValue'
-import { t } from '../words/words'
+import { t, tRich } from '../words/words'
 import { START_SERVER } from './commands'
 import { OpenLinks } from './OpenLinks'
 import { Command, Steps } from './Steps'
@@ -61,6 +62,16 @@ function WithName({ chat, onClose }: { chat: Chat; onClose: () => void }) {
   )
 }
 
+/** The step by which a member who is no admin replaces a lost server. */
+function Replacement({ chat, origin, onClose }: { chat: Chat; origin: string; onClose: () => void }) {
+  return (
+    <>
+      <p className="server-words">{tRich('If the server at {host} is lost, you can replace it with a new one of the same name.', { host: <bdi>{hostOf({ origin })}</bdi> })}</p>
+      <AddServer chat={chat} onAdded={onClose} />
+    </>
+  )
+}
+
 /** The first step to a server that only installed members reach. */
 function WithoutName(about: About) {
   const session = useSession()
@@ -85,7 +96,9 @@ function Start({ onClose, ...about }: About & { onClose: () => void }) {
   const [mailbox] = useMailbox(chat)
   const mayChoose = mailbox?.may_change
   const mayLink = useCan('connections')
-  const mayAdd = canInvite(chat, me) && (mayChoose !== false || mayLink)
+  const lostOrigin = useLastValue(chat.replaceable_origins?.[0] ?? null) // the form stays while the new server joins
+  const mayReplace = mayChoose === false && lostOrigin !== null
+  const mayAdd = canInvite(chat, me) && (mayChoose !== false || mayLink || mayReplace)
   return (
     <>
       <p>{t('You need a Linux computer that stays on, such as a small rented server or a 64-bit Raspberry Pi, and a terminal on it.')}</p>
@@ -93,7 +106,8 @@ function Start({ onClose, ...about }: About & { onClose: () => void }) {
       <p className="hint">{t('It gets no key to the messages. But whoever provides the browser app could read the chat.')}</p>
       {!mayAdd && <WhomToAsk {...about} />}
       {mayAdd && mayChoose === true && <WithName chat={chat} onClose={onClose} />}
-      {mayAdd && mayChoose === false && <p>{t('For members in a browser, as on an iPhone, an admin has to add the server.')}</p>}
+      {mayAdd && mayReplace && <Replacement chat={chat} origin={lostOrigin} onClose={onClose} />}
+      {mayAdd && mayChoose === false && !mayReplace && <p>{t('For members in a browser, as on an iPhone, an admin has to add the server.')}</p>}
       {mayAdd && mayLink && <WithoutName {...about} />}
     </>
   )

@@ -31,6 +31,7 @@ describe('the guide to a keeper', () => {
       },
       invites: async () => ({ invites: [...open] }),
       mailbox: async () => ({ relays: [], may_change: false }),
+      homeServer: async () => ({}),
       cancelInvite: async () => void open.pop(),
       network: async () => ({ reach: 'everywhere' }),
       networkSettings: async () => ({ dht: true, port_mapping: true }),
@@ -50,6 +51,14 @@ describe('the guide to a keeper', () => {
     show(chat())
     await screen.findByText(/an admin has to add the server/u)
     expect(screen.queryByLabelText('Setup link')).toBeNull()
+  })
+
+  it('takes a member’s setup link while the chat’s server is away, and until the new one is in', async () => {
+    const { redraw } = show(chat({ replaceable_origins: ['https://chat.example.org'] }))
+    await screen.findByLabelText('Setup link')
+    expect(screen.getByRole('dialog').textContent).toMatch(/chat\.example\.org is lost/u)
+    redraw(chat())
+    expect(screen.getByLabelText('Setup link')).toBeTruthy()
   })
 
   it('says that the link stays open when it is closed early, and lets the user cancel it', async () => {

@@ -35,6 +35,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
             <span className="member-words">
               <span className="member-name">{nameOf(keeper)}</span>
               {knows && <span className="hint">{keeper.online ? t('online') : (whyApart([keeper]) ?? unreachableState([keeper]) ?? t('offline'))}</span>}
+              {keeper.replaced_by !== undefined && <span className="hint">{t('A new server has replaced it.')}</span>}
               {keeper.server !== undefined && <span className="hint server-words">{tRich('Server at {host}', { host: <bdi>{hostOf(keeper.server)}</bdi> })}. {serverTrust(keeper.server)}</span>}
             </span>
             {canRemove(chat, me, keeper) && (

@@ -17,8 +17,8 @@ const SERVER = { keeper: 'dev-kim', origin: 'https://chat.example.org', serves_a
 const FAMILY = chat({ mailbox: true, own_mailbox: true, members: [member('alice', { role: 'founder' })] })
 const press = (name: string) => act(async () => void fireEvent.click(screen.getByRole('button', { name })))
 
-async function show(part: ReactNode, api: Partial<Api>) {
-  const drawn = draw(null, { type: 'opened', node, chats: [FAMILY], asOf: 0, at: 0 }, { type: 'network', settings: { mailboxes: false } as NetworkSettings })
+async function show(part: ReactNode, api: Partial<Api>, shown = FAMILY) {
+  const drawn = draw(null, { type: 'opened', node, chats: [shown], asOf: 0, at: 0 }, { type: 'network', settings: { mailboxes: false } as NetworkSettings })
   vi.spyOn(drawn.session, 'api', 'get').mockReturnValue({ homeServer: async () => ({}), ...api } as Api)
   vi.spyOn(drawn.session, 'refetch').mockResolvedValue()
   vi.spyOn(drawn.session, 'select').mockReturnValue()
@@ -51,6 +51,12 @@ it.each([[location.origin, 1], [SERVER.origin, 0]])('starts a newcomer’s chat 
   const api = { checkSetupLink: async () => ({ ...SERVER, origin }), createChat: async () => FAMILY, addServer: vi.fn(async () => FAMILY) }
   await show(<SetupDialog link="LINK" title="Family" />, api)
   expect(api.addServer).toHaveBeenCalledTimes(started)
+})
+
+it.each([[[SERVER.origin], 1], [['https://other.example.org'], 0], [[], 0]])('offers a member’s chat only to the replacement of its lost server: %j', async (origins, offered) => {
+  const joined = { ...FAMILY, members: [member('alice', { role: 'member' })], replaceable_origins: origins }
+  await show(<SetupDialog link="LINK" title={null} />, { checkSetupLink: async () => SERVER }, joined)
+  expect(screen.queryAllByRole('button', { name: /^Use it for/u })).toHaveLength(offered)
 })
 
 it('names the chats that a removal would cut off', async () => {

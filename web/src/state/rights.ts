@@ -27,6 +27,11 @@ export function canInvite(chat: Chat, me: string): boolean {
   return chat.phase === 'live' && memberOf(chat, me)?.keeper === false && (!chat.settings.admins_invite || canManage(chat, me))
 }
 
+/** Whether the user can give the chat a server at an origin. Without an admin's role, it has to replace a lost one. */
+export function canAddServer(chat: Chat, me: string, origin: string): boolean {
+  return canManage(chat, me) || chat.replaceable_origins?.includes(origin) === true
+}
+
 /** Whether the user can write messages. */
 export function canPost(chat: Chat, me: string): boolean {
   return chat.phase === 'live' && (chat.settings.admins_post !== true || canManage(chat, me))

@@ -4,7 +4,7 @@ import { useRequest } from '../account/useRequest'
 import type { Server } from '../api/types'
 import { hostOf, serverTrust } from '../server/trust'
 import { useSession, useStore } from '../state/context'
-import { canManage } from '../state/rights'
+import { canAddServer } from '../state/rights'
 import { harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
@@ -29,7 +29,7 @@ type Target = { id: string } | { title: string }
 function Targets({ server, onChoose }: { server: Server; onChoose: (target: Target) => void }) {
   const [title, setTitle] = useState('')
   const rooms = useStore((state) => state.rooms)
-  const led = Object.values(rooms).map(({ chat }) => chat).filter((chat) => canManage(chat, chat.me) && chat.notes !== true && chat.untitled !== true)
+  const chats = Object.values(rooms).map(({ chat }) => chat).filter((chat) => canAddServer(chat, chat.me, server.origin) && chat.notes !== true && chat.untitled !== true)
   const start = (event: FormEvent) => {
     event.preventDefault()
     onChoose({ title: title.trim() })
@@ -37,7 +37,7 @@ function Targets({ server, onChoose }: { server: Server; onChoose: (target: Targ
   return (
     <form className="stack server-words" onSubmit={start}>
       <p className="hint">{tRich('Server at {host}', { host: <bdi>{hostOf(server)}</bdi> })}. {serverTrust(server)}</p>
-      {led.map((chat) => <Button key={chat.id} onClick={() => onChoose(chat)}>{t('Use it for “{title}”', { title: harmlessLine(chat.title) })}</Button>)}
+      {chats.map((chat) => <Button key={chat.id} onClick={() => onChoose(chat)}>{t('Use it for “{title}”', { title: harmlessLine(chat.title) })}</Button>)}
       <Field label={t('Chat name')} value={title} onChange={setTitle} autoComplete="off" />
       <Button type="submit" disabled={title.trim() === ''}>{t('Start a new chat there')}</Button>
     </form>

@@ -1,0 +1,236 @@
+package modeltest
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
+)
+
+// replacementRounds is how often people open DeMes unasked until all their chats have a new server. It can wake nobody
+// before, and the member who asks it into a chat takes turns with the voter.
+const replacementRounds = 3
+
+// restartServerEmpty starts a new server at the name of the old one, whose disk is lost. It returns a setup link.
+func (f *familyWorld) restartServerEmpty() string {
+	f.tracef("the server's disk is lost")
+	f.server.stop()
+	f.server.device = f.addDevice(f.operator)
+	f.server.start()
+	return f.setupLink()
+}
+
+// replaceServer has a member use the setup link of a new server. All present people then come by themselves.
+func (f *familyWorld) replaceServer(by *phone) {
+	link := f.restartServerEmpty()
+	f.visit(by, func() { f.must(by.ServerRequests().Add(ctx, f.chat, link)) })
+	f.visitInRounds(replacementRounds)
+}
+
+func (f *familyWorld) visitInRounds(rounds int) {
+	for range rounds {
+		for _, p := range f.present() {
+			f.pass(time.Minute)
+			f.visit(p, func() { f.pass(phoneVisit) })
+		}
+	}
+}
+
+// beginReplacement is finished when the new server has woken the readers of a message.
+func (f *familyWorld) beginReplacement(by *phone) undertaking {
+	f.replaceServer(by)
+	return f.beginMessage(by)
+}
+
+// serversIn returns the keepers that a chat shows as its servers.
+func serversIn(chat demes.ChatView) (keepers []string) {
+	for _, m := range chat.Members {
+		if m.Server != nil && m.Server.InUse {
+			keepers = append(keepers, m.Device)
+		}
+	}
+	return keepers
+}
+
+// requireServer checks that some phones have last shown the running server as a chat's only one.
+func (f *familyWorld) requireServer(id demes.ChatID, phones ...*phone) {
+	f.t.Helper()
+	for _, p := range phones {
+		chat := p.lastChats[id]
+		if !slices.Equal(serversIn(chat), []string{f.server.id.String()}) || chat.ServerRequest != nil || chat.ServerOffer != nil {
+			f.fatalf("%s shows the servers %.8s in %q, the request %+v and the offer %+v", p.name, serversIn(chat), chat.Title, chat.ServerRequest, chat.ServerOffer)
+		}
+	}
+}
+
+// loseAdmins leaves the group without an admin who comes. Cy continues it without Ben's vote.
+func (f *familyWorld) loseAdmins(ben, ana, cy *phone) {
+	ben.isLost, ana.isLost = true, true
+	f.visit(cy, func() {
+		f.pass(time.Minute)
+		f.must(cy.ContinueChat(ctx, f.chat, []demes.DeviceID{ben.id}))
+		f.pass(time.Minute)
+	})
+	f.visitInRounds(2)
+}
+
+func TestAMemberReplacesALostServer(t *testing.T) {
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		f.loseAdmins(ben, ana, cy)
+		f.replaceServer(di)
+		f.requireServer(f.chat, cy, di)
+		f.requireVisits(1, f.beginMessage(di))
+	})
+}
+
+func TestAMemberReplacesALostServerAndALostVoter(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		ben.isLost, ana.isLost = true, true
+		link := f.restartServerEmpty()
+		f.visit(cy, func() {
+			f.must(cy.ServerRequests().Add(ctx, f.chat, link))
+			f.pass(time.Minute)
+			f.must(cy.ContinueChat(ctx, f.chat, []demes.DeviceID{ben.id}))
+			f.pass(time.Minute)
+		})
+		f.visitInRounds(replacementRounds)
+		f.requireServer(f.chat, cy, di)
+		f.requireVisits(1, f.beginMessage(di))
+	})
+}
+
+// The third server leaves two lost ones in the list, and a link has room for two keepers.
+func TestAReplacementWakesGuestsAndNewChats(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		f.loseAdmins(ben, ana, cy)
+		f.replaceServer(di)
+		f.replaceServer(cy)
+		f.finish(f.beginJoin(di))
+		guest := f.phones[len(f.phones)-1]
+		f.finish(f.beginMessage(cy))
+		f.requireServer(f.chat, cy, di, guest)
+		c := f.writeTo(di, "", cy)
+		f.finish(c.undertaking)
+		f.requireServer(c.chat, cy, di)
+	})
+}
+
+func TestOtherChatsFollowAReplacementWithoutTheirAdmin(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		group, private := f.writeTo(ana, "Geese", cy, di), f.writeTo(cy, "", di)
+		f.finish(group.undertaking, private.undertaking)
+		f.visit(di, func() { f.must(errors.Join(di.AcceptChat(ctx, group.chat), di.AcceptChat(ctx, private.chat))) })
+		f.loseAdmins(ben, ana, cy)
+		f.visit(cy, func() {
+			f.pass(time.Minute)
+			f.must(cy.ContinueChat(ctx, group.chat, []demes.DeviceID{ana.id}))
+			f.pass(time.Minute)
+		})
+		f.visitInRounds(2)
+		f.visit(di, func() { f.must(di.JoinThem(ctx, group.chat)); f.pass(phoneVisit) })
+		f.replaceServer(di)
+		for _, chat := range []demes.ChatID{group.chat, private.chat} {
+			f.requireServer(chat, cy, di)
+			var text *item
+			f.visit(cy, func() { text = f.write(cy.visitor, chat, 20) })
+			f.requireVisits(1, f.reaches(&text, di))
+		}
+	})
+}
+
+func TestAnAdminWhoReturnsRenewsThePassOfAReplacement(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		lost := f.server.id
+		f.loseAdmins(ben, ana, cy)
+		var before, after string
+		f.replaceServer(di)
+		f.visit(cy, func() { before = f.relayOf(cy.device) })
+		ana.isLost = false
+		f.visitInRounds(2)
+		f.requireServer(f.chat, ana, cy, di)
+		f.requireVisits(2, f.beginMessage(di))
+		f.visit(ana, func() { f.must(ana.RemoveMember(ctx, f.chat, lost)) })
+		f.visitInRounds(2)
+		f.visit(cy, func() { after = f.relayOf(cy.device) })
+		isListed := slices.ContainsFunc(cy.lastChats[f.chat].Members, func(m demes.MemberView) bool { return m.Device == lost.String() })
+		if before == after || isListed {
+			f.fatalf("the relay was %s and is %s; the lost server is listed: %t", before, after, isListed)
+		}
+		f.requireVisits(2, f.beginMessage(di))
+	})
+}
+
+// startOtherServer starts a second server, to which no name leads. It returns a setup link.
+func (f *familyWorld) startOtherServer(name string) (*ownServer, string) {
+	other := &ownServer{device: f.addDevice(&person{name: "Other"}), otherName: name}
+	other.start()
+	f.t.Cleanup(other.stop)
+	link, _, err := other.SetupLink(ctx)
+	f.must(err)
+	return other, link
+}
+
+// requireRefusal checks that a member cannot add a server, and that the attempt leaves nothing behind.
+func (f *familyWorld) requireRefusal(p *phone, link string) {
+	f.t.Helper()
+	f.visit(p, func() {
+		err := p.ServerRequests().Add(ctx, f.chat, link)
+		open, _ := p.Invites(ctx, f.chat)
+		invitesKeeper := slices.ContainsFunc(open, func(i demes.OpenInviteView) bool { return i.Keeper })
+		if !errors.Is(err, &demes.Error{Code: demes.CodeNotAllowed}) || invitesKeeper || p.view().ServerRequest != nil {
+			f.fatalf("%s gets %v, with the invites %+v", p.name, err, open)
+		}
+	})
+}
+
+func TestAMemberCannotMoveAChatToAnotherOrigin(t *testing.T) {
+	familyScene(t, func(f *familyWorld, _, _, cy, _ *phone) {
+		f.restartServerEmpty()
+		_, link := f.startOtherServer("other.example")
+		f.requireRefusal(cy, link)
+	})
+}
+
+func TestOnlyWhoMayInviteReplacesAServer(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, _, cy, _ *phone) {
+		f.visit(ben, func() { f.must(ben.SetSettings(ctx, f.chat, demes.SettingsChange{AdminsInvite: new(true)})) })
+		f.visit(cy, nil)
+		f.requireRefusal(cy, f.restartServerEmpty())
+	})
+}
+
+// The other keeper claims the server's name, and stays linked while that is down.
+func TestAServerThatReturnsIsNoLongerReplaced(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		f.loseAdmins(ben, ana, cy)
+		other, link := f.startOtherServer(serverName)
+		f.requireRefusal(cy, link)
+		f.visit(cy, func() {
+			invite, _, err := cy.InviteKeeper(ctx, f.chat)
+			f.must(err)
+			_, err = other.Join(ctx, invite, "", "")
+			f.must(err)
+			f.pass(time.Minute)
+		})
+		f.visitInRounds(2)
+		f.requireVisits(1, f.beginMessage(di))
+		f.server.stop()
+		f.visit(cy, nil)
+		if shown := serversIn(cy.lastChats[f.chat]); !slices.Equal(shown, []string{other.id.String()}) {
+			f.fatalf("Cy shows the servers %.8s", shown)
+		}
+		f.server.start()
+		f.visitInRounds(2)
+		f.requireVisits(1, f.beginMessage(di))
+		f.requireVisits(1, f.beginMessage(cy))
+	})
+}
