@@ -63,7 +63,36 @@ type DevicesView struct {
 	// LinkUntil is when the link for a device that is not online together with this one expires, while it is unused.
 	LinkUntil *time.Time `json:"link_until,omitempty"`
 	Unmailed  int        `json:"unmailed,omitempty" doc:"The number of chats with a mailbox in which no relay has a revocation yet that the members may lack. Do not say that DeMes can be closed."`
+	// Move is set from when the user has confirmed the new device of a move.
+	Move *MoveView `json:"move,omitempty"`
 }
+
+// MoveView says how far the move from this device to a new one is.
+type MoveView struct {
+	Device    string     `json:"device" doc:"The new one."`
+	Linked    bool       `json:"linked,omitempty" doc:"The two are connected, which every step needs."`
+	HasWords  bool       `json:"has_words,omitempty" doc:"The new one has the 24 words, so the move can be finished."`
+	Waits     []MoveWait `json:"waits,omitempty"`
+	Finishing bool       `json:"finishing,omitempty" doc:"The user has asked for the revocation of this device."`
+	Done      bool       `json:"done,omitempty" doc:"The new device has revoked this one."`
+}
+
+// MoveWait is a chat that has not moved yet.
+type MoveWait struct {
+	Chat  string        `json:"chat"`
+	Title string        `json:"title"`
+	For   MoveWaitCause `json:"for" enum:"history,unsent,vote"`
+}
+
+// MoveWaitCause says what a chat waits for in a move.
+type MoveWaitCause string
+
+// The causes.
+const (
+	MoveWaitsForHistory MoveWaitCause = "history" // the new device is not in the chat, or lacks messages
+	MoveWaitsForUnsent  MoveWaitCause = "unsent"  // a message or file is only on the old device
+	MoveWaitsForVote    MoveWaitCause = "vote"    // the old device has the only vote
+)
 
 // LockView says how a profile is protected.
 type LockView struct {

@@ -127,6 +127,7 @@ func (a *announcer) isDue(name string, to demes.DeviceID, pause time.Duration) b
 // invitations, and prompts devices to join the chats that they are missing.
 func (a *announcer) announce(ctx context.Context) {
 	a.chats.serverRequests.Review(ctx)
+	a.chats.mover.Review(ctx)
 	defer a.reviewAccountFiles(ctx) // last, since it may wait for a server
 	a.applyMailedSyncs(ctx)
 	a.acceptMailedOffers(ctx)

@@ -28,7 +28,15 @@ func (n *Node) AddDeviceByMail(ctx context.Context) (link string, expires time.T
 
 // ConfirmDevice completes pairing by adding the new device to the account. Call it once the user has seen the same
 // code on both devices.
-func (n *Node) ConfirmDevice(context.Context) error { return n.linker.Confirm() }
+func (n *Node) ConfirmDevice(context.Context) error {
+	if err := n.linker.Confirm(); err != nil {
+		return err
+	}
+	if link, device, isConfirmed := n.linker.Confirmed(); isConfirmed {
+		return n.mover.Confirmed(link, device)
+	}
+	return nil
+}
 
 // Devices lists the account's devices: this one, the others known from any chat, and any new device that awaits
 // pairing confirmation.
@@ -41,6 +49,10 @@ func (n *Node) Devices(ctx context.Context) (demes.DevicesView, error) {
 	v.CanMail, v.LinkUntil = n.linker.CanMail(), n.linker.LastingUntil()
 	v.ConfirmedCode = n.linker.ConfirmedCode()
 	v.Unmailed = n.countUnmailedRevocations(ctx)
+	v.Move, err = n.mover.View(ctx)
+	if err != nil {
+		return demes.DevicesView{}, err
+	}
 	for d, one := range known {
 		view := demes.DeviceView{
 			Device: d.String(), Name: n.deviceNames.Of(d), This: d == n.me.Device, Online: one.online, AddedAt: certTime(one.cert),

@@ -44,6 +44,12 @@ func (h handler) Frame(from demes.DeviceID, raw []byte) {
 		h.chats.log.Debug("a frame cannot be read", "from", from.Short(), "bytes", len(raw), "err", err)
 		return
 	}
+	if news := f.GetNews(); news.GetMoveAsk() != nil || news.GetMoveAnswer() != nil {
+		if h.chats.mover.Step(from, news) {
+			h.chats.rounds.request()
+		}
+		return
+	}
 	if news := f.GetNews(); news != nil {
 		h.chats.deviceUpdates.HandleUpdate(from, news)
 		return

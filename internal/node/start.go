@@ -194,6 +194,7 @@ func (n *Node) openComponents() (err error) {
 		return fmt.Errorf("open the server's admissions: %w", err)
 	}
 	n.openAccountFiles()
+	n.openMover()
 	if err := n.openFeatures(); err != nil {
 		return err
 	}

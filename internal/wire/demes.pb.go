@@ -84,7 +84,7 @@ func (x HostRecord_Cause) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use HostRecord_Cause.Descriptor instead.
 func (HostRecord_Cause) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{10, 0}
+	return file_demes_proto_rawDescGZIP(), []int{12, 0}
 }
 
 type CallStep_Kind int32
@@ -133,7 +133,7 @@ func (x CallStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallStep_Kind.Descriptor instead.
 func (CallStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40, 0}
+	return file_demes_proto_rawDescGZIP(), []int{42, 0}
 }
 
 type ServerOffer_Room int32
@@ -182,7 +182,7 @@ func (x ServerOffer_Room) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ServerOffer_Room.Descriptor instead.
 func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74, 0}
+	return file_demes_proto_rawDescGZIP(), []int{76, 0}
 }
 
 type PushResult_Outcome int32
@@ -231,7 +231,7 @@ func (x PushResult_Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PushResult_Outcome.Descriptor instead.
 func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75, 0}
+	return file_demes_proto_rawDescGZIP(), []int{77, 0}
 }
 
 type CallPresence_Role int32
@@ -283,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82, 0}
+	return file_demes_proto_rawDescGZIP(), []int{84, 0}
 }
 
 type CallPresence_Picture int32
@@ -332,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82, 1}
+	return file_demes_proto_rawDescGZIP(), []int{84, 1}
 }
 
 type CallPresence_Pairing int32
@@ -381,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82, 2}
+	return file_demes_proto_rawDescGZIP(), []int{84, 2}
 }
 
 type Cells_Column int32
@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124, 0}
+	return file_demes_proto_rawDescGZIP(), []int{126, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143, 0}
+	return file_demes_proto_rawDescGZIP(), []int{145, 0}
 }
 
 type VoterState_Role int32
@@ -543,7 +543,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148, 0}
+	return file_demes_proto_rawDescGZIP(), []int{150, 0}
 }
 
 type JoinAnswer_State int32
@@ -601,7 +601,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166, 0}
+	return file_demes_proto_rawDescGZIP(), []int{168, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -651,7 +651,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170, 0}
+	return file_demes_proto_rawDescGZIP(), []int{172, 0}
 }
 
 type Sleep_Minder int32
@@ -700,7 +700,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171, 0}
+	return file_demes_proto_rawDescGZIP(), []int{173, 0}
 }
 
 // Why there are no notes, or not all.
@@ -765,7 +765,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182, 0}
+	return file_demes_proto_rawDescGZIP(), []int{184, 0}
 }
 
 type Event struct {
@@ -1217,9 +1217,11 @@ func (x *Revocation) GetSignature() []byte {
 // AccountNews is what a device knows about accounts that concern the receiver.
 type AccountNews struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Revocations   []*Revocation          `protobuf:"bytes,1,rep,name=revocations,proto3" json:"revocations,omitempty"` // in the order in which the sender learned them
-	Elsewhere     []*DeviceCert          `protobuf:"bytes,2,rep,name=elsewhere,proto3" json:"elsewhere,omitempty"`     // the receiver's other devices that are only in chats without it
-	Names         []*DeviceName          `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`             // only between the devices of one account
+	Revocations   []*Revocation          `protobuf:"bytes,1,rep,name=revocations,proto3" json:"revocations,omitempty"`         // in the order in which the sender learned them
+	Elsewhere     []*DeviceCert          `protobuf:"bytes,2,rep,name=elsewhere,proto3" json:"elsewhere,omitempty"`             // the receiver's other devices that are only in chats without it
+	Names         []*DeviceName          `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`                     // only between the devices of one account
+	MoveAsk       *MoveAsk               `protobuf:"bytes,20,opt,name=move_ask,json=moveAsk,proto3" json:"move_ask,omitempty"` // each of these two comes alone
+	MoveAnswer    *MoveAnswer            `protobuf:"bytes,21,opt,name=move_answer,json=moveAnswer,proto3" json:"move_answer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1275,6 +1277,142 @@ func (x *AccountNews) GetNames() []*DeviceName {
 	return nil
 }
 
+func (x *AccountNews) GetMoveAsk() *MoveAsk {
+	if x != nil {
+		return x.MoveAsk
+	}
+	return nil
+}
+
+func (x *AccountNews) GetMoveAnswer() *MoveAnswer {
+	if x != nil {
+		return x.MoveAnswer
+	}
+	return nil
+}
+
+// MoveAsk goes from the old device of a move to the new one, only over a link (spec/members.md#moving).
+type MoveAsk struct {
+	state             protoimpl.MessageState `protogen:"open.v1"`
+	Seed              []byte                 `protobuf:"bytes,1,opt,name=seed,proto3" json:"seed,omitempty"` // of the account
+	Chats             []*MoveAsk_Chat        `protobuf:"bytes,2,rep,name=chats,proto3" json:"chats,omitempty"`
+	Finish            bool                   `protobuf:"varint,3,opt,name=finish,proto3" json:"finish,omitempty"` // revoke the sender
+	WordsSaved        bool                   `protobuf:"varint,4,opt,name=words_saved,json=wordsSaved,proto3" json:"words_saved,omitempty"`
+	StoresAccountFile bool                   `protobuf:"varint,5,opt,name=stores_account_file,json=storesAccountFile,proto3" json:"stores_account_file,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *MoveAsk) Reset() {
+	*x = MoveAsk{}
+	mi := &file_demes_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveAsk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveAsk) ProtoMessage() {}
+
+func (x *MoveAsk) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveAsk.ProtoReflect.Descriptor instead.
+func (*MoveAsk) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *MoveAsk) GetSeed() []byte {
+	if x != nil {
+		return x.Seed
+	}
+	return nil
+}
+
+func (x *MoveAsk) GetChats() []*MoveAsk_Chat {
+	if x != nil {
+		return x.Chats
+	}
+	return nil
+}
+
+func (x *MoveAsk) GetFinish() bool {
+	if x != nil {
+		return x.Finish
+	}
+	return false
+}
+
+func (x *MoveAsk) GetWordsSaved() bool {
+	if x != nil {
+		return x.WordsSaved
+	}
+	return false
+}
+
+func (x *MoveAsk) GetStoresAccountFile() bool {
+	if x != nil {
+		return x.StoresAccountFile
+	}
+	return false
+}
+
+// MoveAnswer says that the new device has persisted the seed.
+type MoveAnswer struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Chats         [][]byte               `protobuf:"bytes,1,rep,name=chats,proto3" json:"chats,omitempty"` // that it has up to their position, with the history
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MoveAnswer) Reset() {
+	*x = MoveAnswer{}
+	mi := &file_demes_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveAnswer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveAnswer) ProtoMessage() {}
+
+func (x *MoveAnswer) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveAnswer.ProtoReflect.Descriptor instead.
+func (*MoveAnswer) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *MoveAnswer) GetChats() [][]byte {
+	if x != nil {
+		return x.Chats
+	}
+	return nil
+}
+
 // DeviceName is what a person calls a device of their own.
 type DeviceName struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1287,7 +1425,7 @@ type DeviceName struct {
 
 func (x *DeviceName) Reset() {
 	*x = DeviceName{}
-	mi := &file_demes_proto_msgTypes[7]
+	mi := &file_demes_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1299,7 +1437,7 @@ func (x *DeviceName) String() string {
 func (*DeviceName) ProtoMessage() {}
 
 func (x *DeviceName) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[7]
+	mi := &file_demes_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1312,7 +1450,7 @@ func (x *DeviceName) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceName.ProtoReflect.Descriptor instead.
 func (*DeviceName) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{7}
+	return file_demes_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *DeviceName) GetCert() *DeviceCert {
@@ -1348,7 +1486,7 @@ type Record struct {
 
 func (x *Record) Reset() {
 	*x = Record{}
-	mi := &file_demes_proto_msgTypes[8]
+	mi := &file_demes_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1360,7 +1498,7 @@ func (x *Record) String() string {
 func (*Record) ProtoMessage() {}
 
 func (x *Record) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[8]
+	mi := &file_demes_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1373,7 +1511,7 @@ func (x *Record) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Record.ProtoReflect.Descriptor instead.
 func (*Record) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{8}
+	return file_demes_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Record) GetBody() []byte {
@@ -1414,7 +1552,7 @@ type RecordBody struct {
 
 func (x *RecordBody) Reset() {
 	*x = RecordBody{}
-	mi := &file_demes_proto_msgTypes[9]
+	mi := &file_demes_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1426,7 +1564,7 @@ func (x *RecordBody) String() string {
 func (*RecordBody) ProtoMessage() {}
 
 func (x *RecordBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[9]
+	mi := &file_demes_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1439,7 +1577,7 @@ func (x *RecordBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBody.ProtoReflect.Descriptor instead.
 func (*RecordBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{9}
+	return file_demes_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RecordBody) GetChat() []byte {
@@ -1533,7 +1671,7 @@ type HostRecord struct {
 
 func (x *HostRecord) Reset() {
 	*x = HostRecord{}
-	mi := &file_demes_proto_msgTypes[10]
+	mi := &file_demes_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1545,7 +1683,7 @@ func (x *HostRecord) String() string {
 func (*HostRecord) ProtoMessage() {}
 
 func (x *HostRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[10]
+	mi := &file_demes_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1558,7 +1696,7 @@ func (x *HostRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HostRecord.ProtoReflect.Descriptor instead.
 func (*HostRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{10}
+	return file_demes_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *HostRecord) GetCouncil() [][]byte {
@@ -1599,7 +1737,7 @@ type PlanRecord struct {
 
 func (x *PlanRecord) Reset() {
 	*x = PlanRecord{}
-	mi := &file_demes_proto_msgTypes[11]
+	mi := &file_demes_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1611,7 +1749,7 @@ func (x *PlanRecord) String() string {
 func (*PlanRecord) ProtoMessage() {}
 
 func (x *PlanRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[11]
+	mi := &file_demes_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1624,7 +1762,7 @@ func (x *PlanRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanRecord.ProtoReflect.Descriptor instead.
 func (*PlanRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{11}
+	return file_demes_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PlanRecord) GetRanks() []*Rank {
@@ -1644,7 +1782,7 @@ type RulesRecord struct {
 
 func (x *RulesRecord) Reset() {
 	*x = RulesRecord{}
-	mi := &file_demes_proto_msgTypes[12]
+	mi := &file_demes_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1656,7 +1794,7 @@ func (x *RulesRecord) String() string {
 func (*RulesRecord) ProtoMessage() {}
 
 func (x *RulesRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[12]
+	mi := &file_demes_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1669,7 +1807,7 @@ func (x *RulesRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RulesRecord.ProtoReflect.Descriptor instead.
 func (*RulesRecord) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{12}
+	return file_demes_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *RulesRecord) GetRules() uint32 {
@@ -1689,7 +1827,7 @@ type Rank struct {
 
 func (x *Rank) Reset() {
 	*x = Rank{}
-	mi := &file_demes_proto_msgTypes[13]
+	mi := &file_demes_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1701,7 +1839,7 @@ func (x *Rank) String() string {
 func (*Rank) ProtoMessage() {}
 
 func (x *Rank) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[13]
+	mi := &file_demes_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1714,7 +1852,7 @@ func (x *Rank) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rank.ProtoReflect.Descriptor instead.
 func (*Rank) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{13}
+	return file_demes_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Rank) GetDevice() []byte {
@@ -1748,7 +1886,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_demes_proto_msgTypes[14]
+	mi := &file_demes_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1760,7 +1898,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[14]
+	mi := &file_demes_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1773,7 +1911,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{14}
+	return file_demes_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Found) GetFormat() uint32 {
@@ -1841,7 +1979,7 @@ type Start struct {
 
 func (x *Start) Reset() {
 	*x = Start{}
-	mi := &file_demes_proto_msgTypes[15]
+	mi := &file_demes_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1853,7 +1991,7 @@ func (x *Start) String() string {
 func (*Start) ProtoMessage() {}
 
 func (x *Start) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[15]
+	mi := &file_demes_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1866,7 +2004,7 @@ func (x *Start) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Start.ProtoReflect.Descriptor instead.
 func (*Start) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{15}
+	return file_demes_proto_rawDescGZIP(), []int{17}
 }
 
 // Commit changes members and keys.
@@ -1884,7 +2022,7 @@ type Commit struct {
 
 func (x *Commit) Reset() {
 	*x = Commit{}
-	mi := &file_demes_proto_msgTypes[16]
+	mi := &file_demes_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1896,7 +2034,7 @@ func (x *Commit) String() string {
 func (*Commit) ProtoMessage() {}
 
 func (x *Commit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[16]
+	mi := &file_demes_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1909,7 +2047,7 @@ func (x *Commit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commit.ProtoReflect.Descriptor instead.
 func (*Commit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{16}
+	return file_demes_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Commit) GetEpoch() uint64 {
@@ -1967,7 +2105,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_demes_proto_msgTypes[17]
+	mi := &file_demes_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1979,7 +2117,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[17]
+	mi := &file_demes_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1992,7 +2130,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{17}
+	return file_demes_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Change) GetKind() isChange_Kind {
@@ -2046,7 +2184,7 @@ type Leave struct {
 
 func (x *Leave) Reset() {
 	*x = Leave{}
-	mi := &file_demes_proto_msgTypes[18]
+	mi := &file_demes_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2058,7 +2196,7 @@ func (x *Leave) String() string {
 func (*Leave) ProtoMessage() {}
 
 func (x *Leave) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[18]
+	mi := &file_demes_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2071,7 +2209,7 @@ func (x *Leave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Leave.ProtoReflect.Descriptor instead.
 func (*Leave) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{18}
+	return file_demes_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Leave) GetPerson() bool {
@@ -2097,7 +2235,7 @@ type KeeperChange struct {
 
 func (x *KeeperChange) Reset() {
 	*x = KeeperChange{}
-	mi := &file_demes_proto_msgTypes[19]
+	mi := &file_demes_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2109,7 +2247,7 @@ func (x *KeeperChange) String() string {
 func (*KeeperChange) ProtoMessage() {}
 
 func (x *KeeperChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[19]
+	mi := &file_demes_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2122,7 +2260,7 @@ func (x *KeeperChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperChange.ProtoReflect.Descriptor instead.
 func (*KeeperChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{19}
+	return file_demes_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *KeeperChange) GetKind() isKeeperChange_Kind {
@@ -2192,7 +2330,7 @@ type KeeperPlace struct {
 
 func (x *KeeperPlace) Reset() {
 	*x = KeeperPlace{}
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2204,7 +2342,7 @@ func (x *KeeperPlace) String() string {
 func (*KeeperPlace) ProtoMessage() {}
 
 func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[20]
+	mi := &file_demes_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2217,7 +2355,7 @@ func (x *KeeperPlace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperPlace.ProtoReflect.Descriptor instead.
 func (*KeeperPlace) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{20}
+	return file_demes_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *KeeperPlace) GetDevice() []byte {
@@ -2248,7 +2386,7 @@ type Invite struct {
 
 func (x *Invite) Reset() {
 	*x = Invite{}
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2260,7 +2398,7 @@ func (x *Invite) String() string {
 func (*Invite) ProtoMessage() {}
 
 func (x *Invite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[21]
+	mi := &file_demes_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2273,7 +2411,7 @@ func (x *Invite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invite.ProtoReflect.Descriptor instead.
 func (*Invite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{21}
+	return file_demes_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Invite) GetInviteKey() []byte {
@@ -2328,7 +2466,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2340,7 +2478,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[22]
+	mi := &file_demes_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2353,7 +2491,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{22}
+	return file_demes_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Revoke) GetInviteKey() []byte {
@@ -2382,7 +2520,7 @@ type Exclusions struct {
 
 func (x *Exclusions) Reset() {
 	*x = Exclusions{}
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2394,7 +2532,7 @@ func (x *Exclusions) String() string {
 func (*Exclusions) ProtoMessage() {}
 
 func (x *Exclusions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[23]
+	mi := &file_demes_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2407,7 +2545,7 @@ func (x *Exclusions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exclusions.ProtoReflect.Descriptor instead.
 func (*Exclusions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{23}
+	return file_demes_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Exclusions) GetRemovals() []*Removal {
@@ -2442,7 +2580,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2454,7 +2592,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2467,7 +2605,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{24}
+	return file_demes_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Removal) GetDevice() []byte {
@@ -2545,7 +2683,7 @@ type RemovalNote struct {
 
 func (x *RemovalNote) Reset() {
 	*x = RemovalNote{}
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2557,7 +2695,7 @@ func (x *RemovalNote) String() string {
 func (*RemovalNote) ProtoMessage() {}
 
 func (x *RemovalNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2570,7 +2708,7 @@ func (x *RemovalNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalNote.ProtoReflect.Descriptor instead.
 func (*RemovalNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{25}
+	return file_demes_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RemovalNote) GetBody() []byte {
@@ -2606,7 +2744,7 @@ type RemovalBody struct {
 
 func (x *RemovalBody) Reset() {
 	*x = RemovalBody{}
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2618,7 +2756,7 @@ func (x *RemovalBody) String() string {
 func (*RemovalBody) ProtoMessage() {}
 
 func (x *RemovalBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2631,7 +2769,7 @@ func (x *RemovalBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalBody.ProtoReflect.Descriptor instead.
 func (*RemovalBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{26}
+	return file_demes_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *RemovalBody) GetChat() []byte {
@@ -2674,7 +2812,7 @@ type CancelledInvite struct {
 
 func (x *CancelledInvite) Reset() {
 	*x = CancelledInvite{}
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2686,7 +2824,7 @@ func (x *CancelledInvite) String() string {
 func (*CancelledInvite) ProtoMessage() {}
 
 func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2699,7 +2837,7 @@ func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelledInvite.ProtoReflect.Descriptor instead.
 func (*CancelledInvite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{27}
+	return file_demes_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CancelledInvite) GetInviteKey() []byte {
@@ -2741,7 +2879,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2753,7 +2891,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2766,7 +2904,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{28}
+	return file_demes_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Profile) GetName() string {
@@ -2801,7 +2939,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2813,7 +2951,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2826,7 +2964,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{29}
+	return file_demes_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Role) GetAccount() []byte {
@@ -2856,7 +2994,7 @@ type Settings struct {
 
 func (x *Settings) Reset() {
 	*x = Settings{}
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2868,7 +3006,7 @@ func (x *Settings) String() string {
 func (*Settings) ProtoMessage() {}
 
 func (x *Settings) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2881,7 +3019,7 @@ func (x *Settings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settings.ProtoReflect.Descriptor instead.
 func (*Settings) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{30}
+	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Settings) GetAdminsInvite() bool {
@@ -2924,7 +3062,7 @@ type Credential struct {
 
 func (x *Credential) Reset() {
 	*x = Credential{}
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2936,7 +3074,7 @@ func (x *Credential) String() string {
 func (*Credential) ProtoMessage() {}
 
 func (x *Credential) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2949,7 +3087,7 @@ func (x *Credential) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credential.ProtoReflect.Descriptor instead.
 func (*Credential) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{31}
+	return file_demes_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Credential) GetCert() *DeviceCert {
@@ -2978,7 +3116,7 @@ type Voucher struct {
 
 func (x *Voucher) Reset() {
 	*x = Voucher{}
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2990,7 +3128,7 @@ func (x *Voucher) String() string {
 func (*Voucher) ProtoMessage() {}
 
 func (x *Voucher) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3003,7 +3141,7 @@ func (x *Voucher) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voucher.ProtoReflect.Descriptor instead.
 func (*Voucher) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{32}
+	return file_demes_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Voucher) GetDevice() []byte {
@@ -3032,7 +3170,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3044,7 +3182,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3057,7 +3195,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{33}
+	return file_demes_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *JoinRequest) GetBody() []byte {
@@ -3100,7 +3238,7 @@ type JoinBody struct {
 
 func (x *JoinBody) Reset() {
 	*x = JoinBody{}
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3112,7 +3250,7 @@ func (x *JoinBody) String() string {
 func (*JoinBody) ProtoMessage() {}
 
 func (x *JoinBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3125,7 +3263,7 @@ func (x *JoinBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinBody.ProtoReflect.Descriptor instead.
 func (*JoinBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{34}
+	return file_demes_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *JoinBody) GetChat() []byte {
@@ -3216,7 +3354,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3228,7 +3366,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3241,7 +3379,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{35}
+	return file_demes_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Message) GetSalt() []byte {
@@ -3283,7 +3421,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3295,7 +3433,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3308,7 +3446,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{36}
+	return file_demes_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *MessageContent) GetText() string {
@@ -3394,7 +3532,7 @@ type LinkPreview struct {
 
 func (x *LinkPreview) Reset() {
 	*x = LinkPreview{}
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3406,7 +3544,7 @@ func (x *LinkPreview) String() string {
 func (*LinkPreview) ProtoMessage() {}
 
 func (x *LinkPreview) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3419,7 +3557,7 @@ func (x *LinkPreview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPreview.ProtoReflect.Descriptor instead.
 func (*LinkPreview) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{37}
+	return file_demes_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *LinkPreview) GetUrl() string {
@@ -3466,7 +3604,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3478,7 +3616,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3491,7 +3629,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{38}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -3559,7 +3697,7 @@ type Call struct {
 
 func (x *Call) Reset() {
 	*x = Call{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3571,7 +3709,7 @@ func (x *Call) String() string {
 func (*Call) ProtoMessage() {}
 
 func (x *Call) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3584,7 +3722,7 @@ func (x *Call) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Call.ProtoReflect.Descriptor instead.
 func (*Call) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 // CallStep is what became of a call.
@@ -3599,7 +3737,7 @@ type CallStep struct {
 
 func (x *CallStep) Reset() {
 	*x = CallStep{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3611,7 +3749,7 @@ func (x *CallStep) String() string {
 func (*CallStep) ProtoMessage() {}
 
 func (x *CallStep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3624,7 +3762,7 @@ func (x *CallStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallStep.ProtoReflect.Descriptor instead.
 func (*CallStep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *CallStep) GetKind() CallStep_Kind {
@@ -3658,7 +3796,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3670,7 +3808,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3683,7 +3821,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *App) GetName() string {
@@ -3705,7 +3843,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3717,7 +3855,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3730,7 +3868,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -3771,7 +3909,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3783,7 +3921,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3796,7 +3934,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -3893,7 +4031,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3905,7 +4043,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3918,7 +4056,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -3982,7 +4120,7 @@ type AppPart struct {
 
 func (x *AppPart) Reset() {
 	*x = AppPart{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3994,7 +4132,7 @@ func (x *AppPart) String() string {
 func (*AppPart) ProtoMessage() {}
 
 func (x *AppPart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4007,7 +4145,7 @@ func (x *AppPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppPart.ProtoReflect.Descriptor instead.
 func (*AppPart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *AppPart) GetIndex() uint32 {
@@ -4042,7 +4180,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4054,7 +4192,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4067,7 +4205,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -4095,7 +4233,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4107,7 +4245,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4120,7 +4258,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -4160,7 +4298,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4172,7 +4310,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4185,7 +4323,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *File) GetId() []byte {
@@ -4306,7 +4444,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4318,7 +4456,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4331,7 +4469,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -4471,7 +4609,7 @@ type BoardChange struct {
 
 func (x *BoardChange) Reset() {
 	*x = BoardChange{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4483,7 +4621,7 @@ func (x *BoardChange) String() string {
 func (*BoardChange) ProtoMessage() {}
 
 func (x *BoardChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4496,7 +4634,7 @@ func (x *BoardChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoardChange.ProtoReflect.Descriptor instead.
 func (*BoardChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *BoardChange) GetKind() isBoardChange_Kind {
@@ -4671,7 +4809,7 @@ type Anew struct {
 
 func (x *Anew) Reset() {
 	*x = Anew{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4683,7 +4821,7 @@ func (x *Anew) String() string {
 func (*Anew) ProtoMessage() {}
 
 func (x *Anew) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4696,7 +4834,7 @@ func (x *Anew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Anew.ProtoReflect.Descriptor instead.
 func (*Anew) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Anew) GetChat() []byte {
@@ -4725,7 +4863,7 @@ type Portrait struct {
 
 func (x *Portrait) Reset() {
 	*x = Portrait{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4737,7 +4875,7 @@ func (x *Portrait) String() string {
 func (*Portrait) ProtoMessage() {}
 
 func (x *Portrait) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4750,7 +4888,7 @@ func (x *Portrait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Portrait.ProtoReflect.Descriptor instead.
 func (*Portrait) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Portrait) GetCert() *DeviceCert {
@@ -4784,7 +4922,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4796,7 +4934,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4809,7 +4947,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -4843,7 +4981,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4855,7 +4993,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4868,7 +5006,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -4949,7 +5087,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4961,7 +5099,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4974,7 +5112,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -5031,7 +5169,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5043,7 +5181,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5056,7 +5194,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -5091,7 +5229,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5103,7 +5241,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5116,7 +5254,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -5151,7 +5289,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5163,7 +5301,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5176,7 +5314,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -5230,7 +5368,7 @@ type State struct {
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5242,7 +5380,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5255,7 +5393,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *State) GetChat() []byte {
@@ -5451,7 +5589,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5463,7 +5601,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5476,7 +5614,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -5516,7 +5654,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5528,7 +5666,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5541,7 +5679,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -5657,7 +5795,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5669,7 +5807,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5682,7 +5820,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -5743,7 +5881,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5755,7 +5893,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5768,7 +5906,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -5834,7 +5972,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5846,7 +5984,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5859,7 +5997,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -5920,7 +6058,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5932,7 +6070,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5945,7 +6083,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -6009,7 +6147,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6021,7 +6159,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6034,7 +6172,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -6073,7 +6211,7 @@ type Base struct {
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6085,7 +6223,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6098,7 +6236,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Base) GetState() *State {
@@ -6204,7 +6342,7 @@ type PrologueGrants struct {
 
 func (x *PrologueGrants) Reset() {
 	*x = PrologueGrants{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6216,7 +6354,7 @@ func (x *PrologueGrants) String() string {
 func (*PrologueGrants) ProtoMessage() {}
 
 func (x *PrologueGrants) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6229,7 +6367,7 @@ func (x *PrologueGrants) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrologueGrants.ProtoReflect.Descriptor instead.
 func (*PrologueGrants) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *PrologueGrants) GetInvites() [][]byte {
@@ -6268,7 +6406,7 @@ type Prologue struct {
 
 func (x *Prologue) Reset() {
 	*x = Prologue{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6280,7 +6418,7 @@ func (x *Prologue) String() string {
 func (*Prologue) ProtoMessage() {}
 
 func (x *Prologue) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6293,7 +6431,7 @@ func (x *Prologue) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prologue.ProtoReflect.Descriptor instead.
 func (*Prologue) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Prologue) GetEvents() []*PrologueEvent {
@@ -6349,7 +6487,7 @@ type PrologueState struct {
 
 func (x *PrologueState) Reset() {
 	*x = PrologueState{}
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6361,7 +6499,7 @@ func (x *PrologueState) String() string {
 func (*PrologueState) ProtoMessage() {}
 
 func (x *PrologueState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6374,7 +6512,7 @@ func (x *PrologueState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrologueState.ProtoReflect.Descriptor instead.
 func (*PrologueState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *PrologueState) GetMessage() *EventRef {
@@ -6404,7 +6542,7 @@ type PrologueEvent struct {
 
 func (x *PrologueEvent) Reset() {
 	*x = PrologueEvent{}
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6416,7 +6554,7 @@ func (x *PrologueEvent) String() string {
 func (*PrologueEvent) ProtoMessage() {}
 
 func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6429,7 +6567,7 @@ func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrologueEvent.ProtoReflect.Descriptor instead.
 func (*PrologueEvent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *PrologueEvent) GetEvent() *Event {
@@ -6480,7 +6618,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6492,7 +6630,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6505,7 +6643,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -6585,7 +6723,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6597,7 +6735,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6610,7 +6748,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -7299,7 +7437,7 @@ type ServerOffer struct {
 
 func (x *ServerOffer) Reset() {
 	*x = ServerOffer{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7311,7 +7449,7 @@ func (x *ServerOffer) String() string {
 func (*ServerOffer) ProtoMessage() {}
 
 func (x *ServerOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7324,7 +7462,7 @@ func (x *ServerOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOffer.ProtoReflect.Descriptor instead.
 func (*ServerOffer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ServerOffer) GetOrigin() string {
@@ -7444,7 +7582,7 @@ type PushResult struct {
 
 func (x *PushResult) Reset() {
 	*x = PushResult{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7456,7 +7594,7 @@ func (x *PushResult) String() string {
 func (*PushResult) ProtoMessage() {}
 
 func (x *PushResult) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7469,7 +7607,7 @@ func (x *PushResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushResult.ProtoReflect.Descriptor instead.
 func (*PushResult) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *PushResult) GetOutcome() PushResult_Outcome {
@@ -7506,7 +7644,7 @@ type PreviewKey struct {
 
 func (x *PreviewKey) Reset() {
 	*x = PreviewKey{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7518,7 +7656,7 @@ func (x *PreviewKey) String() string {
 func (*PreviewKey) ProtoMessage() {}
 
 func (x *PreviewKey) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7531,7 +7669,7 @@ func (x *PreviewKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreviewKey.ProtoReflect.Descriptor instead.
 func (*PreviewKey) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *PreviewKey) GetDevice() []byte {
@@ -7574,7 +7712,7 @@ type Previews struct {
 
 func (x *Previews) Reset() {
 	*x = Previews{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7586,7 +7724,7 @@ func (x *Previews) String() string {
 func (*Previews) ProtoMessage() {}
 
 func (x *Previews) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7599,7 +7737,7 @@ func (x *Previews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews.ProtoReflect.Descriptor instead.
 func (*Previews) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Previews) GetSeq() uint64 {
@@ -7649,7 +7787,7 @@ type PushNote struct {
 
 func (x *PushNote) Reset() {
 	*x = PushNote{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7661,7 +7799,7 @@ func (x *PushNote) String() string {
 func (*PushNote) ProtoMessage() {}
 
 func (x *PushNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7674,7 +7812,7 @@ func (x *PushNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushNote.ProtoReflect.Descriptor instead.
 func (*PushNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *PushNote) GetChat() []byte {
@@ -7807,7 +7945,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7819,7 +7957,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7832,7 +7970,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -7862,7 +8000,7 @@ type AccountFileAsk struct {
 
 func (x *AccountFileAsk) Reset() {
 	*x = AccountFileAsk{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7874,7 +8012,7 @@ func (x *AccountFileAsk) String() string {
 func (*AccountFileAsk) ProtoMessage() {}
 
 func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7887,7 +8025,7 @@ func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountFileAsk.ProtoReflect.Descriptor instead.
 func (*AccountFileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *AccountFileAsk) GetSealed() []byte {
@@ -7931,7 +8069,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7943,7 +8081,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7956,7 +8094,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -8015,7 +8153,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8027,7 +8165,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8040,7 +8178,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8182,7 +8320,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8194,7 +8332,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8207,7 +8345,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8252,7 +8390,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8264,7 +8402,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8277,7 +8415,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8336,7 +8474,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8348,7 +8486,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8361,7 +8499,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8459,7 +8597,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8471,7 +8609,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8484,7 +8622,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8514,7 +8652,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8526,7 +8664,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8539,7 +8677,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -8582,7 +8720,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8594,7 +8732,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8607,7 +8745,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -8642,7 +8780,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8654,7 +8792,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8667,7 +8805,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -8702,7 +8840,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8714,7 +8852,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8727,7 +8865,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -8755,7 +8893,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8767,7 +8905,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8780,7 +8918,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -8811,7 +8949,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8823,7 +8961,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8836,7 +8974,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -8882,7 +9020,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8894,7 +9032,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8907,7 +9045,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -8964,7 +9102,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8976,7 +9114,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8989,7 +9127,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -9023,7 +9161,7 @@ type Signers struct {
 
 func (x *Signers) Reset() {
 	*x = Signers{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9035,7 +9173,7 @@ func (x *Signers) String() string {
 func (*Signers) ProtoMessage() {}
 
 func (x *Signers) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9048,7 +9186,7 @@ func (x *Signers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signers.ProtoReflect.Descriptor instead.
 func (*Signers) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Signers) GetExcept() [][]byte {
@@ -9068,7 +9206,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9080,7 +9218,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9093,7 +9231,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9106,7 +9244,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9118,7 +9256,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9131,7 +9269,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9151,7 +9289,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9163,7 +9301,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9176,7 +9314,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9204,7 +9342,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9216,7 +9354,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9229,7 +9367,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9257,7 +9395,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9269,7 +9407,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9282,7 +9420,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9312,7 +9450,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9324,7 +9462,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9337,7 +9475,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9381,7 +9519,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9393,7 +9531,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9406,7 +9544,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9456,7 +9594,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9468,7 +9606,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9481,7 +9619,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9517,7 +9655,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9529,7 +9667,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9542,7 +9680,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9568,7 +9706,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9580,7 +9718,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9593,7 +9731,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9615,7 +9753,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9627,7 +9765,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9640,7 +9778,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9670,7 +9808,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9682,7 +9820,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9695,7 +9833,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -9739,7 +9877,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9751,7 +9889,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9764,7 +9902,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9805,7 +9943,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9817,7 +9955,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9830,7 +9968,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9857,7 +9995,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9869,7 +10007,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9882,7 +10020,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -9960,7 +10098,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9972,7 +10110,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9985,7 +10123,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10093,7 +10231,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10105,7 +10243,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10118,7 +10256,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10219,7 +10357,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10231,7 +10369,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10244,7 +10382,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10292,7 +10430,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10304,7 +10442,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10317,7 +10455,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10339,7 +10477,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10351,7 +10489,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10364,7 +10502,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10398,7 +10536,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10410,7 +10548,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10423,7 +10561,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10444,7 +10582,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10456,7 +10594,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10469,7 +10607,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10504,7 +10642,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10516,7 +10654,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10529,7 +10667,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10558,7 +10696,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10570,7 +10708,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10583,7 +10721,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10618,7 +10756,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10630,7 +10768,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10643,7 +10781,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10668,7 +10806,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10680,7 +10818,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10693,7 +10831,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10761,7 +10899,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10773,7 +10911,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10786,7 +10924,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10852,7 +10990,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10864,7 +11002,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10877,7 +11015,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -10920,7 +11058,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10932,7 +11070,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10945,7 +11083,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -10982,7 +11120,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10994,7 +11132,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11007,7 +11145,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11049,7 +11187,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11061,7 +11199,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11074,7 +11212,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11105,7 +11243,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11117,7 +11255,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11130,7 +11268,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11179,7 +11317,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11191,7 +11329,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11204,7 +11342,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11232,7 +11370,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11244,7 +11382,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11257,7 +11395,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11294,7 +11432,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11306,7 +11444,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11319,7 +11457,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11404,7 +11542,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11416,7 +11554,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11429,7 +11567,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11462,7 +11600,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11474,7 +11612,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11487,7 +11625,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11502,7 +11640,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11514,7 +11652,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11527,7 +11665,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11564,7 +11702,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11576,7 +11714,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11589,7 +11727,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11635,7 +11773,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11647,7 +11785,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11660,7 +11798,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11674,7 +11812,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11686,7 +11824,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11699,7 +11837,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11727,7 +11865,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11739,7 +11877,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11752,7 +11890,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11779,7 +11917,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11791,7 +11929,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11804,7 +11942,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11831,7 +11969,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11843,7 +11981,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11856,7 +11994,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -11927,7 +12065,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11939,7 +12077,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11952,7 +12090,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12018,7 +12156,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12030,7 +12168,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12043,7 +12181,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12295,7 +12433,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12307,7 +12445,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12320,7 +12458,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12357,7 +12495,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12369,7 +12507,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12382,7 +12520,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12513,7 +12651,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12525,7 +12663,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12538,7 +12676,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12583,7 +12721,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12595,7 +12733,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12608,7 +12746,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12660,7 +12798,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12672,7 +12810,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12685,7 +12823,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12737,7 +12875,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12749,7 +12887,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12762,7 +12900,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12814,7 +12952,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12826,7 +12964,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12839,7 +12977,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -12930,7 +13068,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12942,7 +13080,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12955,7 +13093,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -12982,7 +13120,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12994,7 +13132,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13007,7 +13145,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -13028,7 +13166,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13040,7 +13178,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13053,7 +13191,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13081,7 +13219,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13093,7 +13231,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13106,7 +13244,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -13140,7 +13278,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13152,7 +13290,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13165,7 +13303,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13237,7 +13375,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13249,7 +13387,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13262,7 +13400,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13308,7 +13446,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13320,7 +13458,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13333,7 +13471,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13389,7 +13527,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13401,7 +13539,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13414,7 +13552,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13445,7 +13583,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13457,7 +13595,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13470,7 +13608,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13521,7 +13659,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13533,7 +13671,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13546,7 +13684,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13600,7 +13738,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13612,7 +13750,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13625,7 +13763,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13684,7 +13822,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13696,7 +13834,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13709,7 +13847,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13777,7 +13915,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13789,7 +13927,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13802,7 +13940,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13920,7 +14058,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13932,7 +14070,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13945,7 +14083,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Card) GetChat() []byte {
@@ -14058,7 +14196,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14070,7 +14208,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14083,7 +14221,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14121,7 +14259,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14133,7 +14271,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14146,7 +14284,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14204,7 +14342,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14216,7 +14354,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14229,7 +14367,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14284,7 +14422,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14296,7 +14434,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14309,7 +14447,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14466,7 +14604,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14478,7 +14616,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14491,7 +14629,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14546,7 +14684,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14558,7 +14696,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14571,7 +14709,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14654,7 +14792,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14666,7 +14804,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14679,7 +14817,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14763,7 +14901,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14775,7 +14913,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14788,7 +14926,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14870,7 +15008,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14882,7 +15020,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14895,7 +15033,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15007,7 +15145,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15019,7 +15157,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15032,7 +15170,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15109,7 +15247,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15121,7 +15259,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15134,7 +15272,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15161,7 +15299,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15173,7 +15311,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15186,7 +15324,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15214,7 +15352,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15226,7 +15364,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15239,7 +15377,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15269,7 +15407,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15281,7 +15419,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15294,7 +15432,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15336,7 +15474,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15348,7 +15486,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15361,7 +15499,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15390,7 +15528,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15402,7 +15540,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15415,7 +15553,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15451,7 +15589,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15463,7 +15601,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15476,7 +15614,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15515,7 +15653,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15527,7 +15665,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15540,7 +15678,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15604,7 +15742,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15616,7 +15754,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15629,7 +15767,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15659,7 +15797,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15671,7 +15809,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15684,7 +15822,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15733,7 +15871,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15745,7 +15883,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15758,7 +15896,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15793,7 +15931,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15805,7 +15943,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15818,7 +15956,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15846,7 +15984,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15858,7 +15996,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15871,7 +16009,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15891,7 +16029,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15903,7 +16041,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15916,7 +16054,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -15944,7 +16082,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15956,7 +16094,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15969,7 +16107,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -15999,7 +16137,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16011,7 +16149,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16024,7 +16162,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16079,7 +16217,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16091,7 +16229,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16104,7 +16242,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16176,7 +16314,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16188,7 +16326,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16201,7 +16339,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16232,6 +16370,58 @@ func (x *DeviceLink) GetNotAfterMs() int64 {
 	return 0
 }
 
+type MoveAsk_Chat struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Position      uint64                 `protobuf:"varint,2,opt,name=position,proto3" json:"position,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MoveAsk_Chat) Reset() {
+	*x = MoveAsk_Chat{}
+	mi := &file_demes_proto_msgTypes[193]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MoveAsk_Chat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MoveAsk_Chat) ProtoMessage() {}
+
+func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[193]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MoveAsk_Chat.ProtoReflect.Descriptor instead.
+func (*MoveAsk_Chat) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{7, 0}
+}
+
+func (x *MoveAsk_Chat) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+func (x *MoveAsk_Chat) GetPosition() uint64 {
+	if x != nil {
+		return x.Position
+	}
+	return 0
+}
+
 type Previews_Reader struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        []byte                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -16242,7 +16432,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[194]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16254,7 +16444,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[194]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16267,7 +16457,7 @@ func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews_Reader.ProtoReflect.Descriptor instead.
 func (*Previews_Reader) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77, 0}
+	return file_demes_proto_rawDescGZIP(), []int{79, 0}
 }
 
 func (x *Previews_Reader) GetDevice() []byte {
@@ -16326,11 +16516,27 @@ const file_demes_proto_rawDesc = "" +
 	"Revocation\x12.\n" +
 	"\arevoked\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\arevoked\x12$\n" +
 	"\x02by\x18\x02 \x01(\v2\x14.demes.v1.DeviceCertR\x02by\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xa5\x01\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x8a\x02\n" +
 	"\vAccountNews\x126\n" +
 	"\vrevocations\x18\x01 \x03(\v2\x14.demes.v1.RevocationR\vrevocations\x122\n" +
 	"\telsewhere\x18\x02 \x03(\v2\x14.demes.v1.DeviceCertR\telsewhere\x12*\n" +
-	"\x05names\x18\x03 \x03(\v2\x14.demes.v1.DeviceNameR\x05names\"_\n" +
+	"\x05names\x18\x03 \x03(\v2\x14.demes.v1.DeviceNameR\x05names\x12,\n" +
+	"\bmove_ask\x18\x14 \x01(\v2\x11.demes.v1.MoveAskR\amoveAsk\x125\n" +
+	"\vmove_answer\x18\x15 \x01(\v2\x14.demes.v1.MoveAnswerR\n" +
+	"moveAnswer\"\xe8\x01\n" +
+	"\aMoveAsk\x12\x12\n" +
+	"\x04seed\x18\x01 \x01(\fR\x04seed\x12,\n" +
+	"\x05chats\x18\x02 \x03(\v2\x16.demes.v1.MoveAsk.ChatR\x05chats\x12\x16\n" +
+	"\x06finish\x18\x03 \x01(\bR\x06finish\x12\x1f\n" +
+	"\vwords_saved\x18\x04 \x01(\bR\n" +
+	"wordsSaved\x12.\n" +
+	"\x13stores_account_file\x18\x05 \x01(\bR\x11storesAccountFile\x1a2\n" +
+	"\x04Chat\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12\x1a\n" +
+	"\bposition\x18\x02 \x01(\x04R\bposition\"\"\n" +
+	"\n" +
+	"MoveAnswer\x12\x14\n" +
+	"\x05chats\x18\x01 \x03(\fR\x05chats\"_\n" +
 	"\n" +
 	"DeviceName\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
@@ -17650,7 +17856,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 192)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 195)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -17673,191 +17879,194 @@ var file_demes_proto_goTypes = []any{
 	(*DeviceCert)(nil),         // 18: demes.v1.DeviceCert
 	(*Revocation)(nil),         // 19: demes.v1.Revocation
 	(*AccountNews)(nil),        // 20: demes.v1.AccountNews
-	(*DeviceName)(nil),         // 21: demes.v1.DeviceName
-	(*Record)(nil),             // 22: demes.v1.Record
-	(*RecordBody)(nil),         // 23: demes.v1.RecordBody
-	(*HostRecord)(nil),         // 24: demes.v1.HostRecord
-	(*PlanRecord)(nil),         // 25: demes.v1.PlanRecord
-	(*RulesRecord)(nil),        // 26: demes.v1.RulesRecord
-	(*Rank)(nil),               // 27: demes.v1.Rank
-	(*Found)(nil),              // 28: demes.v1.Found
-	(*Start)(nil),              // 29: demes.v1.Start
-	(*Commit)(nil),             // 30: demes.v1.Commit
-	(*Change)(nil),             // 31: demes.v1.Change
-	(*Leave)(nil),              // 32: demes.v1.Leave
-	(*KeeperChange)(nil),       // 33: demes.v1.KeeperChange
-	(*KeeperPlace)(nil),        // 34: demes.v1.KeeperPlace
-	(*Invite)(nil),             // 35: demes.v1.Invite
-	(*Revoke)(nil),             // 36: demes.v1.Revoke
-	(*Exclusions)(nil),         // 37: demes.v1.Exclusions
-	(*Removal)(nil),            // 38: demes.v1.Removal
-	(*RemovalNote)(nil),        // 39: demes.v1.RemovalNote
-	(*RemovalBody)(nil),        // 40: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),    // 41: demes.v1.CancelledInvite
-	(*Profile)(nil),            // 42: demes.v1.Profile
-	(*Role)(nil),               // 43: demes.v1.Role
-	(*Settings)(nil),           // 44: demes.v1.Settings
-	(*Credential)(nil),         // 45: demes.v1.Credential
-	(*Voucher)(nil),            // 46: demes.v1.Voucher
-	(*JoinRequest)(nil),        // 47: demes.v1.JoinRequest
-	(*JoinBody)(nil),           // 48: demes.v1.JoinBody
-	(*Message)(nil),            // 49: demes.v1.Message
-	(*MessageContent)(nil),     // 50: demes.v1.MessageContent
-	(*LinkPreview)(nil),        // 51: demes.v1.LinkPreview
-	(*Activity)(nil),           // 52: demes.v1.Activity
-	(*Call)(nil),               // 53: demes.v1.Call
-	(*CallStep)(nil),           // 54: demes.v1.CallStep
-	(*App)(nil),                // 55: demes.v1.App
-	(*Poll)(nil),               // 56: demes.v1.Poll
-	(*Action)(nil),             // 57: demes.v1.Action
-	(*AppUpdate)(nil),          // 58: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 59: demes.v1.AppPart
-	(*AppNotice)(nil),          // 60: demes.v1.AppNotice
-	(*Choice)(nil),             // 61: demes.v1.Choice
-	(*File)(nil),               // 62: demes.v1.File
-	(*Amend)(nil),              // 63: demes.v1.Amend
-	(*BoardChange)(nil),        // 64: demes.v1.BoardChange
-	(*Anew)(nil),               // 65: demes.v1.Anew
-	(*Portrait)(nil),           // 66: demes.v1.Portrait
-	(*EventRef)(nil),           // 67: demes.v1.EventRef
-	(*Entry)(nil),              // 68: demes.v1.Entry
-	(*Continuation)(nil),       // 69: demes.v1.Continuation
-	(*Stand)(nil),              // 70: demes.v1.Stand
-	(*StandBody)(nil),          // 71: demes.v1.StandBody
-	(*Lines)(nil),              // 72: demes.v1.Lines
-	(*State)(nil),              // 73: demes.v1.State
-	(*Instant)(nil),            // 74: demes.v1.Instant
-	(*MemberState)(nil),        // 75: demes.v1.MemberState
-	(*KeeperState)(nil),        // 76: demes.v1.KeeperState
-	(*GoneState)(nil),          // 77: demes.v1.GoneState
-	(*InviteState)(nil),        // 78: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 79: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 80: demes.v1.HistoryEnd
-	(*Base)(nil),               // 81: demes.v1.Base
-	(*PrologueGrants)(nil),     // 82: demes.v1.PrologueGrants
-	(*Prologue)(nil),           // 83: demes.v1.Prologue
-	(*PrologueState)(nil),      // 84: demes.v1.PrologueState
-	(*PrologueEvent)(nil),      // 85: demes.v1.PrologueEvent
-	(*Retitled)(nil),           // 86: demes.v1.Retitled
-	(*Frame)(nil),              // 87: demes.v1.Frame
-	(*ServerOffer)(nil),        // 88: demes.v1.ServerOffer
-	(*PushResult)(nil),         // 89: demes.v1.PushResult
-	(*PreviewKey)(nil),         // 90: demes.v1.PreviewKey
-	(*Previews)(nil),           // 91: demes.v1.Previews
-	(*PushNote)(nil),           // 92: demes.v1.PushNote
-	(*ServeAsk)(nil),           // 93: demes.v1.ServeAsk
-	(*AccountFileAsk)(nil),     // 94: demes.v1.AccountFileAsk
-	(*SetupLink)(nil),          // 95: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 96: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 97: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 98: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 99: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 100: demes.v1.CallFeedback
-	(*Desk)(nil),               // 101: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 102: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 103: demes.v1.Deletions
-	(*Deletion)(nil),           // 104: demes.v1.Deletion
-	(*Knock)(nil),              // 105: demes.v1.Knock
-	(*SignedHead)(nil),         // 106: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 107: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 108: demes.v1.ProofLetter
-	(*Signers)(nil),            // 109: demes.v1.Signers
-	(*ContinueAsk)(nil),        // 110: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 111: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 112: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 113: demes.v1.Rejoin
-	(*Judge)(nil),              // 114: demes.v1.Judge
-	(*RevealAsk)(nil),          // 115: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 116: demes.v1.Revealed
-	(*Content)(nil),            // 117: demes.v1.Content
-	(*Raft)(nil),               // 118: demes.v1.Raft
-	(*Events)(nil),             // 119: demes.v1.Events
-	(*Appended)(nil),           // 120: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 121: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 122: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 123: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 124: demes.v1.Settled
-	(*SettledEntry)(nil),       // 125: demes.v1.SettledEntry
-	(*Have)(nil),               // 126: demes.v1.Have
-	(*Power)(nil),              // 127: demes.v1.Power
-	(*PowerHeard)(nil),         // 128: demes.v1.PowerHeard
-	(*Version)(nil),            // 129: demes.v1.Version
-	(*Versions)(nil),           // 130: demes.v1.Versions
-	(*VersionKnown)(nil),       // 131: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 132: demes.v1.Fetch
-	(*Suspicion)(nil),          // 133: demes.v1.Suspicion
-	(*Latency)(nil),            // 134: demes.v1.Latency
-	(*Report)(nil),             // 135: demes.v1.Report
-	(*Status)(nil),             // 136: demes.v1.Status
-	(*StatusDelta)(nil),        // 137: demes.v1.StatusDelta
-	(*Cells)(nil),              // 138: demes.v1.Cells
-	(*Forward)(nil),            // 139: demes.v1.Forward
-	(*Forwarded)(nil),          // 140: demes.v1.Forwarded
-	(*Held)(nil),               // 141: demes.v1.Held
-	(*KnownMarks)(nil),         // 142: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 143: demes.v1.Delivered
-	(*Marks)(nil),              // 144: demes.v1.Marks
-	(*Positions)(nil),          // 145: demes.v1.Positions
-	(*Goodbye)(nil),            // 146: demes.v1.Goodbye
-	(*Handover)(nil),           // 147: demes.v1.Handover
-	(*HandoverBody)(nil),       // 148: demes.v1.HandoverBody
-	(*Typing)(nil),             // 149: demes.v1.Typing
-	(*Hint)(nil),               // 150: demes.v1.Hint
-	(*Realtime)(nil),           // 151: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 152: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 153: demes.v1.Mailbox
-	(*Letter)(nil),             // 154: demes.v1.Letter
-	(*LetterBody)(nil),         // 155: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 156: demes.v1.Acceptance
-	(*Slip)(nil),               // 157: demes.v1.Slip
-	(*Expulsion)(nil),          // 158: demes.v1.Expulsion
-	(*Subscription)(nil),       // 159: demes.v1.Subscription
-	(*Side)(nil),               // 160: demes.v1.Side
-	(*CouncilLetter)(nil),      // 161: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 162: demes.v1.VoterState
-	(*Dispatch)(nil),           // 163: demes.v1.Dispatch
-	(*Prepared)(nil),           // 164: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 165: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 166: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 167: demes.v1.FileLetter
-	(*FilePart)(nil),           // 168: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 169: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 170: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 171: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 172: demes.v1.Enclosed
-	(*Beat)(nil),               // 173: demes.v1.Beat
-	(*Hosting)(nil),            // 174: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 175: demes.v1.JoinAsk
-	(*Card)(nil),               // 176: demes.v1.Card
-	(*Admission)(nil),          // 177: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 178: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 179: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 180: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 181: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 182: demes.v1.AddedChat
-	(*Contact)(nil),            // 183: demes.v1.Contact
-	(*Ways)(nil),               // 184: demes.v1.Ways
-	(*Sleep)(nil),              // 185: demes.v1.Sleep
-	(*FileAsk)(nil),            // 186: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 187: demes.v1.ListChanges
-	(*ListRow)(nil),            // 188: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 189: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 190: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 191: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 192: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 193: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 194: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 195: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 196: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 197: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 198: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 199: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 200: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 201: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 202: demes.v1.FileKnown
-	(*Link)(nil),               // 203: demes.v1.Link
-	(*DeviceLink)(nil),         // 204: demes.v1.DeviceLink
-	(*Previews_Reader)(nil),    // 205: demes.v1.Previews.Reader
+	(*MoveAsk)(nil),            // 21: demes.v1.MoveAsk
+	(*MoveAnswer)(nil),         // 22: demes.v1.MoveAnswer
+	(*DeviceName)(nil),         // 23: demes.v1.DeviceName
+	(*Record)(nil),             // 24: demes.v1.Record
+	(*RecordBody)(nil),         // 25: demes.v1.RecordBody
+	(*HostRecord)(nil),         // 26: demes.v1.HostRecord
+	(*PlanRecord)(nil),         // 27: demes.v1.PlanRecord
+	(*RulesRecord)(nil),        // 28: demes.v1.RulesRecord
+	(*Rank)(nil),               // 29: demes.v1.Rank
+	(*Found)(nil),              // 30: demes.v1.Found
+	(*Start)(nil),              // 31: demes.v1.Start
+	(*Commit)(nil),             // 32: demes.v1.Commit
+	(*Change)(nil),             // 33: demes.v1.Change
+	(*Leave)(nil),              // 34: demes.v1.Leave
+	(*KeeperChange)(nil),       // 35: demes.v1.KeeperChange
+	(*KeeperPlace)(nil),        // 36: demes.v1.KeeperPlace
+	(*Invite)(nil),             // 37: demes.v1.Invite
+	(*Revoke)(nil),             // 38: demes.v1.Revoke
+	(*Exclusions)(nil),         // 39: demes.v1.Exclusions
+	(*Removal)(nil),            // 40: demes.v1.Removal
+	(*RemovalNote)(nil),        // 41: demes.v1.RemovalNote
+	(*RemovalBody)(nil),        // 42: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),    // 43: demes.v1.CancelledInvite
+	(*Profile)(nil),            // 44: demes.v1.Profile
+	(*Role)(nil),               // 45: demes.v1.Role
+	(*Settings)(nil),           // 46: demes.v1.Settings
+	(*Credential)(nil),         // 47: demes.v1.Credential
+	(*Voucher)(nil),            // 48: demes.v1.Voucher
+	(*JoinRequest)(nil),        // 49: demes.v1.JoinRequest
+	(*JoinBody)(nil),           // 50: demes.v1.JoinBody
+	(*Message)(nil),            // 51: demes.v1.Message
+	(*MessageContent)(nil),     // 52: demes.v1.MessageContent
+	(*LinkPreview)(nil),        // 53: demes.v1.LinkPreview
+	(*Activity)(nil),           // 54: demes.v1.Activity
+	(*Call)(nil),               // 55: demes.v1.Call
+	(*CallStep)(nil),           // 56: demes.v1.CallStep
+	(*App)(nil),                // 57: demes.v1.App
+	(*Poll)(nil),               // 58: demes.v1.Poll
+	(*Action)(nil),             // 59: demes.v1.Action
+	(*AppUpdate)(nil),          // 60: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 61: demes.v1.AppPart
+	(*AppNotice)(nil),          // 62: demes.v1.AppNotice
+	(*Choice)(nil),             // 63: demes.v1.Choice
+	(*File)(nil),               // 64: demes.v1.File
+	(*Amend)(nil),              // 65: demes.v1.Amend
+	(*BoardChange)(nil),        // 66: demes.v1.BoardChange
+	(*Anew)(nil),               // 67: demes.v1.Anew
+	(*Portrait)(nil),           // 68: demes.v1.Portrait
+	(*EventRef)(nil),           // 69: demes.v1.EventRef
+	(*Entry)(nil),              // 70: demes.v1.Entry
+	(*Continuation)(nil),       // 71: demes.v1.Continuation
+	(*Stand)(nil),              // 72: demes.v1.Stand
+	(*StandBody)(nil),          // 73: demes.v1.StandBody
+	(*Lines)(nil),              // 74: demes.v1.Lines
+	(*State)(nil),              // 75: demes.v1.State
+	(*Instant)(nil),            // 76: demes.v1.Instant
+	(*MemberState)(nil),        // 77: demes.v1.MemberState
+	(*KeeperState)(nil),        // 78: demes.v1.KeeperState
+	(*GoneState)(nil),          // 79: demes.v1.GoneState
+	(*InviteState)(nil),        // 80: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 81: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 82: demes.v1.HistoryEnd
+	(*Base)(nil),               // 83: demes.v1.Base
+	(*PrologueGrants)(nil),     // 84: demes.v1.PrologueGrants
+	(*Prologue)(nil),           // 85: demes.v1.Prologue
+	(*PrologueState)(nil),      // 86: demes.v1.PrologueState
+	(*PrologueEvent)(nil),      // 87: demes.v1.PrologueEvent
+	(*Retitled)(nil),           // 88: demes.v1.Retitled
+	(*Frame)(nil),              // 89: demes.v1.Frame
+	(*ServerOffer)(nil),        // 90: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 91: demes.v1.PushResult
+	(*PreviewKey)(nil),         // 92: demes.v1.PreviewKey
+	(*Previews)(nil),           // 93: demes.v1.Previews
+	(*PushNote)(nil),           // 94: demes.v1.PushNote
+	(*ServeAsk)(nil),           // 95: demes.v1.ServeAsk
+	(*AccountFileAsk)(nil),     // 96: demes.v1.AccountFileAsk
+	(*SetupLink)(nil),          // 97: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 98: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 99: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 100: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 101: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 102: demes.v1.CallFeedback
+	(*Desk)(nil),               // 103: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 104: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 105: demes.v1.Deletions
+	(*Deletion)(nil),           // 106: demes.v1.Deletion
+	(*Knock)(nil),              // 107: demes.v1.Knock
+	(*SignedHead)(nil),         // 108: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 109: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 110: demes.v1.ProofLetter
+	(*Signers)(nil),            // 111: demes.v1.Signers
+	(*ContinueAsk)(nil),        // 112: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 113: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 114: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 115: demes.v1.Rejoin
+	(*Judge)(nil),              // 116: demes.v1.Judge
+	(*RevealAsk)(nil),          // 117: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 118: demes.v1.Revealed
+	(*Content)(nil),            // 119: demes.v1.Content
+	(*Raft)(nil),               // 120: demes.v1.Raft
+	(*Events)(nil),             // 121: demes.v1.Events
+	(*Appended)(nil),           // 122: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 123: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 124: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 125: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 126: demes.v1.Settled
+	(*SettledEntry)(nil),       // 127: demes.v1.SettledEntry
+	(*Have)(nil),               // 128: demes.v1.Have
+	(*Power)(nil),              // 129: demes.v1.Power
+	(*PowerHeard)(nil),         // 130: demes.v1.PowerHeard
+	(*Version)(nil),            // 131: demes.v1.Version
+	(*Versions)(nil),           // 132: demes.v1.Versions
+	(*VersionKnown)(nil),       // 133: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 134: demes.v1.Fetch
+	(*Suspicion)(nil),          // 135: demes.v1.Suspicion
+	(*Latency)(nil),            // 136: demes.v1.Latency
+	(*Report)(nil),             // 137: demes.v1.Report
+	(*Status)(nil),             // 138: demes.v1.Status
+	(*StatusDelta)(nil),        // 139: demes.v1.StatusDelta
+	(*Cells)(nil),              // 140: demes.v1.Cells
+	(*Forward)(nil),            // 141: demes.v1.Forward
+	(*Forwarded)(nil),          // 142: demes.v1.Forwarded
+	(*Held)(nil),               // 143: demes.v1.Held
+	(*KnownMarks)(nil),         // 144: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 145: demes.v1.Delivered
+	(*Marks)(nil),              // 146: demes.v1.Marks
+	(*Positions)(nil),          // 147: demes.v1.Positions
+	(*Goodbye)(nil),            // 148: demes.v1.Goodbye
+	(*Handover)(nil),           // 149: demes.v1.Handover
+	(*HandoverBody)(nil),       // 150: demes.v1.HandoverBody
+	(*Typing)(nil),             // 151: demes.v1.Typing
+	(*Hint)(nil),               // 152: demes.v1.Hint
+	(*Realtime)(nil),           // 153: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 154: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 155: demes.v1.Mailbox
+	(*Letter)(nil),             // 156: demes.v1.Letter
+	(*LetterBody)(nil),         // 157: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 158: demes.v1.Acceptance
+	(*Slip)(nil),               // 159: demes.v1.Slip
+	(*Expulsion)(nil),          // 160: demes.v1.Expulsion
+	(*Subscription)(nil),       // 161: demes.v1.Subscription
+	(*Side)(nil),               // 162: demes.v1.Side
+	(*CouncilLetter)(nil),      // 163: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 164: demes.v1.VoterState
+	(*Dispatch)(nil),           // 165: demes.v1.Dispatch
+	(*Prepared)(nil),           // 166: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 167: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 168: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 169: demes.v1.FileLetter
+	(*FilePart)(nil),           // 170: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 171: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 172: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 173: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 174: demes.v1.Enclosed
+	(*Beat)(nil),               // 175: demes.v1.Beat
+	(*Hosting)(nil),            // 176: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 177: demes.v1.JoinAsk
+	(*Card)(nil),               // 178: demes.v1.Card
+	(*Admission)(nil),          // 179: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 180: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 181: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 182: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 183: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 184: demes.v1.AddedChat
+	(*Contact)(nil),            // 185: demes.v1.Contact
+	(*Ways)(nil),               // 186: demes.v1.Ways
+	(*Sleep)(nil),              // 187: demes.v1.Sleep
+	(*FileAsk)(nil),            // 188: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 189: demes.v1.ListChanges
+	(*ListRow)(nil),            // 190: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 191: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 192: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 193: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 194: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 195: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 196: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 197: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 198: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 199: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 200: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 201: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 202: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 203: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 204: demes.v1.FileKnown
+	(*Link)(nil),               // 205: demes.v1.Link
+	(*DeviceLink)(nil),         // 206: demes.v1.DeviceLink
+	(*MoveAsk_Chat)(nil),       // 207: demes.v1.MoveAsk.Chat
+	(*Previews_Reader)(nil),    // 208: demes.v1.Previews.Reader
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -17866,287 +18075,290 @@ var file_demes_proto_depIdxs = []int32{
 	18,  // 3: demes.v1.Revocation.by:type_name -> demes.v1.DeviceCert
 	19,  // 4: demes.v1.AccountNews.revocations:type_name -> demes.v1.Revocation
 	18,  // 5: demes.v1.AccountNews.elsewhere:type_name -> demes.v1.DeviceCert
-	21,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
-	18,  // 7: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
-	24,  // 8: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
-	25,  // 9: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
-	26,  // 10: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
-	0,   // 11: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
-	27,  // 12: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
-	18,  // 13: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
-	31,  // 14: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	39,  // 15: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	47,  // 16: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	47,  // 17: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
-	34,  // 18: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	38,  // 19: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	41,  // 20: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	39,  // 21: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
-	18,  // 22: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
-	18,  // 23: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	67,  // 24: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	63,  // 25: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	62,  // 26: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	52,  // 27: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	62,  // 28: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	51,  // 29: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	56,  // 30: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	55,  // 31: demes.v1.Activity.app:type_name -> demes.v1.App
-	53,  // 32: demes.v1.Activity.call:type_name -> demes.v1.Call
-	1,   // 33: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
-	18,  // 34: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	61,  // 35: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	58,  // 36: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	59,  // 37: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	54,  // 38: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	60,  // 39: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	58,  // 40: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	67,  // 41: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	57,  // 42: demes.v1.Amend.action:type_name -> demes.v1.Action
-	64,  // 43: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	66,  // 44: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	153, // 45: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	65,  // 46: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
-	18,  // 47: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
-	14,  // 48: demes.v1.Entry.event:type_name -> demes.v1.Event
-	22,  // 49: demes.v1.Entry.record:type_name -> demes.v1.Record
-	17,  // 50: demes.v1.Continuation.base:type_name -> demes.v1.Head
-	28,  // 51: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	70,  // 52: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	75,  // 53: demes.v1.State.members:type_name -> demes.v1.MemberState
-	77,  // 54: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	78,  // 55: demes.v1.State.invites:type_name -> demes.v1.InviteState
-	27,  // 56: demes.v1.State.plan:type_name -> demes.v1.Rank
-	44,  // 57: demes.v1.State.settings:type_name -> demes.v1.Settings
-	74,  // 58: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	76,  // 59: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	18,  // 60: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	74,  // 61: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	18,  // 62: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	18,  // 63: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	17,  // 64: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	73,  // 65: demes.v1.Base.state:type_name -> demes.v1.State
-	72,  // 66: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	14,  // 67: demes.v1.Base.found:type_name -> demes.v1.Event
-	86,  // 68: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	177, // 69: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	38,  // 70: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	86,  // 71: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	153, // 72: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	82,  // 73: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	109, // 74: demes.v1.Base.signers:type_name -> demes.v1.Signers
-	85,  // 75: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	84,  // 76: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	18,  // 77: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	67,  // 78: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	85,  // 79: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	14,  // 80: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	14,  // 81: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	118, // 82: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	119, // 83: demes.v1.Frame.events:type_name -> demes.v1.Events
-	124, // 84: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	126, // 85: demes.v1.Frame.have:type_name -> demes.v1.Have
-	132, // 86: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	133, // 87: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	72,  // 88: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	110, // 89: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	134, // 90: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	136, // 91: demes.v1.Frame.status:type_name -> demes.v1.Status
-	146, // 92: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	147, // 93: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	152, // 94: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	149, // 95: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	144, // 96: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	120, // 97: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	111, // 98: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	112, // 99: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	113, // 100: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	114, // 101: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	115, // 102: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	116, // 103: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	106, // 104: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	105, // 105: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	102, // 106: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	103, // 107: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	151, // 108: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	127, // 109: demes.v1.Frame.power:type_name -> demes.v1.Power
-	128, // 110: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	101, // 111: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	96,  // 112: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	153, // 113: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	203, // 114: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	184, // 115: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	166, // 116: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	182, // 117: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	88,  // 118: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	164, // 119: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	165, // 120: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	139, // 121: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	140, // 122: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	150, // 123: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 124: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 125: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	98,  // 126: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	90,  // 127: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
-	89,  // 128: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	67,  // 129: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 130: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	205, // 131: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
-	16,  // 132: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	90,  // 133: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	91,  // 134: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	203, // 135: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	183, // 136: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 137: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	67,  // 138: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 139: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 140: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	97,  // 141: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 142: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 143: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	104, // 144: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 145: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	175, // 146: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	106, // 147: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 148: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	106, // 149: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 150: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 151: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	67,  // 152: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	117, // 153: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	39,  // 154: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	147, // 155: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	14,  // 156: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 157: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	121, // 158: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	145, // 159: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	122, // 160: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	145, // 161: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	122, // 162: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	125, // 163: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 164: demes.v1.Settled.head:type_name -> demes.v1.Head
-	106, // 165: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	14,  // 166: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	22,  // 167: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 168: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 169: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 170: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 171: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	129, // 172: demes.v1.Have.version:type_name -> demes.v1.Version
-	39,  // 173: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	127, // 174: demes.v1.Have.power:type_name -> demes.v1.Power
-	131, // 175: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	129, // 176: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	135, // 177: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	141, // 178: demes.v1.Status.held:type_name -> demes.v1.Held
-	135, // 179: demes.v1.Status.reports:type_name -> demes.v1.Report
-	106, // 180: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	137, // 181: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	138, // 182: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 183: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	145, // 184: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	141, // 185: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	143, // 186: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	145, // 187: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 188: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 189: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	145, // 190: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	145, // 191: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 192: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	67,  // 193: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	67,  // 194: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	126, // 195: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 196: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	124, // 197: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	169, // 198: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	171, // 199: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	175, // 200: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	161, // 201: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	160, // 202: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	87,  // 203: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	145, // 204: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 205: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	156, // 206: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	157, // 207: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	108, // 208: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	122, // 209: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 210: demes.v1.Slip.head:type_name -> demes.v1.Head
-	171, // 211: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	153, // 212: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	158, // 213: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 214: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	171, // 215: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	39,  // 216: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	72,  // 217: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	162, // 218: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	124, // 219: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 220: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	87,  // 221: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	203, // 222: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	182, // 223: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	168, // 224: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	67,  // 225: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	170, // 226: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	102, // 227: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	170, // 228: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	170, // 229: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	125, // 230: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	117, // 231: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	83,  // 232: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	103, // 233: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	85,  // 234: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	174, // 235: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 236: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	47,  // 237: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	179, // 238: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	203, // 239: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	182, // 240: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	182, // 241: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	176, // 242: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 243: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	93,  // 244: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	94,  // 245: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 246: demes.v1.Card.head:type_name -> demes.v1.Head
-	177, // 247: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	39,  // 248: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 249: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	81,  // 250: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	183, // 251: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	181, // 252: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	176, // 253: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 254: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 255: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	88,  // 256: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 257: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 258: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	182, // 259: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	183, // 260: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 261: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 262: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	191, // 263: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	199, // 264: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	192, // 265: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	195, // 266: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	187, // 267: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	187, // 268: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	188, // 269: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 270: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 271: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 272: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 273: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	67,  // 274: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	198, // 275: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 276: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	197, // 277: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	200, // 278: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	202, // 279: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	183, // 280: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	183, // 281: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	282, // [282:282] is the sub-list for method output_type
-	282, // [282:282] is the sub-list for method input_type
-	282, // [282:282] is the sub-list for extension type_name
-	282, // [282:282] is the sub-list for extension extendee
-	0,   // [0:282] is the sub-list for field type_name
+	23,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
+	21,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
+	22,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
+	207, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	18,  // 10: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
+	26,  // 11: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
+	27,  // 12: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
+	28,  // 13: demes.v1.RecordBody.rules:type_name -> demes.v1.RulesRecord
+	0,   // 14: demes.v1.HostRecord.cause:type_name -> demes.v1.HostRecord.Cause
+	29,  // 15: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
+	18,  // 16: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
+	33,  // 17: demes.v1.Commit.changes:type_name -> demes.v1.Change
+	41,  // 18: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	49,  // 19: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	49,  // 20: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	36,  // 21: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
+	40,  // 22: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	43,  // 23: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	41,  // 24: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	18,  // 25: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
+	18,  // 26: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
+	69,  // 27: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	65,  // 28: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	64,  // 29: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	54,  // 30: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	64,  // 31: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	53,  // 32: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	58,  // 33: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	57,  // 34: demes.v1.Activity.app:type_name -> demes.v1.App
+	55,  // 35: demes.v1.Activity.call:type_name -> demes.v1.Call
+	1,   // 36: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
+	18,  // 37: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
+	63,  // 38: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	60,  // 39: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	61,  // 40: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	56,  // 41: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	62,  // 42: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	60,  // 43: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	69,  // 44: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	59,  // 45: demes.v1.Amend.action:type_name -> demes.v1.Action
+	66,  // 46: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	68,  // 47: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	155, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	67,  // 49: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	18,  // 50: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
+	14,  // 51: demes.v1.Entry.event:type_name -> demes.v1.Event
+	24,  // 52: demes.v1.Entry.record:type_name -> demes.v1.Record
+	17,  // 53: demes.v1.Continuation.base:type_name -> demes.v1.Head
+	30,  // 54: demes.v1.Continuation.heir:type_name -> demes.v1.Found
+	72,  // 55: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	77,  // 56: demes.v1.State.members:type_name -> demes.v1.MemberState
+	79,  // 57: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	80,  // 58: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	29,  // 59: demes.v1.State.plan:type_name -> demes.v1.Rank
+	46,  // 60: demes.v1.State.settings:type_name -> demes.v1.Settings
+	76,  // 61: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	78,  // 62: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	18,  // 63: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	76,  // 64: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	18,  // 65: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	18,  // 66: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	17,  // 67: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	75,  // 68: demes.v1.Base.state:type_name -> demes.v1.State
+	74,  // 69: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	14,  // 70: demes.v1.Base.found:type_name -> demes.v1.Event
+	88,  // 71: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	179, // 72: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	40,  // 73: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	88,  // 74: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	155, // 75: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	84,  // 76: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
+	111, // 77: demes.v1.Base.signers:type_name -> demes.v1.Signers
+	87,  // 78: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	86,  // 79: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	18,  // 80: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	69,  // 81: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	87,  // 82: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	14,  // 83: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	14,  // 84: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	120, // 85: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	121, // 86: demes.v1.Frame.events:type_name -> demes.v1.Events
+	126, // 87: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	128, // 88: demes.v1.Frame.have:type_name -> demes.v1.Have
+	134, // 89: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	135, // 90: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	74,  // 91: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	112, // 92: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	136, // 93: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	138, // 94: demes.v1.Frame.status:type_name -> demes.v1.Status
+	148, // 95: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	149, // 96: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	154, // 97: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	151, // 98: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	146, // 99: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	122, // 100: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	113, // 101: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	114, // 102: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	115, // 103: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	116, // 104: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	117, // 105: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	118, // 106: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	108, // 107: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	107, // 108: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	104, // 109: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	105, // 110: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	153, // 111: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	129, // 112: demes.v1.Frame.power:type_name -> demes.v1.Power
+	130, // 113: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	103, // 114: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	98,  // 115: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	155, // 116: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	205, // 117: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	186, // 118: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	168, // 119: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	184, // 120: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	90,  // 121: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	166, // 122: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	167, // 123: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	141, // 124: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	142, // 125: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	152, // 126: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 127: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 128: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	100, // 129: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	92,  // 130: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	91,  // 131: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	69,  // 132: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 133: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	208, // 134: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	16,  // 135: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	92,  // 136: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	93,  // 137: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	205, // 138: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	185, // 139: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 140: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	69,  // 141: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 142: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 143: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	99,  // 144: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 145: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 146: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	106, // 147: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 148: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	177, // 149: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	108, // 150: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 151: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	108, // 152: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 153: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 154: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	69,  // 155: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	119, // 156: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	41,  // 157: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	149, // 158: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 159: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 160: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	123, // 161: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	147, // 162: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	124, // 163: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	147, // 164: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	124, // 165: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	127, // 166: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 167: demes.v1.Settled.head:type_name -> demes.v1.Head
+	108, // 168: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	14,  // 169: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	24,  // 170: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 171: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 172: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 173: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 174: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	131, // 175: demes.v1.Have.version:type_name -> demes.v1.Version
+	41,  // 176: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	129, // 177: demes.v1.Have.power:type_name -> demes.v1.Power
+	133, // 178: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	131, // 179: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	137, // 180: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	143, // 181: demes.v1.Status.held:type_name -> demes.v1.Held
+	137, // 182: demes.v1.Status.reports:type_name -> demes.v1.Report
+	108, // 183: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	139, // 184: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	140, // 185: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 186: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	147, // 187: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	143, // 188: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	145, // 189: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	147, // 190: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 191: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 192: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	147, // 193: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	147, // 194: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 195: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	69,  // 196: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	69,  // 197: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	128, // 198: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 199: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	126, // 200: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	171, // 201: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	173, // 202: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	177, // 203: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	163, // 204: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	162, // 205: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	89,  // 206: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	147, // 207: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 208: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	158, // 209: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	159, // 210: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	110, // 211: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	124, // 212: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 213: demes.v1.Slip.head:type_name -> demes.v1.Head
+	173, // 214: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	155, // 215: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	160, // 216: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 217: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	173, // 218: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	41,  // 219: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	74,  // 220: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	164, // 221: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	126, // 222: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 223: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	89,  // 224: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	205, // 225: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	184, // 226: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	170, // 227: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	69,  // 228: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	172, // 229: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	104, // 230: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	172, // 231: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	172, // 232: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	127, // 233: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	119, // 234: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	85,  // 235: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	105, // 236: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	87,  // 237: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	176, // 238: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 239: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	49,  // 240: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	181, // 241: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	205, // 242: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	184, // 243: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	184, // 244: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	178, // 245: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 246: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	95,  // 247: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	96,  // 248: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 249: demes.v1.Card.head:type_name -> demes.v1.Head
+	179, // 250: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	41,  // 251: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 252: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	83,  // 253: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	185, // 254: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	183, // 255: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	178, // 256: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 257: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 258: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	90,  // 259: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 260: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 261: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	184, // 262: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	185, // 263: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 264: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 265: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	193, // 266: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	201, // 267: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	194, // 268: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	197, // 269: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	189, // 270: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	189, // 271: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	190, // 272: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 273: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 274: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 275: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 276: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	69,  // 277: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	200, // 278: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 279: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	199, // 280: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	202, // 281: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	204, // 282: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	185, // 283: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	185, // 284: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	285, // [285:285] is the sub-list for method output_type
+	285, // [285:285] is the sub-list for method input_type
+	285, // [285:285] is the sub-list for extension type_name
+	285, // [285:285] is the sub-list for extension extendee
+	0,   // [0:285] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18154,33 +18366,33 @@ func file_demes_proto_init() {
 	if File_demes_proto != nil {
 		return
 	}
-	file_demes_proto_msgTypes[9].OneofWrappers = []any{
+	file_demes_proto_msgTypes[11].OneofWrappers = []any{
 		(*RecordBody_Host)(nil),
 		(*RecordBody_Plan)(nil),
 		(*RecordBody_Rules)(nil),
 	}
-	file_demes_proto_msgTypes[17].OneofWrappers = []any{
+	file_demes_proto_msgTypes[19].OneofWrappers = []any{
 		(*Change_Add)(nil),
 		(*Change_Remove)(nil),
 	}
-	file_demes_proto_msgTypes[19].OneofWrappers = []any{
+	file_demes_proto_msgTypes[21].OneofWrappers = []any{
 		(*KeeperChange_Add)(nil),
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
-	file_demes_proto_msgTypes[36].OneofWrappers = []any{}
-	file_demes_proto_msgTypes[38].OneofWrappers = []any{
+	file_demes_proto_msgTypes[38].OneofWrappers = []any{}
+	file_demes_proto_msgTypes[40].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 		(*Activity_Call)(nil),
 	}
-	file_demes_proto_msgTypes[43].OneofWrappers = []any{
+	file_demes_proto_msgTypes[45].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 		(*Action_AppPart)(nil),
 		(*Action_CallStep)(nil),
 	}
-	file_demes_proto_msgTypes[49].OneofWrappers = []any{
+	file_demes_proto_msgTypes[51].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -18188,7 +18400,7 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[50].OneofWrappers = []any{
+	file_demes_proto_msgTypes[52].OneofWrappers = []any{
 		(*BoardChange_Description)(nil),
 		(*BoardChange_Picture)(nil),
 		(*BoardChange_Portrait)(nil),
@@ -18200,11 +18412,11 @@ func file_demes_proto_init() {
 		(*BoardChange_TimerS)(nil),
 		(*BoardChange_Anew)(nil),
 	}
-	file_demes_proto_msgTypes[54].OneofWrappers = []any{
+	file_demes_proto_msgTypes[56].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[73].OneofWrappers = []any{
+	file_demes_proto_msgTypes[75].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -18248,12 +18460,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[111].OneofWrappers = []any{
+	file_demes_proto_msgTypes[113].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[143].OneofWrappers = []any{
+	file_demes_proto_msgTypes[145].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -18267,7 +18479,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   192,
+			NumMessages:   195,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -109,6 +109,41 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/account/move": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Create a link for a new device that also gets the 24 words, once it is confirmed. If there is a passphrase, it is needed again */
+        post: operations["begin-move"];
+        /** End a move. The new device keeps what it has */
+        delete: operations["cancel-move"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/account/move/finish": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Have the new device revoke this one. See move in the answer for the result */
+        post: operations["finish-move"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/account/restore": {
         parameters: {
             query?: never;
@@ -3092,6 +3127,7 @@ export interface components {
             devices: components["schemas"]["Device"][];
             /** Format: date-time */
             link_until?: string;
+            move?: components["schemas"]["Move"];
             pending?: components["schemas"]["PendingDevice"];
             /**
              * Format: int64
@@ -3946,11 +3982,30 @@ export interface components {
             /** Format: int64 */
             position: number;
         };
+        Move: {
+            /** @description The new one. */
+            device: string;
+            /** @description The new device has revoked this one. */
+            done?: boolean;
+            /** @description The user has asked for the revocation of this device. */
+            finishing?: boolean;
+            /** @description The new one has the 24 words, so the move can be finished. */
+            has_words?: boolean;
+            /** @description The two are connected, which every step needs. */
+            linked?: boolean;
+            waits?: components["schemas"]["MoveWait"][];
+        };
         MoveHomeChatInputBody: {
             /** @description The id of a home chat. */
             from: string;
             /** @description The id of the chat that takes its place. */
             to: string;
+        };
+        MoveWait: {
+            chat: string;
+            /** @enum {string} */
+            for: "history" | "unsent" | "vote";
+            title: string;
         };
         Network: {
             /** Format: int64 */
@@ -5495,6 +5550,97 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ExportOutput"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "begin-move": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["WordsInputBody"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Invite"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "cancel-move": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Devices"];
+                };
+            };
+            /** @description Error */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    "finish-move": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Devices"];
                 };
             };
             /** @description Error */

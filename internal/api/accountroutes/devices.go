@@ -16,6 +16,9 @@ func (a accounts) registerDevices() {
 		})
 	route.Register(a.routes, route.Operation("add-device", http.MethodPost, "/account/devices", http.StatusCreated, "Create a link for a new device. It works for one device and for 10 minutes"), addDevice)
 	route.Register(a.routes, route.Operation("confirm-device", http.MethodPost, "/account/devices/confirm", http.StatusOK, "Add the new device, after the user has seen the same code on both"), confirmDevice)
+	route.Register(a.routes, route.Operation("begin-move", http.MethodPost, "/account/move", http.StatusCreated, "Create a link for a new device that also gets the 24 words, once it is confirmed. If there is a passphrase, it is needed again"), a.beginMove)
+	route.Register(a.routes, route.Operation("finish-move", http.MethodPost, "/account/move/finish", http.StatusOK, "Have the new device revoke this one. See move in the answer for the result"), changeMove((*node.Node).FinishMove))
+	route.Register(a.routes, route.Operation("cancel-move", http.MethodDelete, "/account/move", http.StatusOK, "End a move. The new device keeps what it has"), changeMove((*node.Node).CancelMove))
 	route.Register(a.routes, route.Operation("renew-device", http.MethodPost, "/account/devices/renew", http.StatusOK, "Make this profile a new device that replaces the old one, after a restore from an old backup"), a.renewDevice)
 	route.Register(a.routes, route.Operation("rename-device", http.MethodPatch, "/account/devices/{device}", http.StatusOK, "Change the name of a device of this account. Only its own devices see it"), renameDevice)
 	route.Register(a.routes, route.Operation("revoke-device", http.MethodDelete, "/account/devices/{device}", http.StatusOK, "Remove a device of this account from all chats"), revokeDevice)
@@ -39,6 +42,24 @@ func confirmDevice(ctx context.Context, n *node.Node, _ *route.Empty) (*route.An
 		return nil, err
 	}
 	return route.Answered(n.Devices(ctx))
+}
+
+func (a accounts) beginMove(ctx context.Context, n *node.Node, in *wordsInput) (*route.Answer[demes.InviteView], error) {
+	if err := a.profile.Check(ctx, in.Body.Passphrase); err != nil {
+		return nil, err
+	}
+	link, expires, err := n.BeginMove(ctx)
+	return route.Answered(route.InviteView(link, expires), err)
+}
+
+// changeMove returns the handler of an operation on the move, which answers with all devices.
+func changeMove(change func(*node.Node) error) func(context.Context, *node.Node, *route.Empty) (*route.Answer[demes.DevicesView], error) {
+	return func(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.DevicesView], error) {
+		if err := change(n); err != nil {
+			return nil, err
+		}
+		return route.Answered(n.Devices(ctx))
+	}
 }
 
 // renewDevice starts the node again: a node is one device for as long as it runs.

@@ -80,7 +80,7 @@ To add a device:
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	p.AddJSONFlag(command)
-	command.AddCommand(addDeviceCommand(p), confirmDeviceCommand(p), renameDeviceCommand(p), revokeDeviceCommand(p), renewDeviceCommand(p))
+	command.AddCommand(addDeviceCommand(p), confirmDeviceCommand(p), moveCommand(p), renameDeviceCommand(p), revokeDeviceCommand(p), renewDeviceCommand(p))
 	return command
 }
 

@@ -121,6 +121,23 @@ func (u *Uploader) Choose(use bool) error {
 	return u.setChoice(use, next)
 }
 
+// IsAgreed reports whether the user has agreed to the file on this device.
+func (u *Uploader) IsAgreed() bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.choice != nil && *u.choice
+}
+
+// AdoptConsent persists a consent that the user has given on another device. It ends no withdrawal.
+func (u *Uploader) AdoptConsent() error {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.choice != nil {
+		return nil
+	}
+	return u.setChoice(true, map[string]upload{})
+}
+
 // setChoice persists the uploads first, so that a crash loses no withdrawal that was acknowledged. u.mu must be held.
 func (u *Uploader) setChoice(use bool, uploads map[string]upload) error {
 	if err := save(u.cfg.Values, valueProgress, uploads); err != nil {

@@ -640,6 +640,8 @@ schema = {
     [1] = { name = "revocations", form = "message", encoding = 2, repeated = true, inner = "revocation" },
     [2] = { name = "elsewhere", form = "message", encoding = 2, repeated = true, inner = "device_cert" },
     [3] = { name = "names", form = "message", encoding = 2, repeated = true, inner = "device_name" },
+    [20] = { name = "move_ask", form = "message", encoding = 2, inner = "move_ask" },
+    [21] = { name = "move_answer", form = "message", encoding = 2, inner = "move_answer" },
   },
   ["account_sync"] = {
     [1] = { name = "consent", form = "size", encoding = 2, repeated = true },
@@ -749,6 +751,10 @@ schema = {
     [1] = { name = "column", form = "enum", encoding = 0, names = { [0] = "ONLINE", [1] = "HELD", [2] = "READ", [3] = "UNSEEN", [4] = "LACKS_FROM", [5] = "LACKS_TO", [6] = "LACKS_EXCEPT", } },
     [2] = { name = "value", form = "uint", encoding = 0 },
     [3] = { name = "runs", form = "uint", encoding = 0, repeated = true },
+  },
+  ["chat"] = {
+    [1] = { name = "id", form = "hash", encoding = 2 },
+    [2] = { name = "position", form = "uint", encoding = 0 },
   },
   ["confirm_ask"] = {
     [1] = { name = "after", form = "message", encoding = 2, inner = "head" },
@@ -1237,6 +1243,16 @@ schema = {
     [12] = { name = "history", form = "bool", encoding = 0 },
     [13] = { name = "shown_from", form = "uint", encoding = 0 },
     [14] = { name = "since_epoch", form = "uint", encoding = 0 },
+  },
+  ["move_answer"] = {
+    [1] = { name = "chats", form = "size", encoding = 2, repeated = true },
+  },
+  ["move_ask"] = {
+    [1] = { name = "seed", form = "size", encoding = 2 },
+    [2] = { name = "chats", form = "message", encoding = 2, repeated = true, inner = "chat" },
+    [3] = { name = "finish", form = "bool", encoding = 0 },
+    [4] = { name = "words_saved", form = "bool", encoding = 0 },
+    [5] = { name = "stores_account_file", form = "bool", encoding = 0 },
   },
   ["plan_record"] = {
     [1] = { name = "ranks", form = "message", encoding = 2, repeated = true, inner = "rank" },

@@ -145,6 +145,17 @@ func (l *Linker) AwaitsConfirmedDevice() bool {
 	return d != nil && d.isConfirmed() && !d.welcomed
 }
 
+// Confirmed returns the hash of the active link's secret and its device, if the user has confirmed one.
+func (l *Linker) Confirmed() (link demes.Hash, device demes.DeviceID, isConfirmed bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	d := l.activeLink()
+	if d == nil || !d.isConfirmed() {
+		return link, device, false
+	}
+	return demes.Sum(d.link.GetSecret()), d.requester, true
+}
+
 // ConfirmedCode returns the code of the device that the user has confirmed for the active link, or "".
 func (l *Linker) ConfirmedCode() string {
 	l.mu.Lock()

@@ -96,6 +96,11 @@ func TestAGroupStartsAnewWithoutItsLostFounder(t *testing.T) {
 			c.answer = f.write(di.visitor, c.chat, 20)
 		})
 		f.finish(f.reaches(&c.answer, cy))
+		f.open(di.visitor)
+		if di.view().Successor != c.chat.String() {
+			f.fatalf("Di's old chat does not warn before the new one has started")
+		}
+		f.visit(di, nil)
 
 		f.visit(ana, func() {
 			f.must(ana.DeleteChat(ctx, c.chat))

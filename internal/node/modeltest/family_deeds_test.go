@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
@@ -207,20 +208,39 @@ func (f *familyWorld) returnByWords(lost *phone, words string) (*phone, undertak
 		return p.isMember() && (!lost.isListedIn(p.view()) || f.did(p.visitor, "revokes "+lost.name, p.RevokeDevice(ctx, lost.id)))
 	})
 	f.visit(p, nil)
-	parts := []undertaking{f.enters(p)}
+	return p, f.inheritsTexts(p, lost)
+}
+
+// inheritsTexts is finished when a person's new phone has the group, with the texts that their old one had there.
+// Nobody is woken for a history, so the others come once by themselves if it is missing.
+func (f *familyWorld) inheritsTexts(p, lost *phone) undertaking {
+	var texts []undertaking
 	for _, it := range f.items {
 		if it.chat == f.chat && lost.has(it) {
-			parts = append(parts, f.reaches(&it, p))
+			texts = append(texts, f.reaches(&it, p))
 		}
 	}
-	return p, allOf(parts...)
+	return allOf(f.enters(p), func() (*phone, string) {
+		if waiter, _ := allOf(texts...)(); waiter != nil {
+			for _, other := range append(slices.DeleteFunc(f.present(), func(other *phone) bool { return other == p }), p) {
+				f.visit(other, nil)
+			}
+			f.followPushes()
+		}
+		return allOf(texts...)()
+	})
 }
 
 // beginDevice links a second browser. Its user closes the first as soon as the codes are confirmed.
 func (f *familyWorld) beginDevice(first *phone) undertaking {
+	return f.enters(f.linkPhone(first, (*node.Node).AddDevice))
+}
+
+// linkPhone adds a phone by a link that makeLink returns, and opens it once.
+func (f *familyWorld) linkPhone(first *phone, makeLink func(*node.Node, context.Context) (string, time.Time, error)) *phone {
 	added := f.addDevice(first.owner)
 	f.visit(first, func() {
-		link, _, err := first.AddDevice(ctx)
+		link, _, err := makeLink(first.Node, ctx)
 		f.must(err)
 		f.must(added.prepare(func(profile *store.Store) error {
 			confirm := func(string) { f.await(time.Minute, func() bool { return first.ConfirmDevice(ctx) == nil }) }
@@ -229,7 +249,7 @@ func (f *familyWorld) beginDevice(first *phone) undertaking {
 	})
 	p := f.addPhone(f.addVisitorOf(added), first.manner)
 	f.visit(p, nil)
-	return f.enters(p)
+	return p
 }
 
 // beginRemoval has an admin remove somebody. It is finished when a phone has shown the group without that person.
@@ -259,7 +279,7 @@ func (f *familyWorld) beginAnything() undertaking {
 		urn = append(urn, f.beginJoin, f.beginJoin)
 	}
 	if len(p.owner.devices) == 1 && len(f.phones) <= maxDenseDevices {
-		urn = append(urn, f.beginReturn, f.beginReturnByWords, f.beginDevice)
+		urn = append(urn, f.beginReturn, f.beginReturnByWords, f.beginDevice, f.beginMove)
 	}
 	if f.isAdmin(p.owner) {
 		urn = append(urn, f.beginRemoval, f.beginRemoval)

@@ -121,7 +121,7 @@ const exportVersion = 1
 // CheckExport returns a user-facing error if the account cannot be exported: this device lacks the account's seed,
 // or the passphrase is unacceptable.
 func (p *Profile) CheckExport(passphrase string) error {
-	if p.seed == nil {
+	if p.Seed() == nil {
 		return NoWordsError()
 	}
 	return identity.CheckPassphrase(passphrase)
@@ -143,13 +143,10 @@ func (p *Profile) Export(passphrase string, chats []Return) ([]byte, error) {
 
 // Exportable returns the account as unencrypted JSON, for an export or a backup. The JSON holds the key seed,
 // display name, settings, verified and blocked accounts, device names, revocations and the given chats.
-func (p *Profile) Exportable(chats []Return) ([]byte, error) { return p.exportable(p.seed, chats) }
+func (p *Profile) Exportable(chats []Return) ([]byte, error) { return p.exportable(p.Seed(), chats) }
 
 // SeedlessExport is like Exportable, for a reader who has the 24 words.
 func (p *Profile) SeedlessExport(chats []Return) ([]byte, error) { return p.exportable(nil, chats) }
-
-// Seed returns the account's seed, or nil if this device does not have it.
-func (p *Profile) Seed() []byte { return p.seed }
 
 func (p *Profile) exportable(seed []byte, chats []Return) ([]byte, error) {
 	chosen, err := exportSettings(p.values)

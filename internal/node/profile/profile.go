@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
@@ -47,7 +48,8 @@ var (
 // fallbackName is the display name used when the operating system provides none.
 const fallbackName = "Somebody"
 
-// Profile is this device's identity: its account, key and certificate. Only the display name changes at run time.
+// Profile is this device's identity: its account, key and certificate. Only the display name changes at run time,
+// and a move may bring the seed.
 type Profile struct {
 	Account demes.AccountID
 	Device  demes.DeviceID
@@ -55,7 +57,7 @@ type Profile struct {
 	Cert    *wire.DeviceCert   // by which the device belongs to the account
 
 	values Values
-	seed   []byte // of the account; nil when this device does not have it
+	seed   atomic.Pointer[[]byte] // of the account; see Seed
 
 	mu      sync.Mutex
 	name    string
@@ -78,9 +80,11 @@ func Open(values Values, name string, now demes.Now) (*Profile, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.seed, err = openAccount(values, len(cert) > 0); err != nil {
+	seed, err := openAccount(values, len(cert) > 0)
+	if err != nil {
 		return nil, err
 	}
+	p.seed.Store(&seed)
 	if p.Key, err = openKey(values, valueDevice, "device"); err != nil {
 		return nil, err
 	}
@@ -132,7 +136,7 @@ func (p *Profile) readCert(raw []byte) error {
 	if device != p.Device {
 		return damagedKeysError("The device's certificate is for another device.", nil)
 	}
-	if p.seed != nil && account != accountOf(p.seed) {
+	if p.Seed() != nil && account != accountOf(p.Seed()) {
 		return damagedKeysError("The device's certificate is of another account.", nil)
 	}
 	p.Account, p.Cert = account, cert
@@ -141,7 +145,7 @@ func (p *Profile) readCert(raw []byte) error {
 
 // makeCert signs a certificate for this device with the account key, and persists it before it is used.
 func (p *Profile) makeCert(now demes.Now) error {
-	p.Account, p.Cert = accountOf(p.seed), p.Certify(p.Device, now)
+	p.Account, p.Cert = accountOf(p.Seed()), p.Certify(p.Device, now)
 	return p.values.SetValue(valueCert, wire.Marshal(p.Cert))
 }
 
@@ -149,7 +153,7 @@ func (p *Profile) makeCert(now demes.Now) error {
 // certificate's number is the Unix time in seconds (at least 1), so a device recovered later gets a higher number
 // without coordination.
 func (p *Profile) Certify(device demes.DeviceID, now demes.Now) *wire.DeviceCert {
-	return wire.SealCert(ed25519.NewKeyFromSeed(p.seed), device, uint64(max(now.Wall/1000, 1)))
+	return wire.SealCert(ed25519.NewKeyFromSeed(p.Seed()), device, uint64(max(now.Wall/1000, 1)))
 }
 
 func accountOf(seed []byte) demes.AccountID {
@@ -193,16 +197,41 @@ func (p *Profile) RenewDevice() error {
 	return p.values.SetValue(valueDevice, newSeed())
 }
 
+// Seed returns the account's seed, or nil if this device does not have it.
+func (p *Profile) Seed() []byte { return *p.seed.Load() }
+
+// IsSeed reports whether some bytes are the seed of this account.
+func (p *Profile) IsSeed(seed []byte) bool {
+	return len(seed) == ed25519.SeedSize && accountOf(seed) == p.Account
+}
+
+// AdoptSeed persists the account's seed on a device that was added without it.
+func (p *Profile) AdoptSeed(seed []byte, wordsSaved bool) error {
+	if !p.IsSeed(seed) {
+		return damagedKeysError("The device's certificate is of another account.", nil)
+	}
+	if wordsSaved {
+		if err := p.values.SetValue(valueWordsSaved, []byte{1}); err != nil {
+			return err
+		}
+	}
+	if err := p.values.SetValue(valueAccount, seed); err != nil {
+		return err
+	}
+	p.seed.Store(&seed)
+	return nil
+}
+
 // HasWords reports whether this device holds the account's secret seed, which the words of the recovery phrase
 // encode. Only such a device can show the phrase and add devices.
-func (p *Profile) HasWords() bool { return p.seed != nil }
+func (p *Profile) HasWords() bool { return p.Seed() != nil }
 
 // Words returns the account's 24-word recovery phrase. The caller is responsible for access control.
 func (p *Profile) Words() ([]string, error) {
-	if p.seed == nil {
+	if p.Seed() == nil {
 		return nil, NoWordsError()
 	}
-	return identity.Phrase(p.seed)
+	return identity.Phrase(p.Seed())
 }
 
 // NoWordsError returns the user-facing error of a device that lacks the account's seed.
@@ -216,7 +245,7 @@ func (p *Profile) SetWordsSaved(saved bool) error {
 	if !saved {
 		return p.values.SetValue(valueWordsSaved, nil)
 	}
-	if p.seed == nil {
+	if p.Seed() == nil {
 		return NoWordsError()
 	}
 	return p.values.SetValue(valueWordsSaved, []byte{1})

@@ -1,12 +1,15 @@
 package view
 
 import (
+	"encoding/json"
+	"maps"
 	"sync"
 	"sync/atomic"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/anew"
+	"github.com/demes-chat/demes/internal/storekey"
 )
 
 // claims holds which chats replace others. Every chat reads it in each turn, so a change replaces the whole map.
@@ -15,8 +18,20 @@ type claims struct {
 	current atomic.Pointer[anew.Claims] // nil: there has been none
 }
 
-// set records the claim of a chat, and reports whether that has changed.
-func (cs *claims) set(id string, claim anew.Claim) bool {
+// valueClaims holds the claims as JSON, so that an old chat warns before its successor has started.
+var valueClaims = storekey.NewProfile("replaced chats", storekey.NotInBackup, storekey.DeletedOnRestore)
+
+// load reads the claims of the last run. Without them, each chat makes its own when it starts.
+func (cs *claims) load(cfg *Config) {
+	var stored anew.Claims
+	err := readValue(cfg.Store, cfg.Log, valueClaims, &stored)
+	if err == nil && len(stored) > 0 {
+		cs.current.Store(&stored)
+	}
+}
+
+// set persists the claim of a chat, and reports whether that has changed.
+func (cs *claims) set(cfg *Config, id string, claim anew.Claim) bool {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	var old anew.Claims
@@ -26,19 +41,23 @@ func (cs *claims) set(id string, claim anew.Claim) bool {
 	if old[id] == claim {
 		return false
 	}
-	next := anew.Claims{id: claim}
-	for other, kept := range old {
-		if other != id && kept != (anew.Claim{}) {
-			next[other] = kept
-		}
+	next := anew.Claims{}
+	maps.Copy(next, old)
+	next[id] = claim
+	if claim == (anew.Claim{}) {
+		delete(next, id)
 	}
 	cs.current.Store(&next)
+	raw, _ := json.Marshal(next) // it has only strings
+	if err := cfg.Store.SetValue(valueClaims, raw); err != nil {
+		cfg.Log.Warn("which chat replaces another is not stored", "err", err)
+	}
 	return true
 }
 
 // setClaim records which chat this one replaces, and has the others refresh their views if that is new.
 func (f *Feed) setClaim(claim anew.Claim) {
-	if f.all.claims.set(f.id.String(), claim) && f.cfg.WakeChats != nil {
+	if f.all.claims.set(f.cfg, f.id.String(), claim) && f.cfg.WakeChats != nil {
 		f.cfg.WakeChats()
 	}
 }

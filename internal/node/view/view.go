@@ -82,6 +82,7 @@ func Open(cfg Config) (*Feeds, error) {
 	}
 	all := &Feeds{cfg: cfg, lastSeen: seen}
 	all.notifySettings.load(&cfg)
+	all.claims.load(&cfg)
 	return all, nil
 }
 

@@ -11,6 +11,7 @@ import { AddDeviceDialog } from './AddDeviceDialog'
 import { notAdding } from './adding'
 import { DeviceHint } from './DeviceHint'
 import { deviceLabel, deviceName } from './deviceName'
+import { MoveDialog } from './MoveDialog'
 import { RemoveDeviceDialog } from './RemoveDeviceDialog'
 import { RenameDeviceDialog } from './RenameDeviceDialog'
 import { RevokedHere } from './Revoked'
@@ -66,6 +67,7 @@ export function DevicesPart({ state }: { state: DevicesState }) {
   const { devices, adding, setAdding, setDevices, refresh } = state
   const { pending } = devices
   const [open, setOpen] = useState(false)
+  const [isMoving, setIsMoving] = useState(false)
   const [removing, setRemoving] = useState<OwnDevice | null>(null)
   const [renaming, setRenaming] = useState<OwnDevice | null>(null)
   const frozen = devices.devices.some((device) => device.this === true && device.revoked === true)
@@ -94,17 +96,21 @@ export function DevicesPart({ state }: { state: DevicesState }) {
           />
         ))}
       </ul>
-      {pending !== undefined && !open && <DeviceHint pending={pending} onOpen={() => setOpen(true)} />}
+      {pending !== undefined && !open && !isMoving && <DeviceHint pending={pending} onOpen={() => setOpen(true)} />}
       {frozen ? (
         <RevokedHere />
       ) : devices.can_add ? (
-        <Button icon="plus" onClick={add}>{t('Add a device')}</Button>
+        <div className="account-buttons">
+          <Button icon="plus" onClick={add}>{t('Add a device')}</Button>
+          <Button aria-haspopup="dialog" onClick={() => setIsMoving(true)}>{t('Move to a new phone')}</Button>
+        </div>
       ) : (
         <p className="hint">
           {t('To add a device, use the device that has your 24 words.')}
         </p>
       )}
       <AddDeviceDialog state={state} open={open} onClose={() => setOpen(false)} />
+      <MoveDialog state={state} open={isMoving} onClose={() => setIsMoving(false)} />
       <RenameDeviceDialog device={renaming} onClose={() => setRenaming(null)} onDone={setDevices} />
       <RemoveDeviceDialog device={removing} onClose={() => setRemoving(null)} onDone={setDevices} />
     </section>

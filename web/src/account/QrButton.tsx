@@ -7,7 +7,7 @@ import { Qr } from '../ui/Qr'
 import { t } from '../words/words'
 import { useSession } from '../state/context'
 
-function Code({ text, label }: { text: string; label: string }) {
+export function QrCode({ text, label }: { text: string; label: string }) {
   const session = useSession()
   const [svg, setSvg] = useState<string | null>(null)
   const { problem, run } = useRequest()
@@ -23,7 +23,7 @@ export function QrButton({ text, title, description }: { text: string; title: st
     <>
       <Button icon="qr" onClick={() => setOpen(true)}>{t('Show QR code')}</Button>
       <Dialog open={open} onClose={() => setOpen(false)} title={title} description={description}>
-        <Code key={text} text={text} label={title} />
+        <QrCode key={text} text={text} label={title} />
       </Dialog>
     </>
   )

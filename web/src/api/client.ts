@@ -11,6 +11,7 @@ import { wakeRoutes } from './wake'
 import { sent } from './sent'
 import { fetchBackup, type Passphrases, sendBackup } from './backupFile'
 import { fetchExport } from './exportFile'
+import { fileUrl, messagePath } from './paths'
 import { download, post, upload } from './transfer'
 import type { LiveListener, OnProgress, Transport } from './transport'
 import type {
@@ -20,18 +21,6 @@ import type {
 
 /** For requests that take longer: a passphrase is slow on purpose, and the node gives a search or clearing a history 30 s. */
 const SLOW_TIMEOUT_MS = 45_000
-
-/** The path parameters of a message, or of the poll or app in it. The id has two parts: the author's device, and a number. */
-function messagePath(chat: string, message: string) {
-  const [device = '', seq = ''] = message.split('/')
-  return { chat, device, seq }
-}
-
-/** Returns where a file's bytes are. The node names the path of an imported file, relative to its chat. */
-function fileUrl(chat: string, file: ChatFile): string {
-  if (file.path === undefined) return urlOf('get', '/chats/{chat}/files/{file}', { path: { chat, file: file.id } })
-  return `${urlOf('get', '/chats/{chat}', { path: { chat } })}/${file.path}`
-}
 
 export interface PageRange {
   since?: Date
@@ -78,6 +67,9 @@ export class Api {
   devices = () => this.#send('get', '/account/devices')
   /** Creates a link for a new device. Earlier links stop working, and a device that used one is declined. */
   addDevice = (byMail = false) => this.#send('post', '/account/devices', { query: byMail ? { by_mail: true } : undefined, body: {} })
+  beginMove = (passphrase?: string) => this.#send('post', '/account/move', { body: { passphrase }, timeoutMs: SLOW_TIMEOUT_MS })
+  finishMove = () => this.#send('post', '/account/move/finish', { body: {} })
+  cancelMove = () => this.#send('delete', '/account/move')
   confirmDevice = () => this.#send('post', '/account/devices/confirm', { body: {} })
   renameDevice = (device: string, name: string) => this.#send('patch', '/account/devices/{device}', { path: { device }, body: { name } })
   revokeDevice = (device: string) => this.#send('delete', '/account/devices/{device}', { path: { device } })

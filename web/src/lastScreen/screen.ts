@@ -27,10 +27,10 @@ function offline({ device, account, name, role, keeper, council, elector, held, 
 /** Returns what stays true of a chat while nobody looks. A draft may have been sent from another device. */
 function lasting(chat: Chat): Chat {
   const { id, title, phase, mode, term, generation, position, head, latency, epoch, suite, post_quantum, settings, keys, me, founder, final } = chat
-  const { untitled, notes, request, blocked, invited, picture, cleared, gaps, receipts, pending_receipts, mailbox, own_mailbox } = chat
+  const { untitled, notes, request, blocked, invited, picture, cleared, gaps, receipts, pending_receipts, mailbox, own_mailbox, successor } = chat
   return {
     id, title, phase, mode, term, generation, position, head, latency, epoch, suite, post_quantum, settings, keys, me, founder, final,
-    untitled, notes, request, blocked, invited, picture, cleared, gaps, receipts, pending_receipts, mailbox, own_mailbox,
+    untitled, notes, request, blocked, invited, picture, cleared, gaps, receipts, pending_receipts, mailbox, own_mailbox, successor,
     host: null, next: null, succession: [], members: chat.members.map(offline), desk: { ...chat.desk, draft: undefined },
   }
 }

@@ -17,6 +17,7 @@ import { InsideApp, isInsideApp } from '../webapp/InsideApp'
 import { findInvitation, type Invitation, namesOnlyServer } from '../webapp/invite'
 import { type NodePort, preload, startNode } from '../webapp/node/bridge'
 import { supervise } from '../webapp/node/supervisor'
+import { hasMoveLink } from '../webapp/moveLink'
 import { isNewcomer } from '../webapp/newcomer'
 import { browserObstacle, hasProfile, seemsPrivate, storageObstacle } from '../webapp/obstacles'
 import { requestPersistence } from '../webapp/persistence'
@@ -132,6 +133,7 @@ class Webapp {
     if (invitation !== null) return this.#ask<Wish>((choose) => <Invited invitation={invitation} mayRestore={!isReturning} onChoose={choose} />)
     const setupLink = await setupLinkInAddress()
     if (setupLink !== null) return { kind: 'setup', link: setupLink }
+    if (!isReturning && hasMoveLink(location.hash)) return { kind: 'restore' }
     return isReturning ? { kind: 'open' } : this.#ask<Wish>((choose) => <Visitor onChoose={choose} />)
   }
 
@@ -218,6 +220,7 @@ class Webapp {
   /** Handles an invitation or setup link that is pasted into this tab's address bar, which does not load the page again. */
   #followAddress(): void {
     const invitation = findInvitation(location.hash)
+    if (hasMoveLink(location.hash)) return location.reload()
     if (invitation === null && !hasSetupLink(location.hash)) return
     if (this.#session === null || this.#isOver) return location.reload()
     if (invitation === null) openedSetup.set({ link: location.hash, title: null })

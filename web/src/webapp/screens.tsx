@@ -10,6 +10,7 @@ import { t, type Text } from '../words/words'
 import type { Invitation } from './invite'
 import { NodeError } from './node/bridge'
 import type { Obstacle } from './obstacles'
+import { hasMoveLink } from './moveLink'
 import { hasSetupLink } from './setupLink'
 
 /** How much of the program has been downloaded, from 0 to 1. */
@@ -81,6 +82,8 @@ export const Inviter = ({ name }: { name: string }) => harmlessLine(name) !== ''
 
 export function InstallFirst({ invitation, onStay }: { invitation: Invitation | null; onStay: () => void }) {
   const invited = invitation !== null || hasSetupLink(location.hash)
+  const moves = hasMoveLink(location.hash)
+  const lastStep = invited ? t('Open DeMes there, and join. If it asks for the invite, paste it.') : t('Open DeMes there.')
   return (
     <Screen title="Add DeMes to your Home Screen">
       {invitation !== null && <Inviter name={invitation.inviter} />}
@@ -88,8 +91,9 @@ export function InstallFirst({ invitation, onStay }: { invitation: Invitation | 
         {invited && <li>{t('Tap “Copy invite”.')}</li>}
         <li>{t('Tap Share. It may be in the ⋯ menu.')}</li>
         <li>{t('Tap “Add to Home Screen”, then “Add”.')}</li>
-        <li>{invited ? t('Open DeMes there, and join. If it asks for the invite, paste it.') : t('Open DeMes there.')}</li>
+        <li>{lastStep} {moves && t('If it doesn’t know the link, tap “I already use DeMes” and paste it.')}</li>
       </ol>
+      {moves && <CopyButton look="primary" text={location.href} label={t('Copy link')} />}
       {invited && <CopyButton look="primary" text={location.href} label={t('Copy invite')} />}
       <Button look="quiet" onClick={onStay}>{t('Use it in this browser instead')}</Button>
     </Screen>

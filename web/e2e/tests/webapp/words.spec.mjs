@@ -1,4 +1,4 @@
-// A founder loses her browser's storage, and has nothing but her 24 words and the server's address.
+// A founder changes her phone: by a move, or with nothing but her 24 words and the server's address.
 import { expect } from '@playwright/test'
 import { inviteLink, row, say } from '../../fixtures/page.mjs'
 import { freeOrigin, startKeeper } from '../../fixtures/webapp/ownServer.mjs'
@@ -19,7 +19,8 @@ async function typeWords(page, origin, words) {
   await button(page, 'Continue').click()
 }
 
-test('the founder comes back by her words alone', { tag: '@chromium' }, async ({ browser, nodes, step, watch }) => {
+/** Ana founds a chat on a new server, and Ben writes in it. */
+async function startFamily({ browser, nodes, watch }) {
   const origin = await freeOrigin()
   await startKeeper(nodes, 'box', { origin })
   const [ana, ben, fresh] = await Promise.all(['Ana', 'Ben', 'Ana’s new phone'].map((name) => newVisitor(browser, name, watch, PHONE)))
@@ -32,15 +33,73 @@ test('the founder comes back by her words alone', { tag: '@chromium' }, async ({
   await join(ben, await inviteLink(ana), 'Ben')
   await say(ben, 'Hello family')
   await row(ana, 'Hello family').waitFor()
+  return { origin, ana, ben, fresh }
+}
 
-  step('words: Ana is asked with her words, and until she agrees they find nothing')
+/** Follows the list's hint to the words, and leaves their dialog open. */
+async function readWords(page) {
+  await button(page, 'All chats').click()
+  await button(page.getByRole('region', { name: 'Notifications' }), 'Not now').click()
+  await button(page, 'Dismiss').click() // the warning that this browser may delete its data
+  await button(page, 'Show words').click()
+  await button(page.getByRole('dialog'), 'Show words').click()
+  await page.locator('.words').waitFor()
+  return (await page.locator('.words li').allInnerTexts()).join(' ')
+}
+
+async function removeLostDevice(page) {
+  await button(page, 'Remove the lost device…').click()
+  await button(page.getByRole('alertdialog').or(page.getByRole('dialog')), /^Remove/u).click()
+}
+
+async function writesAgain(page, reader, text) {
+  await openChat(page, /Family/u)
+  await row(page, 'Hello family').waitFor()
+  await say(page, text)
+  await row(reader, text).waitFor()
+}
+
+test('a member moves to a new phone, and later comes back by that phone’s words', { tag: '@chromium' }, async ({ browser, nodes, step, watch }) => {
+  const { origin, ana, ben, fresh } = await startFamily({ browser, nodes, watch })
+  step('move: the new phone opens the code of the old one')
+  await ana.context().grantPermissions(['clipboard-read', 'clipboard-write'])
   await button(ana, 'All chats').click()
-  await button(ana.getByRole('region', { name: 'Notifications' }), 'Not now').click()
-  await button(ana, 'Dismiss').click() // the warning that this browser may delete its data
-  await button(ana, 'Show words').click()
-  await button(ana.getByRole('dialog'), 'Show words').click()
-  await ana.locator('.words').waitFor()
-  const words = (await ana.locator('.words li').allInnerTexts()).join(' ')
+  await button(ana, /your profile and settings/u).click()
+  await ana.getByRole('menuitem', { name: /^Settings/u }).click()
+  await ana.getByText('Devices', { exact: true }).click()
+  await button(ana, 'Move to a new phone').click()
+  await button(ana, 'Copy link').click()
+  await look(ana, 'move link')
+  await fresh.goto(await ana.evaluate(() => navigator.clipboard.readText()))
+  await button(fresh, 'Continue').click()
+  const code = await fresh.locator('.code').innerText()
+  await expect(ana.locator('.device-code')).toHaveText(code)
+  await button(ana, 'They match').click()
+
+  step('move: the old phone ends by being removed, and is wiped')
+  await ana.getByText('The new phone has your 24 words and your chats.').waitFor()
+  await look(ana, 'move ready')
+  await button(ana, 'Finish, and remove this device').click()
+  await ana.getByText(/^You have moved/u).waitFor()
+  await look(ana, 'move done')
+  await ana.context().close()
+  await writesAgain(fresh, ben, 'From my new phone')
+
+  step('move: the new phone’s words restore her')
+  const words = await readWords(fresh)
+  await button(fresh, 'Store the list').click()
+  await fresh.getByText(/has your list of chats/u).waitFor()
+  await fresh.context().close()
+  const third = await newVisitor(browser, 'Ana’s third phone', watch, PHONE)
+  await typeWords(third, origin, words)
+  await removeLostDevice(third)
+  await writesAgain(third, ben, 'And again')
+})
+
+test('the founder comes back by her words alone', { tag: '@chromium' }, async ({ browser, nodes, step, watch }) => {
+  const { origin, ana, ben, fresh } = await startFamily({ browser, nodes, watch })
+  step('words: Ana is asked with her words, and until she agrees they find nothing')
+  const words = await readWords(ana)
   await look(ana, 'words asked')
   await typeWords(fresh, origin, words)
   await fresh.getByText('The server has no list of chats for these words').waitFor()
@@ -53,13 +112,9 @@ test('the founder comes back by her words alone', { tag: '@chromium' }, async ({
   await button(fresh, 'Continue').click()
   await button(fresh, 'Remove the lost device…').waitFor()
   await look(fresh, 'words returning')
-  await button(fresh, 'Remove the lost device…').click()
-  await look(fresh, 'words removing')
-  await button(fresh.getByRole('alertdialog').or(fresh.getByRole('dialog')), /^Remove/u).click()
+  await removeLostDevice(fresh)
 
   step('words: she has the history, and writes again')
-  await openChat(fresh, /Family/u)
-  await row(fresh, 'Hello family').waitFor()
-  await say(fresh, 'I am back')
+  await writesAgain(fresh, ben, 'I am back')
   await expect(row(ben, 'I am back')).toContainText('Ana')
 })
