@@ -44,7 +44,8 @@ func (rm *remaining) encloseForRemaining(body *wire.LetterBody, others []*wire.E
 	}
 	var excluded []mls.LeafIndex
 	for i, leaf := range state.Group.Members {
-		if d := ledger.LeafDevice(leaf); rm.roster.IsOut(d) || state.MayReadFrom(d) > oldest {
+		// This device's own commit, such as the removal, replaces every key above its leaf.
+		if d := ledger.LeafDevice(leaf); d == rm.facts.Self() || rm.roster.IsOut(d) || state.MayReadFrom(d) > oldest {
 			excluded = append(excluded, i)
 		}
 	}

@@ -111,11 +111,18 @@ func TestOnlyTheLinkOfAMovePassesTheWords(t *testing.T) {
 	})
 }
 
-// The old phone is still listed then, so the text is encrypted for nobody, and enclosed for the others.
+// The old phone is still listed then, so the text is encrypted for nobody, and enclosed for the others. They read it
+// after the author's own commit has replaced the keys above its leaf. Which keys those are depends on the leaf.
 func TestATextRightAfterAMoveIsRead(t *testing.T) {
 	longtest.Only(t)
-	familyScene(t, func(f *familyWorld, _, _, _, di *phone) {
-		p, _ := f.moveToNewPhone(di)
-		f.finish(f.beginMessage(p))
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		f.finish(f.beginJoin(ben))
+		guest := f.phones[len(f.phones)-1]
+		f.visit(ben, func() { f.remove(ben.visitor, cy.visitor) }) // which frees a leaf
+		f.followPushes()
+		for _, old := range []*phone{guest, di, ana} {
+			p, _ := f.moveToNewPhone(old)
+			f.finish(f.beginMessage(p))
+		}
 	})
 }
