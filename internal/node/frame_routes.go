@@ -135,6 +135,8 @@ var routes = map[string]route{
 	"JoinAsk.own":         {mailedAs: "AccountSync.chats"},
 	"JoinAsk.consent":     {mailedAs: "AccountSync.consent"},
 	"JoinAsk.serve":       {notMailed: "a server is always on, and reads no letters"},
+
+	"JoinAsk.account_file": {notMailed: "it goes to a server, which has to know the sending device"},
 }
 
 // routeOf returns the route of a frame. It is the zero value for a kind from a newer release.

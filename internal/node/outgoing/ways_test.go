@@ -29,6 +29,8 @@ func TestEveryFieldThatCanCarryAPictureIsGuarded(t *testing.T) {
 		"BoardChange.picture":  "encoded anew by picture.Make",
 		"Portrait.picture":     "encoded anew by picture.Make",
 		"AppPart.payload":      "an update of a mini app, which is not examined",
+		"Anew.chat":            noPicture,
+		"Anew.without":         noPicture,
 		"AppNotice.account":    noPicture,
 		"DeviceCert.account":   noPicture,
 		"DeviceCert.device":    noPicture,
