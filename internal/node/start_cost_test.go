@@ -43,7 +43,7 @@ func TestAStartReadsFewEntriesOfALongChat(t *testing.T) {
 	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		const messages = mls.MaxForward + 100
-		const maxRead = 1_200 // what follows the saved state and the checkpoint of the unread count, and a batch for a peer
+		const maxRead = 1_200 // what follows the saved state and the checkpoint of the unread count, and one batch
 		w := nodetest.ForTest(t)
 		ann, bob := w.Add("Ann"), w.Add("Bob")
 		id := w.Group("Ducks", ann, bob)
@@ -53,8 +53,10 @@ func TestAStartReadsFewEntriesOfALongChat(t *testing.T) {
 		if err := bob.MarkRead(t.Context(), id, bob.View(id).Position); err != nil {
 			t.Fatal(err)
 		}
-		for p, wantUnread := range map[*nodetest.Person]int{ann: 2, bob: 0} {
-			p.Stop()
+		time.Sleep(time.Minute) // the checkpoint is saved with the next view
+		bob.Stop()
+		ann.Stop()
+		for p, wantUnread := range map[*nodetest.Person]int{ann: 2, bob: 0} { // each alone, so that no peer asks for entries
 			store := &entryCounter{MemoryStore: p.Store}
 			p.Config.Store = store
 			p.Start()
@@ -65,6 +67,7 @@ func TestAStartReadsFewEntriesOfALongChat(t *testing.T) {
 			if read := store.read.Load(); read > maxRead {
 				t.Errorf("%s's start reads %d entries, want at most %d", p.Name, read, maxRead)
 			}
+			p.Stop()
 		}
 	})
 }
