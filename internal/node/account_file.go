@@ -20,7 +20,7 @@ const shelfSweepInterval = time.Hour
 func (n *Node) openAccountFiles() {
 	n.accountFile = accountfile.OpenUploader(accountfile.Config{
 		Values: n.store, Me: n.me, Account: filedAccount{serverChooser{offerer{n.chats}}, n}, Now: n.now, Log: n.log,
-		OnChanged: func() { n.hub.Publish(demes.LiveEvent{Type: "account"}) },
+		OnChanged: func() { n.hub.Publish(demes.LiveEvent{Type: eventAccount}) },
 	})
 	if n.server == nil {
 		return
@@ -115,15 +115,11 @@ func (r *runner) neededDevices() (own [][]byte) {
 	return own
 }
 
-func (a filedAccount) Merge(other *profile.Exported) error {
+func (a filedAccount) Merge(ctx context.Context, other *profile.Exported) error {
 	a.deviceUpdates.HandleOwnRevocations(other.Revocations())
 	if raw := other.Consent(); len(raw) > 0 {
-		before := a.consent.Version()
-		if err := a.consent.Merge(raw); err != nil {
+		if err := a.mergeConsent(ctx, raw); err != nil {
 			return err
-		}
-		if a.consent.Version() != before {
-			a.refreshAllChats(context.Background())
 		}
 	}
 	for _, one := range other.Chats() {

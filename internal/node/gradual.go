@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
 const (
@@ -55,7 +56,7 @@ func (cs *chats) startInTurn(ctx context.Context, all []*runner, how *Gradual) {
 	if first := cs.lookup(how.First); first != nil && first.mayStartEarly() {
 		first.start()
 		awaitClosed(ctx, first.caughtUp.done, headStart)
-		awaitClosed(ctx, nil, drawTime)
+		timing.Sleep(ctx, drawTime)
 	}
 	slices.Reverse(all)
 	requests := slices.DeleteFunc(slices.Clone(all), (*runner).mayStartEarly)

@@ -12,7 +12,7 @@ import (
 
 func (n *Node) openMover() {
 	n.mover = move.Open(move.Config{
-		Values: n.store, Me: n.me, Node: movingNode{n}, Log: n.log, OnChanged: func() { n.hub.Publish(demes.LiveEvent{Type: "account"}) },
+		Values: n.store, Me: n.me, Node: movingNode{n}, Log: n.log, OnChanged: func() { n.hub.Publish(demes.LiveEvent{Type: eventAccount}) },
 	})
 }
 

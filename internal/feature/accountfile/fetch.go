@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"net/http"
-	"net/netip"
 	"net/url"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/webclient"
+	"github.com/demes-chat/demes/internal/text/pasted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -57,21 +57,17 @@ func parseOrigin(address string) (string, error) {
 		address = "https://" + address
 	}
 	u, err := url.Parse(address)
-	if err != nil || u.Hostname() == "" || u.User != nil {
+	if err != nil || u.User != nil {
 		return "", errNoAddress
 	}
-	if u.Scheme == "http" && !isLoopback(u.Hostname()) { // the locator is a secret
-		u.Scheme = "https"
+	app, err := pasted.WebApp(u.Scheme + "://" + u.Host)
+	if err != nil && u.Scheme == "http" { // the locator is a secret
+		app, err = pasted.WebApp(u.Host)
 	}
-	if u.Scheme != "https" && u.Scheme != "http" {
+	if err != nil {
 		return "", errNoAddress
 	}
-	return u.Scheme + "://" + strings.ToLower(u.Host), nil
-}
-
-func isLoopback(host string) bool {
-	ip, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && ip.IsLoopback()
+	return strings.TrimSuffix(app, "/"), nil
 }
 
 func download(ctx context.Context, client *webclient.Client, address string) ([]byte, error) {

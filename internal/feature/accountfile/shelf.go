@@ -2,7 +2,6 @@ package accountfile
 
 import (
 	"bytes"
-	"encoding/json"
 	"maps"
 	"sync"
 
@@ -34,7 +33,7 @@ type Shelf struct {
 // OpenShelf loads the index of the files. After an error the shelf is empty, and the members fill it again.
 func OpenShelf(values profile.Values) (*Shelf, error) {
 	s := &Shelf{values: values, index: index{}}
-	return s, load(values, valueIndex, &s.index)
+	return s, profile.LoadJSON(values, valueIndex, &s.index)
 }
 
 // Lookup returns the file that has a locator, or nil.
@@ -97,7 +96,7 @@ func (s *Shelf) put(account string, locator demes.Hash, sealed []byte) error {
 }
 
 func (s *Shelf) setIndex(next index) error {
-	err := save(s.values, valueIndex, next)
+	err := profile.SaveJSON(s.values, valueIndex, next)
 	if err == nil {
 		s.index = next
 	}
@@ -133,20 +132,4 @@ func answerTo(storeErr error) *wire.JoinAnswer {
 		return refusal(demes.CodeStorageFull)
 	}
 	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME}
-}
-
-func load(values profile.Values, key storekey.Profile, into any) error {
-	raw, err := values.Value(key)
-	if err != nil || len(raw) == 0 {
-		return err
-	}
-	return json.Unmarshal(raw, into)
-}
-
-func save(values profile.Values, key storekey.Profile, value any) error {
-	raw, err := json.Marshal(value)
-	if err != nil {
-		return err
-	}
-	return values.SetValue(key, raw)
 }

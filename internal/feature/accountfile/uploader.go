@@ -55,7 +55,7 @@ type Account interface {
 	// Chats returns what a new device needs to return to each chat.
 	Chats(ctx context.Context) ([]profile.Return, error)
 	// Merge adopts the chats, blocks and revocations of another device's file.
-	Merge(other *profile.Exported) error
+	Merge(ctx context.Context, other *profile.Exported) error
 	Ask(ctx context.Context, to wire.Target, request []byte) ([]byte, error)
 }
 
@@ -97,7 +97,7 @@ type Uploader struct {
 // OpenUploader loads the user's answer. If it cannot be read, the user is asked again.
 func OpenUploader(cfg Config) *Uploader {
 	u := &Uploader{cfg: cfg, uploads: map[string]upload{}, failures: map[demes.DeviceID]failure{}}
-	if err := errors.Join(load(cfg.Values, valueChoice, &u.choice), load(cfg.Values, valueProgress, &u.uploads)); err != nil {
+	if err := errors.Join(profile.LoadJSON(cfg.Values, valueChoice, &u.choice), profile.LoadJSON(cfg.Values, valueProgress, &u.uploads)); err != nil {
 		cfg.Log.Warn("the state of the account file cannot be read", "err", err)
 	}
 	return u
@@ -140,10 +140,10 @@ func (u *Uploader) AdoptConsent() error {
 
 // setChoice persists the uploads first, so that a crash loses no withdrawal that was acknowledged. u.mu must be held.
 func (u *Uploader) setChoice(use bool, uploads map[string]upload) error {
-	if err := save(u.cfg.Values, valueProgress, uploads); err != nil {
+	if err := profile.SaveJSON(u.cfg.Values, valueProgress, uploads); err != nil {
 		return err
 	}
-	if err := save(u.cfg.Values, valueChoice, use); err != nil {
+	if err := profile.SaveJSON(u.cfg.Values, valueChoice, use); err != nil {
 		return err
 	}
 	u.choice, u.uploads = &use, uploads
@@ -236,11 +236,11 @@ func (u *Uploader) store(ctx context.Context, s Server, last upload, fingerprint
 		return last, errRefused
 	}
 	last.File, last.Fingerprint = demes.Sum(answer.GetAccountFile()), demes.Hash{}
-	return last, u.merge(keys, answer.GetAccountFile())
+	return last, u.merge(ctx, keys, answer.GetAccountFile())
 }
 
 // merge ignores a file that cannot be read, which is then replaced.
-func (u *Uploader) merge(keys *Keys, sealed []byte) error {
+func (u *Uploader) merge(ctx context.Context, keys *Keys, sealed []byte) error {
 	plain, err := keys.open(sealed)
 	if err != nil {
 		return nil
@@ -249,7 +249,7 @@ func (u *Uploader) merge(keys *Keys, sealed []byte) error {
 	if err != nil {
 		return nil
 	}
-	return u.cfg.Account.Merge(other)
+	return u.cfg.Account.Merge(ctx, other)
 }
 
 func (u *Uploader) build(ctx context.Context, keys *Keys) ([]byte, error) {
@@ -308,7 +308,7 @@ func (u *Uploader) record(s Server, choices int, next upload, err error) {
 		err = u.setChoice(false, u.withdrawals())
 	} else if err == nil {
 		u.uploads[s.Keeper.String()] = next
-		err = save(u.cfg.Values, valueProgress, u.uploads)
+		err = profile.SaveJSON(u.cfg.Values, valueProgress, u.uploads)
 	}
 	if err == nil {
 		delete(u.failures, s.Keeper)

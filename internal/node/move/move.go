@@ -7,7 +7,6 @@ package move
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
 	"slices"
 	"sync"
@@ -66,11 +65,7 @@ type Mover struct {
 // Open loads the move that is under way, if any. One that cannot be read is dropped.
 func Open(cfg Config) *Mover {
 	m := &Mover{cfg: cfg, asks: map[demes.DeviceID]*wire.MoveAsk{}}
-	raw, err := cfg.Values.Value(valueMove)
-	if err == nil && len(raw) > 0 {
-		err = json.Unmarshal(raw, &m.record)
-	}
-	if err != nil {
+	if err := profile.LoadJSON(cfg.Values, valueMove, &m.record); err != nil {
 		cfg.Log.Warn("a move to a new device cannot be read", "err", err)
 	}
 	return m
@@ -81,10 +76,7 @@ func (m *Mover) set(next record) error {
 	if next == m.record {
 		return nil
 	}
-	raw, err := json.Marshal(next)
-	if err == nil {
-		err = m.cfg.Values.SetValue(valueMove, raw)
-	}
+	err := profile.SaveJSON(m.cfg.Values, valueMove, next)
 	if err == nil {
 		m.record = next
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
@@ -61,7 +62,7 @@ type brought struct {
 
 // Admissions decides which chats a server joins. It is safe for concurrent use.
 type Admissions struct {
-	values Values
+	values profile.Values
 	keeper Keeper
 	now    func() demes.Now
 
@@ -71,9 +72,9 @@ type Admissions struct {
 }
 
 // OpenAdmissions loads what a server has admitted.
-func OpenAdmissions(values Values, keeper Keeper, now func() demes.Now) (*Admissions, error) {
+func OpenAdmissions(values profile.Values, keeper Keeper, now func() demes.Now) (*Admissions, error) {
 	a, state := &Admissions{values: values, keeper: keeper, now: now}, &admitted{}
-	err := load(values, valueAdmissions, state)
+	err := profile.LoadJSON(values, valueAdmissions, state)
 	a.state.Store(state)
 	return a, err
 }
@@ -134,7 +135,7 @@ func (a *Admissions) commit(next *admitted) error {
 	if old := a.state.Load(); slices.Equal(old.Links, next.Links) && maps.Equal(old.Brought, next.Brought) {
 		return nil
 	}
-	if err := save(a.values, valueAdmissions, next); err != nil {
+	if err := profile.SaveJSON(a.values, valueAdmissions, next); err != nil {
 		return err
 	}
 	a.state.Store(next)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/storekey"
 )
 
@@ -56,7 +57,7 @@ func homesIn(views []demes.ChatView) (all []*home) {
 // answers returns the user's answers by origin. They are not cached, because a restore replaces them.
 func (rs *Requests) answers() map[string]answer {
 	all := map[string]answer{}
-	_ = load(rs.cfg.Values, valueAnswers, &all) // the user is asked again
+	_ = profile.LoadJSON(rs.cfg.Values, valueAnswers, &all) // the user is asked again
 	return all
 }
 
@@ -113,7 +114,7 @@ func (rs *Requests) Answer(id demes.ChatID, use bool) error {
 		maps.DeleteFunc(next, func(_ string, a answer) bool { return a.Use })
 	}
 	next[all[at].Origin] = answer{Chat: id.String(), Use: use}
-	return save(rs.cfg.Values, valueAnswers, next)
+	return profile.SaveJSON(rs.cfg.Values, valueAnswers, next)
 }
 
 func (rs *Requests) requestToHome() (*request, error) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/text/pasted"
@@ -62,7 +63,7 @@ type Chats interface {
 
 // Config holds the dependencies of Requests.
 type Config struct {
-	Values Values
+	Values profile.Values
 	Chats  Chats
 	Now    func() demes.Now
 	Log    *slog.Logger
@@ -102,7 +103,7 @@ type Requests struct {
 func OpenRequests(cfg Config) *Requests {
 	rs := &Requests{cfg: cfg, all: map[string]*request{}, followed: map[[2]string]bool{}}
 	rs.ctx, rs.cancel = context.WithCancel(context.Background())
-	err := load(cfg.Values, valueRequests, &rs.all)
+	err := profile.LoadJSON(cfg.Values, valueRequests, &rs.all)
 	if err != nil {
 		cfg.Log.Error("the requests to servers cannot be read", "err", err)
 	}
@@ -231,7 +232,7 @@ func (rs *Requests) update(change func()) error {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	change()
-	return save(rs.cfg.Values, valueRequests, rs.all)
+	return profile.SaveJSON(rs.cfg.Values, valueRequests, rs.all)
 }
 
 // Cancel ends a chat's request, or dismisses its failure.

@@ -9,31 +9,7 @@
 //	home.go        the user's consent for new chats, and following a replacement
 package servers
 
-import (
-	"encoding/json"
-
-	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/storekey"
-)
-
-// Values is the part of the profile's store that this package uses.
-type Values interface {
-	Value(name storekey.Profile) ([]byte, error)
-	SetValue(name storekey.Profile, data []byte) error
-}
-
-func load(values Values, name storekey.Profile, into any) error {
-	raw, err := values.Value(name)
-	if err != nil || len(raw) == 0 {
-		return err
-	}
-	return json.Unmarshal(raw, into)
-}
-
-func save(values Values, name storekey.Profile, value any) error {
-	raw, _ := json.Marshal(value) // never fails
-	return values.SetValue(name, raw)
-}
+import "github.com/demes-chat/demes"
 
 func parseChat(text string) demes.ChatID {
 	id, _ := demes.ParseChatID(text) // the node wrote it
