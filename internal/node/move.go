@@ -43,7 +43,9 @@ func (n *Node) webAppForMove() string {
 	if own := n.WebApp(); own != "" {
 		return own
 	}
-	if home := n.serverRequests.Home(); home != nil && home.ServesApp && home.Use != nil && *home.Use {
+	home := n.serverRequests.Home()
+	isAgreed := home != nil && home.Use != nil && *home.Use
+	if isAgreed && home.ServesApp {
 		return home.Origin + "/"
 	}
 	return ""

@@ -206,7 +206,8 @@ func (c *Contents) applyStoredHistorySetting() error {
 		_, isWebApp := about.Says.GetBoard().GetKind().(*wire.BoardChange_WebApp)
 		isAnew := about.Says.GetBoard().GetAnew() != nil
 		isSettled := about.Index >= max(c.facts.Log().First(), 1) && about.Void == ""
-		if isSettled && (isSetting || isWebApp || isAnew || wire.IsTimerRequest(about.Says)) {
+		wasUnknown := isSetting || isWebApp || isAnew || wire.IsTimerRequest(about.Says)
+		if isSettled && wasUnknown {
 			c.applyAmend(about.Event, about.Index)
 		}
 	}

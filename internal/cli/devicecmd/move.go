@@ -48,7 +48,8 @@ and this device's only votes, and ends by revoking this device.
 			method, path = "DELETE", movePath
 		}
 		err := t.Node.Call(ctx, method, path, nil, &devices)
-		if err != nil || cancel || devices.Move == nil && devices.Pending != nil {
+		awaitsConfirmation := devices.Move == nil && devices.Pending != nil
+		if err != nil || cancel || awaitsConfirmation {
 			return showDevices(t, devices, err)
 		}
 		if devices.Move != nil {

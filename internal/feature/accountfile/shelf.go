@@ -70,7 +70,9 @@ func (s *Shelf) Handle(from demes.AccountID, isAtHome bool, ask *wire.AccountFil
 		return answerTo(s.put(account, demes.Hash{}, nil))
 	}
 	owner, isTaken := s.index.ownerOf(locator)
-	if locator == (demes.Hash{}) || isTaken && owner != account || len(ask.GetSealed()) > wire.MaxAccountFile {
+	isAnothers := isTaken && owner != account
+	isMalformed := locator == (demes.Hash{}) || len(ask.GetSealed()) > wire.MaxAccountFile
+	if isAnothers || isMalformed {
 		return refusal(demes.CodeRefused)
 	}
 	if isWithdrawn := isListed && stored == (demes.Hash{}); isWithdrawn && !ask.GetAgrees() {

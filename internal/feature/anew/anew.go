@@ -82,7 +82,8 @@ func peopleOf(v demes.ChatView) (people []person) {
 			people = append(people, person{account: account, name: m.Name})
 		}
 		isBeingRemoved := slices.ContainsFunc(v.Removing, func(p demes.PersonView) bool { return p.Account == m.Account })
-		if !m.Blocked && !m.Revoked && !m.Leaving && !isBeingRemoved {
+		isOnTheWayOut := m.Revoked || m.Leaving || isBeingRemoved
+		if !m.Blocked && !isOnTheWayOut {
 			people[at].mayCome = true
 		}
 	}

@@ -220,7 +220,8 @@ func (rs *Requests) removeReplaced(ctx context.Context, id demes.ChatID, r *requ
 func replacedBy(v demes.ChatView, keeper, origin string) (lost []demes.MemberView) {
 	for _, m := range v.Members {
 		hasOrigin := m.Server != nil && m.Server.Origin == origin
-		if m.ReplacedBy == keeper || hasOrigin && m.Device != keeper && !m.Online {
+		isAnotherOffline := m.Device != keeper && !m.Online
+		if m.ReplacedBy == keeper || hasOrigin && isAnotherOffline {
 			lost = append(lost, m)
 		}
 	}
