@@ -55,11 +55,16 @@ type filedAccount struct {
 func (a filedAccount) Servers() (all []accountfile.Server) {
 	for _, v := range a.Views() {
 		for _, m := range v.Members {
+			if m.Server == nil {
+				continue
+			}
 			keeper, _ := demes.ParseDeviceID(m.Device) // the chat wrote it
-			isListed := slices.ContainsFunc(all, func(s accountfile.Server) bool { return s.Keeper == keeper })
-			if m.Server != nil && m.Server.InUse && !isListed {
+			at := slices.IndexFunc(all, func(s accountfile.Server) bool { return s.Keeper == keeper })
+			if at < 0 {
+				at = len(all)
 				all = append(all, accountfile.Server{Keeper: keeper, Origin: m.Server.Origin, IsOnline: a.links.IsUp(keeper)})
 			}
+			all[at].IsInUse = all[at].IsInUse || m.Server.InUse
 		}
 	}
 	return all

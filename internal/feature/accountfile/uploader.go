@@ -40,11 +40,12 @@ var (
 	errTooMany  = demes.Problem(demes.CodeTooMany, "You have too many chats for the server’s list", "Save a backup file instead.")
 )
 
-// Server is a server that one of the user's chats uses.
+// Server is a server in one of the user's chats.
 type Server struct {
 	Keeper   demes.DeviceID
 	Origin   string
 	IsOnline bool
+	IsInUse  bool // a chat uses it. Only then does it get the file; a withdrawal goes to all
 }
 
 // Account gives the Uploader access to the node.
@@ -106,7 +107,7 @@ func OpenUploader(cfg Config) *Uploader {
 // Choose persists whether the servers store the file. Any device can withdraw it; only one with the words stores it.
 func (u *Uploader) Choose(use bool) error {
 	servers := u.cfg.Account.Servers()
-	if use && len(servers) == 0 {
+	if use && !slices.ContainsFunc(servers, func(s Server) bool { return s.IsInUse }) {
 		return errNoServer
 	}
 	if use && !u.cfg.Me.HasWords() {
@@ -116,7 +117,7 @@ func (u *Uploader) Choose(use bool) error {
 	defer u.mu.Unlock()
 	next := map[string]upload{}
 	for _, s := range servers {
-		next[s.Keeper.String()] = upload{OwesChoice: true}
+		next[s.Keeper.String()] = upload{OwesChoice: true, StoredAt: u.uploads[s.Keeper.String()].StoredAt}
 	}
 	return u.setChoice(use, next)
 }
@@ -152,7 +153,7 @@ func (u *Uploader) setChoice(use bool, uploads map[string]upload) error {
 	return nil
 }
 
-// View returns the user's answer and each server's state, or nil if there is no server.
+// View returns the user's answer and each server's state, or nil if no server is in use or has the file.
 func (u *Uploader) View() *demes.ServerFileView {
 	servers := u.cfg.Account.Servers()
 	if len(servers) == 0 {
@@ -164,14 +165,28 @@ func (u *Uploader) View() *demes.ServerFileView {
 	v := &demes.ServerFileView{Use: u.choice}
 	for _, s := range servers {
 		last := u.uploads[s.Keeper.String()]
+		if !s.IsInUse && last.StoredAt == 0 {
+			continue
+		}
 		one := demes.ServerFileState{Origin: s.Origin, Problem: u.failures[s.Keeper].problem}
-		one.Waits = last.OwesChoice || u.stores() && last.Fingerprint != fingerprint
+		one.Waits = s.isDue(u.stores(), last, last.Fingerprint != fingerprint)
 		if last.StoredAt != 0 {
 			one.StoredAt = new(time.UnixMilli(last.StoredAt).UTC())
 		}
 		v.Servers = append(v.Servers, one)
 	}
+	if len(v.Servers) == 0 {
+		return nil
+	}
 	return v
+}
+
+// isDue reports whether the server should get the file or, if this device stores none, a withdrawal.
+func (s Server) isDue(stores bool, last upload, isOutdated bool) bool {
+	if !stores {
+		return last.OwesChoice
+	}
+	return s.IsInUse && (last.OwesChoice || isOutdated)
 }
 
 // stores reports whether this device uploads the file. u.mu must be held.
@@ -195,8 +210,7 @@ func (u *Uploader) Review(ctx context.Context) {
 		last := uploads[s.Keeper.String()]
 		age := time.UnixMilli(u.cfg.Now().Wall).Sub(time.UnixMilli(last.StoredAt)).Abs() // the date may have been corrected
 		isOutdated := last.Fingerprint != fingerprint || age > refreshInterval
-		isDue := last.OwesChoice || stores && isOutdated
-		if !isDue || !u.mayAsk(s, choices) {
+		if !s.isDue(stores, last, isOutdated) || !u.mayAsk(s, choices) {
 			continue
 		}
 		var next upload

@@ -166,3 +166,24 @@ func TestTheAccountFileOfARemovedPersonIsDeleted(t *testing.T) {
 		f.requireNoFile(di.owner, words)
 	})
 }
+
+func TestAWithdrawalReachesAServerThatTheChatNoLongerUses(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, _, _, _ *phone) {
+		words := f.storeAccountFile(ben)
+		f.visit(ben, func() {
+			_, err := ben.UseServer(ctx, f.chat, f.server.id, false)
+			f.must(err)
+			f.pass(phoneVisit)
+			if _, err := f.typeWords(ben.owner, words); err != nil {
+				f.fatalf("before the withdrawal: %v", err)
+			}
+			if account, _ := ben.Account(ctx); account.ServerFile == nil {
+				f.fatalf("the file is stored, but not shown")
+			}
+			f.must(ben.SetServerFile(false))
+			f.pass(phoneVisit)
+		})
+		f.requireNoFile(ben.owner, words)
+	})
+}
