@@ -95,7 +95,7 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
     await allSee(all, `hello from ${name}`)
   }
   for (const page of all) await log(page).locator('.mine.is-settled').first().waitFor()
-  // Looked at in the background: that the members' marks are slow must not hide what comes after.
+  // The marks are slow, so the next step runs meanwhile.
   const held = Promise.all(
     Object.entries(pages).map(([name, page]) =>
       page.getByRole('button', { name: /^(?:Delivered|Read by everyone)$/ }).first().waitFor({ timeout: HELD_MS }).then(
@@ -113,6 +113,9 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
   await allSee(all, '<img src=x onerror=alert(1)>')
   await pages.carol.locator('.quote').getByText('hello from alice').waitFor()
   assert.equal(await pages.carol.locator('.text img').count(), 0, 'peer text became an element')
+
+  step('everybody holds what was said') // before the kill: the page of a dead node gets no more marks
+  assert.deepEqual(await held, [])
 
   step('all agree on the host')
   let host
@@ -166,9 +169,6 @@ async function run({ browser, nodes, watch, step }, comeTogether) {
   const first = await sameOrder(living)
   assert.equal(new Set(first).size, first.length, `a message is shown twice: ${first}`)
   assert.equal(first.length, 6, `a message is missing: ${first}`)
-
-  step('everybody holds what was said')
-  assert.deepEqual(await held, [])
 
   step(`${host}'s node is started again; its tab goes on by itself`)
   await nodes.restart(host)
