@@ -26,7 +26,7 @@ type syncState struct {
 	carrier demes.ChatID
 	consent uint64     // its version
 	missing demes.Hash // of the chats that the device is not in
-	steps   int        // how many of them have a message
+	steps   int        // how many of them are worth a push
 }
 
 // mailSyncs queues a sync for each of the user's devices that has no link, if its inputs have changed.
@@ -45,7 +45,7 @@ func (a *announcer) mailSyncs(ctx context.Context) {
 		steps := 0
 		for _, id := range missing {
 			ids = append(ids, id[:]...)
-			if cs.hasMessage(id) {
+			if cs.isWorthPush(id) {
 				steps++
 			}
 		}
@@ -57,9 +57,10 @@ func (a *announcer) mailSyncs(ctx context.Context) {
 	}
 }
 
-func (cs *chats) hasMessage(id demes.ChatID) bool {
+// isWorthPush reports whether a device that seems to lack a chat should be woken for it.
+func (cs *chats) isWorthPush(id demes.ChatID) bool {
 	r := cs.runner(id)
-	return r != nil && r.hasMessage.Load()
+	return r != nil && r.hasMessage.Load() && r.hasReadMail.Load()
 }
 
 // mailedChatsWithout returns the live chats that have a mailbox, and do not have the device as a member.
@@ -86,7 +87,7 @@ func (cs *chats) mailSync(ctx context.Context, device demes.DeviceID, carrier de
 		}
 		out.Chats = append(out.Chats, one)
 		version = append(version, slices.Concat(one.GetChat(), one.GetInvitee()))
-		if cs.hasMessage(id) {
+		if cs.isWorthPush(id) {
 			steps = append(steps, joinStep(id))
 		}
 	}

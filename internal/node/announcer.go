@@ -37,6 +37,7 @@ type announcer struct {
 	consentVersions map[demes.DeviceID]uint64    // the version of the blocks and chat requests that each own device has acknowledged
 	syncStates      map[demes.DeviceID]syncState // what was last queued for each own device that has no link
 	placesMailed    map[vacancy]demes.ChatID     // the chat in whose mailbox each offer is queued
+	placesSeen      map[vacancy]demes.ChatID     // in the last round
 	sweepShelfAt    int64                        // Mono ms
 
 	joins atomic.Pointer[join.Joins] // nil: the node is still opening

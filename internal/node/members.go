@@ -2,6 +2,7 @@ package node
 
 import (
 	"iter"
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -16,6 +17,7 @@ type memberList struct {
 	active  map[demes.DeviceID]demes.AccountID // the members that are not revoked; nil if this device is out
 	people  map[demes.AccountID][]memberDevice // likewise, and also those that are leaving
 	isLive  bool
+	sinceMs int64 // log time at which its longest-standing device was added
 }
 
 // memberDevice is a device in a memberList.
@@ -44,7 +46,7 @@ func (r *runner) cacheMembers() {
 	}
 	next.isLive = c.Facts().Phase() == demes.PhaseLive
 	if next.isLive || c.Facts().Phase() == demes.PhaseLobby {
-		next.active, next.people = activeMembers(c), devicesByAccount(c)
+		next.active, next.people, next.sinceMs = activeMembers(c), devicesByAccount(c), earliestJoin(c)
 	}
 	r.members.Store(next)
 	r.deviceUpdates.Wake()
@@ -62,6 +64,14 @@ func activeMembers(c *chat.Chat) map[demes.DeviceID]demes.AccountID {
 		}
 	}
 	return active
+}
+
+func earliestJoin(c *chat.Chat) int64 {
+	at := int64(math.MaxInt64)
+	for _, m := range c.Facts().State().Members {
+		at = min(at, m.SinceMs)
+	}
+	return at
 }
 
 func devicesByAccount(c *chat.Chat) map[demes.AccountID][]memberDevice {

@@ -149,13 +149,19 @@ func (cs *chats) inMailbox(ctx context.Context, id demes.ChatID, do func(*dispat
 }
 
 // carriersTo maps each device of an account to a "carrier": a shared chat whose relay servers can hold data for
-// the device while it is offline. If several chats qualify, it picks the oldest.
+// the device while it is offline. If several chats qualify, it picks the oldest: a later one may be a request that
+// the person has not accepted, which wakes nobody. A new device has joined its chats in any order, so the log decides.
 func (cs *chats) carriersTo(account demes.AccountID) map[demes.DeviceID]demes.ChatID {
 	carriers := map[demes.DeviceID]demes.ChatID{}
-	for _, r := range slices.Backward(cs.runners()) {
+	carriersSince := map[demes.DeviceID]int64{}
+	for _, r := range cs.runners() {
 		for device, owner := range r.mailReaders() {
-			if owner == account {
-				carriers[device] = r.id
+			if owner != account {
+				continue
+			}
+			sinceMs := r.members.Load().sinceMs
+			if oldest, isKnown := carriersSince[device]; !isKnown || sinceMs < oldest {
+				carriers[device], carriersSince[device] = r.id, sinceMs
 			}
 		}
 	}

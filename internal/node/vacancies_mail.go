@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"maps"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -23,7 +24,11 @@ func (a *announcer) exchangeVacanciesByMail(ctx context.Context) {
 	for _, one := range a.chats.mailedPlaces.drain() {
 		a.handleVacancy(one.from, one.body)
 	}
-	open := a.chats.mailableVacancies()
+	seen := a.chats.mailableVacancies()
+	// A vacancy must last for two rounds, because the entry that fills it may be on its way to this device.
+	open := maps.Clone(seen)
+	maps.DeleteFunc(open, func(v vacancy, _ demes.ChatID) bool { return a.placesSeen[v] == demes.ChatID{} })
+	a.placesSeen = seen
 	for v, carrier := range a.placesMailed {
 		if open[v] != carrier {
 			a.chats.inMailbox(ctx, carrier, func(q *dispatch.Queue) { q.Withdraw(v.to.Device, v.topic()) })
@@ -46,7 +51,7 @@ func (cs *chats) mailableVacancies() map[vacancy]demes.ChatID {
 	open := map[vacancy]demes.ChatID{}
 	for _, r := range cs.runners() {
 		readers := r.mailReaders()
-		if len(readers) == 0 {
+		if len(readers) == 0 || !r.hasReadMail.Load() {
 			continue
 		}
 		for _, account := range r.members.Load().vacant {

@@ -31,6 +31,7 @@ func TestMeasureFamilies(t *testing.T) {
 	t.Run("steps", func(t *testing.T) { measureSilentSteps(t, first, last) })
 	t.Run("laptop", measureJoinBesideLaptop)
 	t.Run("bytes", measureIdleVisit)
+	t.Run("words", measureReturnByWords)
 }
 
 // liveUntil lets people use their phones until a condition holds.
@@ -142,5 +143,24 @@ func measureIdleVisit(t *testing.T) {
 		before := cy.traffic.down.Load()
 		f.visit(cy, nil)
 		fmt.Printf("| KB that one of six phones reads from the mailbox at a visit with nothing new | %d |\n", (cy.traffic.down.Load()-before)/1000)
+	})
+}
+
+// measureReturnByWords has a member without the vote lose her phone. Nobody looks without a push.
+func measureReturnByWords(t *testing.T) {
+	familyScene(t, func(f *familyWorld, _, _, _, di *phone) {
+		p, _ := f.returnByWords(di, f.storeAccountFile(di))
+		var visitors []string
+		for !p.hasJoined(f.chat) {
+			next := f.awaitVisit()
+			if next == nil {
+				f.fatalf("nobody gets a push")
+			}
+			if next != p {
+				visitors = append(visitors, next.name)
+			}
+			f.visit(next, nil)
+		}
+		fmt.Printf("| visits of others, each by a push, until a member is back by the words; Ben1 has the vote | %d: %s |\n", len(visitors), strings.Join(visitors, " "))
 	})
 }
