@@ -23,7 +23,7 @@ export function matching(rooms: readonly Room[], words: string): Room[] {
 
 interface ChatSearchProps {
   onChoose: (room: Room) => void
-  /** Offers only chats that the user can write in. */
+  /** Offers only chats that the user can write in, without a group that has started anew: the left-out still read that. */
   writable?: boolean
   /** The ids of the chosen chats, if several can be chosen. Then all chats are listed. */
   chosen?: readonly string[]
@@ -37,7 +37,8 @@ export function ChatSearch({ onChoose, writable = false, chosen }: ChatSearchPro
   const id = useId()
   const several = chosen !== undefined
   const found = useMemo(() => {
-    const listed = sortedRooms(rooms).filter((room) => !writable || canPost(room.chat, room.chat.me))
+    const isWritable = ({ chat }: Room) => canPost(chat, chat.me) && chat.successor === undefined
+    const listed = sortedRooms(rooms).filter((room) => !writable || isWritable(room))
     return matching(listed, words).slice(0, several ? undefined : SHOWN_LIMIT)
   }, [rooms, words, writable, several])
 

@@ -31,3 +31,9 @@ it.each([['application/pdf', MAIL_LIMIT], ['image/jpeg', MAIL_LIMIT + 1]])('does
   toggleGeese()
   expect(screen.queryByText(/Too large/u)).toBeNull()
 })
+
+it('offers a group that has started anew only as the new one', () => {
+  const chats = [chat({ id: 'c1', title: 'Geese', successor: 'c2' }), chat({ id: 'c2', title: 'Geese' })]
+  draw(<ForwardDialog messages={[message('bob', 1)]} onClose={() => undefined} />, { type: 'opened', node, chats, asOf: 0, at: 0 })
+  expect(screen.getAllByRole('option', { name: /Geese/u })).toHaveLength(1)
+})
