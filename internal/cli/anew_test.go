@@ -22,5 +22,6 @@ func TestTheShellStartsAGroupAnew(t *testing.T) {
 		}
 		containsAll(t, s.run("chats"), "goes on in "+fresh[:8])
 		containsAll(t, s.run("send", "--chat", old, "hello"), "still read this chat")
+		containsAll(t, s.run("chat", "anew", "--chat", old), "had already started anew, as "+fresh[:8])
 	})
 }

@@ -21,7 +21,9 @@ func TestTheOperatorMovesTheHomeChat(t *testing.T) {
 
 	fresh := run(ann, "chat anew")[:8]
 	awaitOutput(t, dir, "node home-chat", fresh+"  no")
-	containsAll(t, run(dir, "node home-chat nothing"), "exit 1")
+	containsAll(t, run(dir, "node home-chat nothing"), "Give an id from", "exit 1")
+	containsAll(t, run(dir, "node home-chat --from "+fresh), "--from needs", "exit 2")
+	containsAll(t, run(dir, "chat anew --chat "+fresh), "Only members can", "exit 1")
 	for range 2 { // repeating it changes nothing
 		list := run(dir, "node home-chat "+fresh)
 		if !strings.Contains(list, fresh+"  yes") || strings.Count(list, "  yes") != 1 {

@@ -19,6 +19,9 @@ func (cs *chats) StartAnew(ctx context.Context, oldID demes.ChatID, without []de
 		if v.Picture != "" {
 			picture = c.Views().Provisional().Picture(v.Picture)
 		}
+		if c.Facts().IsKeeper() {
+			return v, demes.Problem(demes.CodeNotAllowed, "Only members can start a group anew", "This device is a server, or is not in the chat any more.")
+		}
 		return v, checkMember(c)
 	})
 	if err != nil {

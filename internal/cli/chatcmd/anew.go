@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/task"
+	"github.com/demes-chat/demes/internal/cli/wording"
 )
 
 // Anew makes "demes chat anew".
@@ -44,6 +45,9 @@ If two people have one name, give the id of a device from demes member list.`,
 		t.PrintResult(chat, "%s\n", chat.ID)
 		if !t.JSON {
 			t.Say("Both chats have the same title now. Choose one by its id, from demes chats.")
+		}
+		if earlier := t.Chat.Successor; earlier != "" {
+			t.Warn("This group had already started anew, as "+wording.Short(earlier), "That chat stays too. Delete the one that you do not need.")
 		}
 		return nil
 	})

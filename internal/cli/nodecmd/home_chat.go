@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes/internal/api/client"
 	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/cli/wording"
 )
@@ -39,6 +40,9 @@ more chats here. All chats stay on the server.`,
 	}
 	command.Flags().StringVar(&from, "from", "", "the home `CHAT` to replace, if there are several")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
+		if from != "" && len(t.Args) == 0 {
+			return console.Usagef("--from needs the chat that becomes the home chat")
+		}
 		homes, err := client.Get[homeChats](ctx, t.Node, homeChatsPath)
 		if err != nil {
 			return err
@@ -61,7 +65,7 @@ more chats here. All chats stay on the server.`,
 func moveHomeChat(ctx context.Context, t *task.Task, chats []demes.ChatView, homes homeChats, from string) (homeChats, error) {
 	to, err := t.FindChat(ctx, chats, t.Args[0])
 	if err != nil {
-		return homes, err
+		return homes, demes.Problem(demes.CodeUnknownChat, "No single chat of this server fits "+console.InQuotes(t.Args[0]), "Give an id from: demes node home-chat")
 	}
 	others := choose.Only(chats, func(c demes.ChatView) bool { return homes.has(c) && c.ID != to.ID })
 	switch {

@@ -86,6 +86,38 @@ func TestAMemberReplacesALostServer(t *testing.T) {
 	})
 }
 
+// The old chat as a home chat would let the left-out bring chats again.
+func TestAReplacementGoesToTheGroupThatHasStartedAnew(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		c := f.startAnew(di, func() *phone { return ana })
+		f.finish(c.undertaking)
+		link := f.restartServerEmpty()
+		f.visit(di, func() {
+			if err := di.ServerRequests().Add(ctx, f.chat, link); !errors.Is(err, &demes.Error{Code: demes.CodeNotAllowed}) {
+				f.fatalf("the old chat answers the setup link with %v", err)
+			}
+			f.must(di.ServerRequests().Add(ctx, c.chat, link))
+		})
+		f.visitInRounds(replacementRounds)
+		f.requireServer(c.chat, ben, cy, di)
+	})
+}
+
+func TestAWaitingReplacementIsNoInviteLink(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, _, cy, _ *phone) {
+		link := f.restartServerEmpty()
+		f.visit(cy, func() {
+			f.must(cy.ServerRequests().Add(ctx, f.chat, link))
+			f.pass(phoneVisit)
+			if v := cy.view(); v.ServerRequest == nil || v.StatusCause() == demes.StatusInvite {
+				f.fatalf("Cy has the request %+v, and the status %+v", v.ServerRequest, v.Status)
+			}
+		})
+	})
+}
+
 func TestAMemberReplacesALostServerAndALostVoter(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {

@@ -39,6 +39,7 @@ var (
 	errNotItsOwn   = demes.Problem(demes.CodeRefused, "The server takes no chats from you", "Ask whoever runs it for a setup link.")
 	errFull        = demes.Problem(demes.CodeChatFull, "The server takes no more chats", "Remove it from a chat that you no longer need, or ask whoever runs it.")
 	errOtherOrigin = demes.Problem(demes.CodeNotAllowed, "Only admins can move this chat to another address", "Start the new server with the name of the lost one.")
+	errStartedAnew = demes.Problem(demes.CodeNotAllowed, "This group has started anew", "Use the setup link for the new group.")
 	errOutdated    = demes.Problem(demes.CodeRefused, "The server's answer cannot be read", "Update DeMes here and on the server.")
 )
 
@@ -146,6 +147,9 @@ func (rs *Requests) Add(ctx context.Context, id demes.ChatID, text string) error
 	_, err := rs.allowedOrigins(ctx, id)
 	if err != nil {
 		return err
+	}
+	if v, _ := rs.cfg.Chats.Chat(ctx, id); text != "" && v.Successor != "" { // the left-out would be the server's people
+		return errStartedAnew
 	}
 	var r *request
 	if text == "" {

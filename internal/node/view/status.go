@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // maxLacking is how many people a status names. In a large group, somebody is always away.
@@ -94,16 +95,21 @@ func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
 	if c.Facts().IsKeeper() || v.Phase != demes.PhaseLive {
 		return
 	}
-	isInvite := func(e *demes.Event) bool { return e.Kind == demes.KindInvite }
 	v.Status = situation{
 		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
-		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], isInvite),
+		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], invitesPerson),
 		hasMessage:       len(v.Invited) > 0 && c.HasMessage(), offers: f.cfg.Offers(f.id),
 	}.status()
 	if !reflect.DeepEqual(v.Status, f.Last().Status) {
 		f.pending.members = true
 		f.scheduleUpdate()
 	}
+}
+
+// invitesPerson reports whether an event is an invite, and not one for a server.
+func invitesPerson(e *demes.Event) bool {
+	invite := &wire.Invite{}
+	return e.Kind == demes.KindInvite && wire.Unmarshal(e.Payload, invite) == nil && !invite.GetKeeper()
 }
 
 // awaitsOnlyInvited reports whether the user's messages can get no further until somebody follows an invitation.

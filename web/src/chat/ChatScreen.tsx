@@ -118,7 +118,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <Banners chat={chat} />
         <Knocks chat={chat} />
         <ApartLine chat={chat} onInvite={() => setInviting(true)} />
-        {chat.server_request !== undefined && <ServerRequestLine chat={chat} request={chat.server_request} />}
+        {chat.server_request !== undefined && <ServerRequestLine chat={chat} request={chat.server_request} names={names} />}
         {canManage(chat, me) && serversWithWarnings(chat).map((server) => <ServerWarning key={server.keeper} server={server} />)}
         {chat.server_offer !== undefined && <ServerQuestion key={chat.server_offer.keeper} chat={chat} server={chat.server_offer} />}
         {chat.suggests_admin === true && chat.server_offer === undefined && <AdminHint chat={chat} names={names} />}

@@ -10,6 +10,7 @@ import { SetupDialog } from '../webapp/SetupDialog'
 import { AddServer } from './AddServer'
 import { Dependents } from './Dependents'
 import { HomeServerQuestion } from './HomeServer'
+import { ServerRequestLine } from './ServerRequestLine'
 
 afterEach(cleanup)
 
@@ -57,6 +58,20 @@ it.each([[[SERVER.origin], 1], [['https://other.example.org'], 0], [[], 0]])('of
   const joined = { ...FAMILY, members: [member('alice', { role: 'member' })], replaceable_origins: origins }
   await show(<SetupDialog link="LINK" title={null} />, { checkSetupLink: async () => SERVER }, joined)
   expect(screen.queryAllByRole('button', { name: /^Use it for/u })).toHaveLength(offered)
+})
+
+it('tells two chats of one title apart, and offers none that has started anew', async () => {
+  const chats = [{ ...FAMILY, id: 'old1', successor: 'new1' }, { ...FAMILY, id: 'new1' }, { ...FAMILY, id: 'twin' }]
+  const session = await show(<SetupDialog link="LINK" title={null} />, { checkSetupLink: async () => SERVER })
+  act(() => session.store.dispatch({ type: 'opened', node, chats, asOf: 1, at: 1 }))
+  const offered = screen.getAllByRole('button', { name: /^Use it for/u })
+  expect(offered.map(({ textContent }) => /· (\w+)/u.exec(textContent)?.[1])).toEqual(['new1', 'twin'])
+})
+
+it('names the voter for whom a new server waits', async () => {
+  const waiting = chat({ mode: 'provisional', waiting_count: 1, members: [member('alice', { council: false }), member('bob', { council: true, online: false })] })
+  await show(<ServerRequestLine chat={waiting} request={{ origin: SERVER.origin }} names={new Map()} />, {}, waiting)
+  expect(screen.getByRole('status').textContent).toMatch(/Waiting for .?bob.?\./u)
 })
 
 it('names the chats that a removal would cut off', async () => {

@@ -33,7 +33,7 @@ export class Namesakes {
   /** Returns what to add to a name; empty if no other looks like it. The id need not be among those known. */
   tag(id: string, name: string): string {
     const others = [...(this.#ids.get(looks(name)) ?? [])].filter((other) => other !== id)
-    if (others.length === 0) return ''
+    if (others.length === 0 || id === '') return ''
     let length = TAG_LENGTH
     const isShared = (start: string) => others.some((other) => other.startsWith(start))
     while (length < id.length && isShared(id.slice(0, length))) length += 1

@@ -1,11 +1,11 @@
 /** What follows when somebody opens a server's setup link: a new chat on it, or the server for a chat that exists. */
 import { type FormEvent, useCallback, useEffect, useRef, useState } from 'react'
 import { useRequest } from '../account/useRequest'
-import type { Server } from '../api/types'
+import type { Chat, Server } from '../api/types'
 import { hostOf, serverTrust } from '../server/trust'
 import { useSession, useStore } from '../state/context'
+import { chatTitle } from '../state/directory'
 import { canAddServer } from '../state/rights'
-import { harmlessLine } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
@@ -29,7 +29,8 @@ type Target = { id: string } | { title: string }
 function Targets({ server, onChoose }: { server: Server; onChoose: (target: Target) => void }) {
   const [title, setTitle] = useState('')
   const rooms = useStore((state) => state.rooms)
-  const chats = Object.values(rooms).map(({ chat }) => chat).filter((chat) => canAddServer(chat, chat.me, server.origin) && chat.notes !== true && chat.untitled !== true)
+  const isCurrentGroup = (chat: Chat) => chat.notes !== true && chat.untitled !== true && chat.successor === undefined
+  const chats = Object.values(rooms).map(({ chat }) => chat).filter((chat) => isCurrentGroup(chat) && canAddServer(chat, chat.me, server.origin))
   const start = (event: FormEvent) => {
     event.preventDefault()
     onChoose({ title: title.trim() })
@@ -37,7 +38,7 @@ function Targets({ server, onChoose }: { server: Server; onChoose: (target: Targ
   return (
     <form className="stack server-words" onSubmit={start}>
       <p className="hint">{tRich('Server at {host}', { host: <bdi>{hostOf(server)}</bdi> })}. {serverTrust(server)}</p>
-      {chats.map((chat) => <Button key={chat.id} onClick={() => onChoose(chat)}>{t('Use it for “{title}”', { title: harmlessLine(chat.title) })}</Button>)}
+      {chats.map((chat) => <Button key={chat.id} onClick={() => onChoose(chat)}>{t('Use it for “{title}”', { title: chatTitle(rooms, chat) })}</Button>)}
       <Field label={t('Chat name')} value={title} onChange={setTitle} autoComplete="off" />
       <Button type="submit" disabled={title.trim() === ''}>{t('Start a new chat there')}</Button>
     </form>
