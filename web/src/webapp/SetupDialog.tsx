@@ -26,10 +26,11 @@ const close = () => openedSetup.set(null)
 /** A chat that exists, or the title of a new one. */
 type Target = { id: string } | { title: string }
 
+const isCurrentGroup = (chat: Chat) => chat.notes !== true && chat.untitled !== true && chat.successor === undefined
+
 function Targets({ server, onChoose }: { server: Server; onChoose: (target: Target) => void }) {
   const [title, setTitle] = useState('')
   const rooms = useStore((state) => state.rooms)
-  const isCurrentGroup = (chat: Chat) => chat.notes !== true && chat.untitled !== true && chat.successor === undefined
   const chats = Object.values(rooms).map(({ chat }) => chat).filter((chat) => isCurrentGroup(chat) && canAddServer(chat, chat.me, server.origin))
   const start = (event: FormEvent) => {
     event.preventDefault()
