@@ -27,7 +27,7 @@ import (
 
 // searchVersion is the version of the search index. It must change with the tokenization or the indexed data,
 // which forces a rebuild: a row can only be deleted with the terms that it was inserted with.
-const searchVersion = "8 " + tokenize.Tables
+const searchVersion = "9 " + tokenize.Tables
 
 var searchValue = storekey.NewProfile("search", storekey.NotInBackup, storekey.KeptOnRestore) // profile value: the version, once the index is complete
 

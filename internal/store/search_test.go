@@ -210,6 +210,51 @@ func TestIndexOfAnOlderProfileIsBuilt(t *testing.T) {
 	}
 }
 
+// Version 8 kept the nukta and both nasal signs in its terms, and had no term for a word after a joined letter.
+func TestIndexesWithTheSpellingOfVersion8AreBuiltAnew(t *testing.T) {
+	const (
+		version = "8 " + tokenize.Tables
+		text    = "माँ ومحمد"
+		terms   = "माँ ومحمد \ue001حمد"
+		query   = "मां محمد"
+	)
+	dir := t.TempDir()
+	s := openStore(t, dir)
+	plain, _ := wire.PutContent([16]byte{1}, &wire.MessageContent{Text: text})
+	commit(t, s, &journal.Batch{Chat: chatID, Contents: []journal.Content{{Event: canaryEvent(0), Plain: plain}}})
+	find(t, s, query) // has it indexed
+	err := errors.Join(
+		s.CreateImportIndex(chatID, "import"),
+		s.IndexImportPage(chatID, "import", []journal.ImportRow{{Key: 1, Terms: strings.Fields(terms), Data: []byte(text)}}),
+		s.SetValue(storekey.StoredProfile("search"), []byte(version)),
+		s.Settle(),
+		s.ExecWriter(`INSERT INTO terms (terms) VALUES ('delete-all');
+			INSERT INTO terms (rowid, text) SELECT number, '`+terms+`' FROM found;
+			UPDATE import_index SET version = '`+version+`'`),
+	)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := find(t, s, query); got != 0 {
+		t.Fatalf("the old index finds %d texts: this test changes nothing", got)
+	}
+	s.Close()
+
+	s = openStore(t, dir)
+	s.AwaitIndex()
+	if got := find(t, s, query); got != 1 {
+		t.Errorf("%d texts are found, want 1", got)
+	}
+	if kept, err := s.ImportIndexes(chatID); err != nil || len(kept) > 0 {
+		t.Errorf("the import keeps its old index: %v, %v", kept, err)
+	}
+	commit(t, s, &journal.Batch{Chat: chatID, Forget: []demes.EventID{canaryEvent(0)}})
+	settle(t, s)
+	if left, err := s.IndexedTerms(); err != nil || len(left) > 0 {
+		t.Errorf("the deleted text leaves the terms %q, %v", left, err)
+	}
+}
+
 // TestIndexOfAReleaseIsBuiltAnew has the terms that 2b75ff3 made of a text. They are not
 // those of this one, so they could be neither found nor deleted.
 func TestIndexOfAReleaseIsBuiltAnew(t *testing.T) {

@@ -18,6 +18,7 @@ var crowd = []Person{
 	{"obrien", "O’Brien"}, {"luc", "Jean-Luc"}, {"eve", "Eve 🌸"}, {"ann2", "Ann 🌙"}, {"fox", "🦊"}, {"work", "Flo (work)"},
 	{"zhang", "张三"}, {"zhangf", "张三丰"}, {"li", "李四"}, {"yamada", "山田\u3000太郎"}, {"minsu", "민수"},
 	{"som", "สมชาย"}, {"ali", "علی"}, {"alireza", "علی\u200cرضا"}, {"dan", "דן"}, {"ram", "राम"},
+	{"farhan", "\u095eरहान"}, {"zoya", "जोया"}, {"chand", "चाँद"}, {"reem", "ريم"},
 	{"isik", "Işık"}, {"strauss", "Strauß"}, {"nikos", "Νίκος"}, {"snake", "_a_b_"}, {"dr", "J. R. Roy"}, {"mueller", "Cy Müller"},
 }
 
@@ -48,6 +49,7 @@ var mentionCases = map[string]string{
 	"@山田太郎さん": "@山田太郎=yamada", "@Cy Mueller": "@Cy Mueller=mueller",
 	"@山田さん": "@山田=yamada", "@민수님": "@민수=minsu", "@민숙": "", "ถาม@สมชายหน่อย": "@สมชาย=som",
 	"سلام @علي،": "@علي=ali", "و@علی": "@علی=ali", "@علی\u200cرضا": "@علی\u200cرضا=alireza", "@علیرضا": "@علیرضا=alireza", "@علی\u200cاکبر": "", "ל@דן": "@דן=dan",
+	"@फरहान": "@फरहान=farhan", "@ज\u093cोया": "@ज\u093cोया=zoya", "@चांद": "@चांद=chand", "ل@ريم": "@ريم=reem", "@كريم": "",
 	"@राम।": "@राम=ram", "@रामू": "", "@IŞIK'a": "@IŞIK=isik", "@STRAUSS": "@STRAUSS=strauss", "@ΝΙΚΟΣ": "@ΝΙΚΟΣ=nikos",
 }
 

@@ -29,7 +29,7 @@ func (p piece) endings(text string) iter.Seq2[int, string] {
 			}
 			usual := spell(letters)
 			for _, whole := range slices.Compact([]string{usual, p.respelled(text, i, usual)}) {
-				end := whole[bytesOf(whole, minStem):]
+				end := longestEnding(whole)
 				for ; utf8.RuneCountInString(end) >= minEnding; end = end[bytesOf(end, 1):] {
 					if !yield(i, end) {
 						return
@@ -38,6 +38,14 @@ func (p piece) endings(text string) iter.Seq2[int, string] {
 			}
 		}
 	}
+}
+
+// longestEnding returns a folded word without its first letters, or without Arabic's joined letter.
+func longestEnding(word string) string {
+	if after := stems(word, joinedLetters); len(after) > 0 {
+		return after[0]
+	}
+	return word[bytesOf(word, minStem):]
 }
 
 // addEndings lets a word of a query also find the beginnings of endings.

@@ -20,7 +20,9 @@ func TestALaterPartOfAWordIsFound(t *testing.T) {
 			t.Errorf("%q in %q: found in the text %v, in the index %v, want %v", c.query, c.text, inText, inIndex, c.found)
 		}
 	}
-	if found := ParseBeginnings("son").Find("Johnson"); found != nil {
-		t.Errorf("a name is found by its ending: %v", found)
+	for query, name := range map[string]string{"son": "Johnson", "ريم": "كريم", "كريم": "ريم"} {
+		if found := ParseBeginnings(query).Find(name); found != nil {
+			t.Errorf("%q finds the name %q: %v", query, name, found)
+		}
 	}
 }

@@ -16,7 +16,7 @@ var lettersJSON []byte
 
 // habits holds what people take for the same although Unicode does not. The page reads the same file.
 var habits = func() (h struct {
-	Same    map[string]string // small letters, with what is typed in their place
+	Same    map[string]string // small letters and marks, with what is typed in their place: nothing for Hindi's nukta
 	Spelled map[string]string // small letters that are also written as two
 	Joints  string            // besides the dashes
 }) {

@@ -9,7 +9,7 @@ import (
 )
 
 // Query is what somebody searches for. A text matches if it has a word that begins with each
-// word of the query or has it in an ending, and contains each of its runs.
+// word of the query or has it in an ending, and contains each of its runs. For an Arabic word, its stem will do.
 type Query struct{ wanted []wanted }
 
 // wanted is a piece of a query. A text must have all that is in one of its choices: "Wi-Fi" asks
@@ -24,6 +24,7 @@ func Parse(text string) Query {
 	q := ParseBeginnings(text)
 	for i := range q.wanted {
 		q.wanted[i].addEndings()
+		q.wanted[i].addStems()
 	}
 	return q
 }
@@ -151,7 +152,7 @@ func (p piece) find(text string, found map[sought][]Match) {
 	for r := range p.readings(text) {
 		for s := range found {
 			if s.kind == p.kind && strings.HasPrefix(r.text, s.text) {
-				more, _ := slices.BinarySearch(r.ends, r.offset+len(s.text))
+				more, _ := slices.BinarySearch(r.ends, r.offset+len(strings.TrimSuffix(s.text, wordEnd)))
 				last := p.part(r.first + more)
 				found[s] = append(found[s], Match{p.part(r.first)[0].from, last[len(last)-1].to})
 			}

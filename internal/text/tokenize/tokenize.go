@@ -35,9 +35,6 @@ var unspaced = []*unicode.RangeTable{
 	unicode.Javanese, unicode.Balinese,
 }
 
-// articles are written as the beginning of an Arabic word, which is also found without them.
-var articles = []string{"ال", "وال", "بال", "كال", "فال", "لل"}
-
 // kind says what a character is a part of.
 type kind int
 
@@ -168,21 +165,18 @@ func readingsOf(parts []string, yield func(reading) bool) bool {
 	}
 	for i, part := range parts {
 		from := ends[i] - len(part)
-		if !yield(reading{whole[from:], i, ends[i:], from}) {
+		if !yield(reading{withWordEnd(whole[from:]), i, ends[i:], from}) {
 			return false
 		}
-		for _, article := range articles {
-			stem, has := strings.CutPrefix(part, article)
-			if has && utf8.RuneCountInString(stem) > 2 && !yield(reading{whole[from+len(article):], i, ends[i:], from + len(article)}) {
+		for _, stem := range stems(part, articles) {
+			start := ends[i] - len(stem)
+			if !yield(reading{whole[start:], i, ends[i:], start}) {
 				return false
 			}
 		}
 	}
 	return true
 }
-
-// nukta is the dot below a Devanagari letter, which many do not type.
-const nukta = "\u093c"
 
 // respelled returns the other usual spelling of a part of a word, or the folded part if it has none.
 func (p piece) respelled(text string, i int, folded string) string {
@@ -191,7 +185,7 @@ func (p piece) respelled(text string, i int, folded string) string {
 			return wordsOf(out)
 		}
 	}
-	return strings.ReplaceAll(folded, nukta, "")
+	return folded
 }
 
 // wordsOf returns the folded words of a text, with nothing between them.

@@ -45,7 +45,7 @@ function fold(text: string): string {
     .replace(/\s/gu, ' ')
     .replace(/\p{Nd}/gu, digit)
     .replace(/[ぁ-ゖゝ]/gu, (kana) => String.fromCodePoint((kana.codePointAt(0) ?? 0) + 0x60))
-    .replace(/\p{L}/gu, (letter) => SAME[caseless(letter)] ?? caseless(letter))
+    .replace(/[\p{L}\p{M}]/gu, (letter) => SAME[caseless(letter)] ?? caseless(letter))
     .normalize('NFC')
     .replace(/\p{sc=Hang}/gu, (syllable) => syllable.normalize('NFD'))
 }
