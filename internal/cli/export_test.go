@@ -43,7 +43,7 @@ func TestAChatIsSavedAndChecked(t *testing.T) {
 		if text := s.run("export", "minutes.pdf"); !strings.Contains(text, ".html or .jsonl") {
 			t.Errorf("export of another kind says %q", text)
 		}
-		s.wantShown("chat verify .", "is a folder", "ZIP", "exit 1")
+		s.wantShown("chat verify .", "no export of DeMes", "exit 1")
 		if text := s.run("verify", "none.html"); !strings.Contains(text, "cannot be read") {
 			t.Errorf("verify of no file says %q", text)
 		}

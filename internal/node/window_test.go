@@ -42,6 +42,23 @@ func TestWhatAnybodyWritesRightAfterARemovalIsNotForTheRemoved(t *testing.T) {
 	}
 }
 
+// wantSaved checks the texts of an export, with and without proof.
+func wantSaved(t *testing.T, p *party, id demes.ChatID, part transcript.Part, want ...string) {
+	t.Helper()
+	m, err := p.Transcript(t.Context(), id, part)
+	p.ok(err)
+	m, err = transcript.Check(m.JSON())
+	p.ok(err)
+	var got []string
+	p.ok(m.EachSaid(func(said transcript.Said) error {
+		got = append(got, said.Text)
+		return nil
+	}))
+	if !slices.Equal(got, want) {
+		t.Errorf("%+v has %q, want %q", part, got, want)
+	}
+}
+
 func TestWhoCameBackExportsEachPart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
@@ -54,8 +71,11 @@ func TestWhoCameBackExportsEachPart(t *testing.T) {
 		w.until("Ben is out", func() bool { return !ann.lists(id, ben.device()) })
 		ann.say(id, "three")
 		ben.comesBy(ann, id, false)
+		wantSaved(t, ben, id, transcript.Part{Signed: true}, "one", "two")
 		ann.say(id, "four")
 		w.haveSettled(id, all, "four")
+		wantSaved(t, ben, id, transcript.Part{}, "one", "two", "four")
+		wantSaved(t, ben, id, transcript.Part{Hide: []uint64{1}}, "two", "four")
 		for _, c := range []struct {
 			from, to uint64
 			want     []string

@@ -164,20 +164,7 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 			t.Warn(fmt.Sprintf("The file has no message %d to black out", n), "Check the number before you pass the file on.")
 		}
 	}
-	if part.from == 0 && part.to == 0 && m.Position != 0 {
-		warnOfEarlier(ctx, t, m)
-	}
 	return nil
-}
-
-// warnOfEarlier says so if this device has messages from before the export of a whole chat.
-func warnOfEarlier(ctx context.Context, t *task.Task, m *transcript.Transcript) {
-	page, _ := t.Node.Messages(ctx, t.Chat.ID, fmt.Sprintf("before=%d&limit=1", m.Position+1)) // the file is saved in any case
-	for _, earlier := range page.Messages {
-		if at := earlier.Position; at != nil {
-			_, _ = fmt.Fprintf(t.Stderr, "Messages up to %d are from before you came back, and are not in this file. Export them with --to %[1]d.\n", *at)
-		}
-	}
 }
 
 // kindOf returns the format of an export that has this name, or nothing.

@@ -27,8 +27,8 @@ func VerifyExport(p *task.Program) *cobra.Command {
 		Use:   "verify FILE",
 		Short: "Check that an exported chat is unchanged",
 		Long: `Check that no message was changed or left out in a file that demes chat export
-has saved. That needs no account and no running node. "-" reads the file from
-standard input.`,
+has saved. That needs no account and no running node. FILE may be the folder of
+an unpacked ZIP. "-" reads the file from standard input.`,
 		Args: cmdline.Needs("a file"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			return checkTranscript(&p.Console, localfile.Path(args[0]))
@@ -103,13 +103,13 @@ func isExport(path string) bool {
 	return !errors.Is(err, transcript.ErrNoExport)
 }
 
-// readTranscript verifies a file, or standard input.
+// readTranscript verifies a file, a folder, or standard input.
 func readTranscript(c *console.Console, name string) (*transcript.Transcript, error) {
-	const advice = "Choose a file that demes chat export has saved."
 	from := c.Stdin
 	if name != console.FromInput {
 		if info, err := os.Stat(name); err == nil && info.IsDir() {
-			return nil, demes.Problem(demes.CodeBadInput, name+" is a folder", "If it holds a saved chat, pack it into a ZIP and name that.")
+			m, err := transcript.VerifyFolder(os.DirFS(name))
+			return m, explain(name, err)
 		}
 		file, err := os.Open(name)
 		if err != nil {
@@ -122,12 +122,20 @@ func readTranscript(c *console.Console, name string) (*transcript.Transcript, er
 		from = file
 	}
 	m, err := transcript.Verify(from)
-	if errors.Is(err, transcript.ErrUnread) {
-		return nil, localfile.Unreadable(name, err, advice)
-	} else if err != nil {
-		return nil, transcript.Problem(err)
+	return m, explain(name, err)
+}
+
+const advice = "Choose a file that demes chat export has saved."
+
+// explain converts the result of a verification into an error for the user, or nil.
+func explain(name string, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, transcript.ErrUnread):
+		return localfile.Unreadable(name, err, advice)
 	}
-	return m, nil
+	return transcript.Problem(err)
 }
 
 // checkTranscript verifies a file that demes chat export has written, and says who vouches for it.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -170,8 +169,12 @@ func (d *Draft) addUnproven(ctx context.Context) error {
 func (d *Draft) addQuotes(ctx context.Context) error {
 	targets := d.transcript.UnknownTargets()
 	quotes := d.quotesOfPast(ctx, targets)
+	isTarget := map[demes.EventID]bool{}
+	for _, id := range targets {
+		isTarget[id] = true
+	}
 	for _, v := range d.unproven {
-		if id, err := demes.ParseEventID(v.ID); err == nil && slices.Contains(targets, id) {
+		if id, err := demes.ParseEventID(v.ID); err == nil && isTarget[id] {
 			quotes = append(quotes, transcript.QuoteOf(id, v.MessageView))
 		}
 	}

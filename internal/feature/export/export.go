@@ -78,8 +78,15 @@ func (ex *Exports) DraftExport(ctx context.Context, id demes.ChatID, part transc
 		return nil, err
 	}
 	err = found.read(ctx, first)
+	isLogEmpty := errors.Is(err, &demes.Error{Code: demes.CodeUnknownMessage}) && isWhole(part)
+	if isLogEmpty || err == nil && isWhole(part) {
+		all, err := found.withEarlier(ctx, d.unproven)
+		if err != nil {
+			return nil, err
+		}
+		d.unproven = all
+	}
 	d.unproven = found.shown.unprovenWith(d.unproven)
-	isLogEmpty := errors.Is(err, &demes.Error{Code: demes.CodeUnknownMessage}) && part.From == 0 && part.To == 0
 	if isLogEmpty && len(d.unproven)+len(d.imports) > 0 {
 		header.After.Hash = demes.Hash{}.String()
 		none := func(func(transcript.Proof, error) bool) {}
@@ -138,7 +145,7 @@ func peopleIn(c *chat.Chat) (out []transcript.Person) {
 // startOf returns the log index at which an export starts reading, normally just before the first requested
 // message. If part sets neither a first nor a last message, it returns defaultIndex.
 func (ex *Exports) startOf(id demes.ChatID, defaultIndex uint64, part transcript.Part) (uint64, error) {
-	if part.From == 0 && part.To == 0 {
+	if isWhole(part) {
 		return defaultIndex, nil
 	}
 	if part.From <= 1 {

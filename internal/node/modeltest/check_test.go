@@ -117,7 +117,7 @@ func (w *world) check() error {
 		return err
 	}
 	err = checkEach(members, w.checkCaughtUp, w.checkSameChat, w.checkSameHead, w.checkShownOnce, w.checkSettled, w.checkComplete,
-		w.checkSameMessages, w.checkWholeViews, w.checkScheduled, w.checkGone, w.checkFiles)
+		w.checkSameMessages, w.checkWholeViews, w.checkScheduled, w.checkGone, w.checkFiles, w.checkSavedChat)
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ const (
 	ruleWaiting rule = "waiting"
 	ruleFile    rule = "file"
 	ruleEnd     rule = "end"
+	ruleSaved   rule = "saved"
 	ruleQuiet   rule = "quiet"
 )
 
@@ -39,6 +40,7 @@ func (w *denseWorld) judgeSigns(present []*visitor, isStay bool) {
 		w.recordKeys(v, shown[v], isStay)
 		w.judgeTicks(v, shown[v])
 		w.judgeRejection(v)
+		w.judgeSaved(v)
 		if !isStay {
 			continue
 		}

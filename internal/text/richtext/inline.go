@@ -25,15 +25,15 @@ type opened struct {
 
 // writer collects the nodes of one line or paragraph.
 type writer struct {
-	people aliases
+	rules
 	nodes  []demes.TextNode
 	open   []opened
 	before rune // what stands in front of the rest
 }
 
 // inline reads the marks, links and mentions within a paragraph.
-func inline(text string, people aliases) []demes.TextNode {
-	w := &writer{people: people, before: ' '}
+func inline(text string, by rules) []demes.TextNode {
+	w := &writer{rules: by, before: ' '}
 	found := links(text)
 	unclosed := map[string]bool{} // runs of backticks without a partner: looked for once
 	for at := 0; at < len(text); {
@@ -127,6 +127,11 @@ func isWord(r rune) bool { return tokenize.InWord(r) || tokenize.InRun(r) }
 // mark opens or closes bold, italic and struck words. Within a word, and beside
 // a space, a mark is only a character: 2 * 3, snake_case.
 func (w *writer) mark(text string) int {
+	if w.version >= Version2 && strings.HasPrefix(text, "__") {
+		run := text[:len(text)-len(strings.TrimLeft(text, "_"))]
+		w.add(demes.TextNode{Kind: demes.TextPlain, Text: run})
+		return len(run)
+	}
 	last := "" // where several end together, the one that was opened last ends first
 	if len(w.open) > 0 && strings.HasPrefix(text, w.open[len(w.open)-1].mark) && !unicode.IsSpace(w.before) {
 		last = w.open[len(w.open)-1].mark

@@ -9,8 +9,11 @@ import (
 
 // Plain returns a message for previews: without emphasis, and with its spoilers masked. Strikethrough, quotes and
 // list markers remain as characters, because the text means something else without them.
-func Plain(text string) string {
-	tree := Parse(text)
+func Plain(text string) string { return current.Plain(text) }
+
+// Plain is like the function Plain, by this version.
+func (v Version) Plain(text string) string {
+	tree := v.Parse(text)
 	if tree == nil {
 		return text
 	}

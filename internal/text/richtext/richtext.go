@@ -5,6 +5,8 @@
 //
 // Marks that are not closed stay as they were typed. Reading takes time in
 // proportion to the length of the text, whatever the text is.
+//
+// Saved chats depend on these rules. Read Version before you change one.
 package richtext
 
 import (
@@ -21,22 +23,15 @@ const fence = "```"
 
 // Parse reads a message, in which people can be mentioned. It returns nil for a text
 // without any marks, links and mentions: the text itself says everything then.
-func Parse(text string, people ...Person) []demes.TextNode {
-	tree := blocks(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), 0, aliasesOf(people))
-	oneParagraph := len(tree) == 1 && tree[0].Kind == demes.TextParagraph
-	if oneParagraph && len(tree[0].Children) == 1 && isPlain(tree[0].Children[0]) {
-		return nil
-	}
-	return tree
-}
+func Parse(text string, people ...Person) []demes.TextNode { return current.Parse(text, people...) }
 
 // blocks divides lines into code blocks, quotes, lists and paragraphs.
-func blocks(lines []string, depth int, people aliases) []demes.TextNode {
+func blocks(lines []string, depth int, by rules) []demes.TextNode {
 	var tree []demes.TextNode
 	var paragraph []string
 	flush := func() {
 		if text := strings.Trim(strings.Join(paragraph, "\n"), "\n"); strings.TrimSpace(text) != "" {
-			tree = append(tree, demes.TextNode{Kind: demes.TextParagraph, Children: inline(text, people)})
+			tree = append(tree, demes.TextNode{Kind: demes.TextParagraph, Children: inline(text, by)})
 		}
 		paragraph = nil
 	}
@@ -58,9 +53,9 @@ func blocks(lines []string, depth int, people aliases) []demes.TextNode {
 				fences--
 			}
 		case strings.HasPrefix(lines[0], ">") && depth < maxQuotes:
-			block, used = quote(lines, depth, people)
+			block, used = quote(lines, depth, by)
 		default:
-			block, used = list(lines, people)
+			block, used = list(lines, by)
 		}
 		if block.Kind == "" {
 			used = max(used, 1)
@@ -94,7 +89,7 @@ func codeBlock(lines []string, closed bool) (block demes.TextNode, used int) {
 	return block, 0
 }
 
-func quote(lines []string, depth int, people aliases) (block demes.TextNode, used int) {
+func quote(lines []string, depth int, by rules) (block demes.TextNode, used int) {
 	var inner []string
 	for _, line := range lines {
 		rest, quoted := strings.CutPrefix(line, ">")
@@ -103,7 +98,7 @@ func quote(lines []string, depth int, people aliases) (block demes.TextNode, use
 		}
 		inner = append(inner, strings.TrimPrefix(rest, " "))
 	}
-	children := blocks(inner, depth+1, people)
+	children := blocks(inner, depth+1, by)
 	if len(children) == 0 { // only ">": a face, perhaps
 		return block, len(inner)
 	}
@@ -111,7 +106,7 @@ func quote(lines []string, depth int, people aliases) (block demes.TextNode, use
 }
 
 // list reads lines that all begin with a bullet, or all with a number.
-func list(lines []string, people aliases) (block demes.TextNode, used int) {
+func list(lines []string, by rules) (block demes.TextNode, used int) {
 	number, _, ok := item(lines[0])
 	if !ok {
 		return block, 0
@@ -124,7 +119,7 @@ func list(lines []string, people aliases) (block demes.TextNode, used int) {
 		if !ok || otherKind || outOfSequence {
 			break
 		}
-		block.Children = append(block.Children, demes.TextNode{Kind: demes.TextItem, Children: inline(text, people)})
+		block.Children = append(block.Children, demes.TextNode{Kind: demes.TextItem, Children: inline(text, by)})
 		used++
 	}
 	return block, used

@@ -27,6 +27,14 @@ func show(nodes []demes.TextNode) string {
 	return strings.Join(all, " ")
 }
 
+func TestUnderscoresInARowAreText(t *testing.T) {
+	for text, want := range map[string]string{"Edit __init__.py": "Edit __init__.py", "_see __init__.py here_": "see __init__.py here", "sign: ____": "sign: ____"} {
+		if got := Plain(text); got != want {
+			t.Errorf("%q reads %q, want %q", text, got, want)
+		}
+	}
+}
+
 func TestMarksWithinAParagraph(t *testing.T) {
 	for text, want := range map[string]string{
 		"**bold** and *too* and _italic_": `bold("bold") " and " bold("too") " and " italic("italic")`,

@@ -50,7 +50,7 @@ type File struct {
 	SHA256  string `json:"sha256,omitempty"`  // it reveals damage, but nobody has signed it
 	Reduced bool   `json:"reduced,omitempty"` // the archive has a smaller copy
 	Missing bool   `json:"missing,omitempty"` // it was out of reach; with a path, only its end
-	Voice   bool   `json:"voice,omitempty"`   // a voice message; only in formatPages
+	Voice   bool   `json:"voice,omitempty"`   // a voice message; from formatPages on
 }
 
 func (f File) normalPath() string { return norm.NFC.String(f.Path) }
@@ -149,8 +149,8 @@ func randomAccess(file, buffered io.Reader) (io.ReaderAt, int64, error) {
 }
 
 // verifyArchive verifies an archive's proof and pages, and that it has exactly the files that those name.
-func verifyArchive(archive *zip.Reader, keep bool) (*Transcript, error) {
-	members, err := membersOf(archive)
+func verifyArchive(all []*member, keep bool) (*Transcript, error) {
+	members, err := membersOf(all)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +161,7 @@ func verifyArchive(archive *zip.Reader, keep bool) (*Transcript, error) {
 	if members[ProofName] != nil {
 		name, read = ProofName, readLines
 	}
-	text, err := members[name].Open()
+	text, err := members[name].open()
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnread, err)
 	}
@@ -172,7 +172,7 @@ func verifyArchive(archive *zip.Reader, keep bool) (*Transcript, error) {
 	case errors.Is(err, errIndexAlone):
 		err = fmt.Errorf("%q was taken out", ProofName)
 	case err != nil || name == PageName:
-	case m.Format == formatPages:
+	case m.hasPages():
 		err = m.verifyPages(members)
 	default:
 		err = fmt.Errorf("%q was added to it", name)
@@ -187,7 +187,7 @@ func verifyArchive(archive *zip.Reader, keep bool) (*Transcript, error) {
 }
 
 // verifyFiles compares files with the expected hashes, which it consumes.
-func verifyFiles(files map[string]*zip.File, expected map[string]string) error {
+func verifyFiles(files map[string]*member, expected map[string]string) error {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		sum, isExpected := expected[name]
 		if !isExpected {
@@ -204,8 +204,8 @@ func verifyFiles(files map[string]*zip.File, expected map[string]string) error {
 	return nil
 }
 
-func hasSum(f *zip.File, want string) bool {
-	content, err := f.Open()
+func hasSum(f *member, want string) bool {
+	content, err := f.open()
 	if err != nil {
 		return false
 	}

@@ -69,9 +69,9 @@ func (v *values) read(keep bool) (*Transcript, error) {
 		err = json.Unmarshal(raw, &header)
 	}
 	switch {
-	case header.Format > formatPages:
+	case header.Format > newestFormat:
 		return nil, wire.ErrNewer
-	case header.Format == formatPages && v.inPage:
+	case header.hasPages() && v.inPage:
 		return nil, errIndexAlone
 	case errors.Is(err, ErrCutOff):
 		return nil, err

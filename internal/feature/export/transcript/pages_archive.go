@@ -23,6 +23,9 @@ func NewPagedArchive(to io.Writer, m *Transcript) *Archive {
 // FinishPages writes the pages, the proof, and the archive's directory.
 func (a *Archive) FinishPages(m *Transcript, options PageOptions, now time.Time) (err error) {
 	m.Locale, err = newLocale(m, options)
+	if err == nil {
+		err = m.choosePagesFormat()
+	}
 	if err != nil {
 		return err
 	}
@@ -52,14 +55,14 @@ func (a *Archive) FinishPages(m *Transcript, options PageOptions, now time.Time)
 }
 
 // verifyPages checks that an archive has the pages that follow from its proof, and removes them from members.
-func (m *Transcript) verifyPages(members map[string]*zip.File) error {
+func (m *Transcript) verifyPages(members map[string]*member) error {
 	if err := m.Locale.check(); err != nil {
 		return err
 	}
 	return m.renderPages(func(name string, content []byte) error {
 		found, sum := members[name], sha256.Sum256(content)
 		delete(members, name)
-		hasSize := found != nil && found.UncompressedSize64 == uint64(len(content))
+		hasSize := found != nil && found.size == uint64(len(content))
 		switch {
 		case hasSize && hasSum(found, hex.EncodeToString(sum[:])):
 			return nil

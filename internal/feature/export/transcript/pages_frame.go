@@ -82,7 +82,7 @@ func (w *pageWriter) index() []byte {
 		rest = rest[end:]
 	}
 	w.proofNotes(&b)
-	b.write("</main>\n"+dataBegin+"{\"demes_minutes\":%s}\n"+dataEnd, fmt.Sprint(formatPages))
+	b.write("</main>\n"+dataBegin+"{\"demes_minutes\":%s}\n"+dataEnd, fmt.Sprint(w.of.Format))
 	return b.Bytes()
 }
 

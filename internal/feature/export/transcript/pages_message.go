@@ -104,10 +104,10 @@ func (w *pageWriter) reply(it *item) {
 	switch {
 	case target != nil && target.Position != 0:
 		address := cmp.Or(w.addressOf(target.Position), "#")
-		beginning := preview(cmp.Or(target.Text, strings.Join(target.Files, ", ")))
+		beginning := w.preview(cmp.Or(target.Text, strings.Join(target.Files, ", ")))
 		w.write(`<a class="reply" href="%s"><b><bdi>%s</bdi></b> <bdi>%s</bdi></a>`, address, target.Author, beginning)
 	case quote != nil:
-		w.write(`<p class="reply stated"><small>%s</small> <b><bdi>%s</bdi></b> <bdi>%s</bdi></p>`, w.say("Not proven"), quote.Author, preview(quote.Text))
+		w.write(`<p class="reply stated"><small>%s</small> <b><bdi>%s</bdi></b> <bdi>%s</bdi></p>`, w.say("Not proven"), quote.Author, w.preview(quote.Text))
 	default:
 		w.write(`<p class="reply">%s</p>`, w.say("In reply to a message that was not saved"))
 	}

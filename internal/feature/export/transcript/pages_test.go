@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"testing/iotest"
 	"time"
 	_ "time/tzdata" // Windows has no zones of its own
@@ -72,6 +73,32 @@ func familyPages(t *testing.T) folder {
 	return pagesOf(t, "de",
 		imported("2023-12-25T02:30:00Z", "**Christmas** ~~all~~ https://example.org/?a=1&b=\"2 javascript:alert(1) </article><script>\xff"),
 		imported("2023-12-25T02:31:00Z", "geo:52.52,13.4"), imported("2024-07-05T04:43:00Z", "fireworks"))
+}
+
+func TestOnlyATextThatNeedsItRaisesTheFormat(t *testing.T) {
+	for text, format := range map[string]string{"Edit __init__.py": "5", "Edit a__b.py": "4"} {
+		files := pagesOf(t, "en", imported("2023-12-25T02:30:00Z", text))
+		if !strings.Contains(files[december], text) || !strings.Contains(files["chat.html"], `{"demes_minutes":`+format) {
+			t.Errorf("%q is not shown as it is, in format %s:\n%s", text, format, files[december])
+		}
+	}
+}
+
+func TestAnUnpackedArchiveIsVerified(t *testing.T) {
+	unpacked := fstest.MapFS{"Family/.DS_Store": {}}
+	for name, content := range familyPages(t) {
+		unpacked["Family/"+name] = &fstest.MapFile{Data: []byte(content)}
+	}
+	if _, err := transcript.VerifyFolder(unpacked); err != nil {
+		t.Fatal(err)
+	}
+	unpacked["Family/"+july].Data[0] = ' '
+	if _, err := transcript.VerifyFolder(unpacked); err == nil || !strings.Contains(err.Error(), "was changed") {
+		t.Errorf("with a changed page: %v", err)
+	}
+	if _, err := transcript.VerifyFolder(fstest.MapFS{"a.txt": {}}); !errors.Is(err, transcript.ErrNoExport) {
+		t.Errorf("another folder: %v", err)
+	}
 }
 
 func TestPagesHaveTheChosenClock(t *testing.T) {

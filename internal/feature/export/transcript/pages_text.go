@@ -18,6 +18,19 @@ var (
 	webAddress     = regexp.MustCompile(`^(?i:https?://)`)
 )
 
+// marksOf pins how each format with pages reads a text.
+var marksOf = map[int]richtext.Version{formatPages: richtext.Version1, formatMarks2: richtext.Version2}
+
+// choosePagesFormat gives a new file the oldest format that shows its texts as the chat does.
+func (m *Transcript) choosePagesFormat() error {
+	return m.eachItem(func(it *item) error {
+		if it.Message != nil && richtext.VersionFor(it.Text) > marksOf[m.Format] {
+			m.Format = newestFormat
+		}
+		return nil
+	})
+}
+
 // text writes the text of a message with its formatting.
 func (w *pageWriter) text(text string) {
 	if at := placeStart.FindStringSubmatch(text); at != nil {
@@ -28,7 +41,7 @@ func (w *pageWriter) text(text string) {
 	if text == "" {
 		return
 	}
-	tree := richtext.Parse(text)
+	tree := marksOf[w.of.Format].Parse(text)
 	if tree == nil {
 		w.write(`<p dir="auto">%s</p>`, text)
 	}
@@ -36,7 +49,7 @@ func (w *pageWriter) text(text string) {
 }
 
 // preview returns the beginning of a text without its marks and spoilers.
-func preview(text string) string { return excerpt(richtext.Plain(text)) }
+func (w *pageWriter) preview(text string) string { return excerpt(marksOf[w.of.Format].Plain(text)) }
 
 // elements has the tags of the nodes that only enclose their content.
 var elements = map[demes.TextKind][2]markup{

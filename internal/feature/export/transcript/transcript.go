@@ -39,6 +39,8 @@ const (
 	formatFull   = 2
 	formatStated = 3 // with statements, or a message that shares an import
 	formatPages  = 4 // the proof of an archive with pages by month
+	formatMarks2 = 5 // likewise, with a text that needs richtext.Version2
+	newestFormat = formatMarks2
 )
 
 // Proof is an entry of the log, as it was signed.
@@ -84,10 +86,12 @@ type Header struct {
 	Locale    *Locale   `json:"locale,omitempty"` // of the pages
 }
 
+func (h *Header) hasPages() bool { return h.Format >= formatPages }
+
 // fitsFormat reports whether a header uses only the fields that its format version defines.
 func (h *Header) fitsFormat() bool {
-	if h.Format == formatPages || h.Locale != nil {
-		return h.Format == formatPages && h.Locale != nil
+	if h.hasPages() || h.Locale != nil {
+		return h.hasPages() && h.Locale != nil
 	}
 	if h.Format == formatFull || h.Format == formatStated {
 		return true

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -45,6 +46,15 @@ func Check(file []byte) (*Transcript, error) { return verify(bytes.NewReader(fil
 // entry that is wrong. Problem explains its errors. It keeps what the entries show, and not their proofs.
 func Verify(file io.Reader) (*Transcript, error) { return verify(file, false) }
 
+// VerifyFolder is like Verify for an archive that was unpacked.
+func VerifyFolder(folder fs.FS) (*Transcript, error) {
+	all, err := listFolder(folder)
+	if err != nil {
+		return nil, err
+	}
+	return verifyArchive(all, false)
+}
+
 // VerifyStream is like Verify for a stream that has declared its size. If that is too large, it reads only the first bytes.
 func VerifyStream(stream io.Reader, size int64) (*Transcript, error) {
 	buffered := bufio.NewReader(stream)
@@ -73,7 +83,7 @@ func verify(file io.Reader, keep bool) (*Transcript, error) {
 	if err != nil {
 		return nil, err
 	}
-	return verifyArchive(archive, keep)
+	return verifyArchive(listZip(archive), keep)
 }
 
 // textReader verifies one kind of text. If keep is set, the transcript retains the proofs.

@@ -1,0 +1,61 @@
+package modeltest
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/export/transcript"
+)
+
+// checkSaved returns an error unless a running device's export of a chat verifies, and has each text and file that the
+// chat shows.
+func (d *device) checkSaved(chat demes.ChatID) error {
+	shown, err := d.messages(chat)
+	if err != nil {
+		return nil // it shows nothing
+	}
+	saved := map[string]int{}
+	export, err := d.Transcript(ctx, chat, transcript.Part{})
+	if err == nil {
+		export, err = transcript.Check(export.JSON())
+	}
+	if err == nil {
+		err = export.EachSaid(func(said transcript.Said) error {
+			saved[fmt.Sprint(said.SentAt.Unix(), len(said.Files), said.Text)]++
+			return nil
+		})
+	}
+	if err != nil && !errors.Is(err, &demes.Error{Code: demes.CodeUnknownMessage}) {
+		return fmt.Errorf("cannot save the chat: %w", err)
+	}
+	for _, m := range shown {
+		sharesImport := len(m.Files) == 1 && m.Files[0].Type == demes.ImportType
+		isPlain := isReadable(m) && m.Poll == nil && m.Call == nil && !sharesImport
+		if !isPlain || m.State == demes.StateFailed {
+			continue
+		}
+		key := fmt.Sprint(m.SentAt.Unix(), len(m.Files), m.Text)
+		if saved[key] == 0 {
+			return fmt.Errorf("shows %.40q, which its saved chat lacks", m.Text)
+		}
+		saved[key]--
+	}
+	return nil
+}
+
+func (w *world) checkSavedChat(s, _ *snapshot) error {
+	if err := s.checkSaved(w.chat); err != nil {
+		return fmt.Errorf("%s %w", s.name, err)
+	}
+	return nil
+}
+
+// judgeSaved checks each chat of a running device.
+func (w *denseWorld) judgeSaved(v *visitor) {
+	for id := range v.chats() {
+		if err := v.checkSaved(id); err != nil {
+			w.flag(ruleSaved, v, "%v", err)
+		}
+	}
+}
