@@ -300,6 +300,8 @@ type NewImport struct {
 	Members map[string]AccountID // by name in the file, whom the user takes that person for
 	Share   bool                 // the members get it
 	DryRun  bool                 // only say what the file has
+	// Oversized is how many bytes of a tar archive are in files that can never fit. They need no room on the disk.
+	Oversized int64
 }
 
 // ImportView is a chat from another messenger. Nothing in it is signed by the people whom it names.
@@ -331,6 +333,8 @@ type ImportView struct {
 
 	OverLimit *OverLimit `json:"over_limit,omitempty" doc:"Only in the answer to an import: the files that do not fit into it. Their messages are imported, and count as missing."`
 
+	Unused *UnusedFiles `json:"unused,omitempty" doc:"Only in the answer to an import: the files of the export that no message names. They are not imported."`
+
 	Whole     *ImportExtent `json:"whole,omitempty" doc:"The whole export. The other fields describe what it has added to earlier imports. Missing if it cannot be read."`
 	Elsewhere int           `json:"elsewhere,omitempty" doc:"Only in the list: how many messages of the whole export other imports have too, with their files. They stay on this device if it is deleted."`
 	KeepsIDs  []string      `json:"keeps_ids,omitempty" doc:"The first parts of the ids that its messages have kept from earlier imports."`
@@ -342,6 +346,9 @@ type OverLimit struct {
 	Size  int64          `json:"size" doc:"Of all of them, in bytes."`
 	Files []ImportedFile `json:"files" doc:"The 1,000 largest, without their types."`
 }
+
+// UnusedFiles describes the files of an export that no message names.
+type UnusedFiles OverLimit
 
 // ImportExtent describes all messages of an export.
 type ImportExtent struct {
@@ -364,11 +371,12 @@ const (
 	LeftOutDeleted LeftOutReason = "deleted" // what stands for a deleted message
 	LeftOutEmpty   LeftOutReason = "empty"   // a message of which the export has no content
 	LeftOutHeading LeftOutReason = "heading" // a line before the first message
+	LeftOutPresent LeftOutReason = "present" // a message of a saved chat that the chat still has
 )
 
 // LeftOut is all that is not imported for one reason.
 type LeftOut struct {
-	Reason LeftOutReason `json:"reason" enum:"notice,deleted,empty,heading" doc:"notice: the messenger's own lines. deleted: deleted messages. empty: messages without content in the export. heading: lines before the first message."`
+	Reason LeftOutReason `json:"reason" enum:"notice,deleted,empty,heading,present" doc:"notice: the messenger's own lines. deleted: deleted messages. empty: messages without content in the export. heading: lines before the first message. present: messages of a saved chat that the chat still has."`
 	Count  int           `json:"count"`
 	Lines  []LeftOutLine `json:"lines" doc:"The first 1,000."`
 }

@@ -3483,6 +3483,8 @@ export interface components {
              * @enum {string}
              */
             source: "whatsapp" | "telegram" | "demes" | "";
+            /** @description Only in the answer to an import: the files of the export that no message names. They are not imported. */
+            unused?: components["schemas"]["UnusedFiles"];
             /** @description The whole export. The other fields describe what it has added to earlier imports. Missing if it cannot be read. */
             whole?: components["schemas"]["ImportExtent"];
         };
@@ -3740,10 +3742,10 @@ export interface components {
             /** @description The first 1,000. */
             lines: components["schemas"]["LeftOutLine"][];
             /**
-             * @description notice: the messenger's own lines. deleted: deleted messages. empty: messages without content in the export. heading: lines before the first message.
+             * @description notice: the messenger's own lines. deleted: deleted messages. empty: messages without content in the export. heading: lines before the first message. present: messages of a saved chat that the chat still has.
              * @enum {string}
              */
-            reason: "notice" | "deleted" | "empty" | "heading";
+            reason: "notice" | "deleted" | "empty" | "heading" | "present";
         };
         LeftOutLine: {
             /**
@@ -5147,6 +5149,17 @@ export interface components {
         };
         UnlockInputBody: {
             passphrase: string;
+        };
+        UnusedFiles: {
+            /** Format: int64 */
+            count: number;
+            /** @description The 1,000 largest, without their types. */
+            files: components["schemas"]["ImportedFile"][];
+            /**
+             * Format: int64
+             * @description Of all of them, in bytes.
+             */
+            size: number;
         };
         UpdateInputBody: {
             /** @description The new name of what people edit in the app. */
@@ -7500,6 +7513,8 @@ export interface operations {
                 share?: boolean;
                 /** @description Only say what the file has, and how its dates can be read. */
                 dry_run?: boolean;
+                /** @description How many bytes of a tar archive are in files above 2 GB. They are never stored, so the node asks for no room for them. */
+                oversized?: number;
             };
             header?: never;
             path: {

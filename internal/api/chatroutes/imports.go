@@ -53,6 +53,8 @@ type importInput struct {
 	Share   bool     `query:"share" doc:"Also send it to the members."`
 	DryRun  bool     `query:"dry_run" doc:"Only say what the file has, and how its dates can be read."`
 
+	Oversized int64 `query:"oversized" minimum:"0" doc:"How many bytes of a tar archive are in files above 2 GB. They are never stored, so the node asks for no room for them."`
+
 	upload
 }
 
@@ -63,7 +65,7 @@ func (in *importInput) Resolve(ctx huma.Context) []error {
 }
 
 func importChat(ctx context.Context, n *node.Node, in *importInput) (*route.Answer[demes.ImportView], error) {
-	how := demes.NewImport{Dates: demes.DateOrder(in.Dates), From: in.From, Share: in.Share, DryRun: in.DryRun, Members: map[string]demes.AccountID{}}
+	how := demes.NewImport{Dates: demes.DateOrder(in.Dates), From: in.From, Share: in.Share, DryRun: in.DryRun, Oversized: in.Oversized, Members: map[string]demes.AccountID{}}
 	for _, pair := range in.Members {
 		account, name, _ := strings.Cut(pair, "=")
 		id, err := demes.ParseAccountID(account)

@@ -132,6 +132,9 @@ func upload(ctx context.Context, t *task.Task, export *source, query url.Values)
 	defer func() { _ = content.Close() }()
 	body, done := t.ProgressThenWait(io.LimitReader(content, export.size), export.size, "The node reads it")
 	defer done()
+	if export.oversized > 0 {
+		query.Set("oversized", fmt.Sprint(export.oversized))
+	}
 	return t.Node.Import(ctx, t.Chat.ID, query, export.size, body)
 }
 
@@ -221,6 +224,7 @@ func listOfChats(chats []demes.ExportedChat) string {
 var reasons = map[demes.LeftOutReason]string{
 	demes.LeftOutNotice: "lines of the messenger itself", demes.LeftOutDeleted: "deleted messages",
 	demes.LeftOutEmpty: "messages without content", demes.LeftOutHeading: "lines before the first message",
+	demes.LeftOutPresent: "messages that this chat already has",
 }
 
 // summary says what an export has. If withLines is true, it lists the lines that are left out.
@@ -264,6 +268,13 @@ func summary(v demes.ImportView, withLines bool) string {
 			line("", "to add smaller ones later, import a folder with the chat's text and up to 2 GB of them")
 		}
 	}
+	unused := *cmp.Or(v.Unused, &demes.UnusedFiles{})
+	if unused.Count > 0 {
+		line("Unused", "files that no message names: %d (%s)", unused.Count, humanparse.SizeText(unused.Size))
+		for _, f := range namedFiles(demes.OverLimit(unused), withLines) {
+			line("", "%s (%s)", console.Plain(f.Name), humanparse.SizeText(f.Size))
+		}
+	}
 	for _, l := range v.LeftOut {
 		line("Left out", "%s: %d", cmp.Or(reasons[l.Reason], string(l.Reason)), l.Count)
 		for _, one := range l.Lines {
@@ -272,7 +283,7 @@ func summary(v demes.ImportView, withLines bool) string {
 			}
 		}
 	}
-	isAbridged := len(v.LeftOut) > 0 || over.Count > maxShownFiles
+	isAbridged := len(v.LeftOut) > 0 || max(over.Count, unused.Count) > maxShownFiles
 	if isAbridged && !withLines {
 		line("", "to see them, add --dry-run --left-out")
 	}
@@ -292,7 +303,7 @@ func countOversized(files []demes.ImportedFile) (count int) {
 	return count
 }
 
-// namedFiles returns the largest files that do not fit, or all that the node has named.
+// namedFiles returns the largest files of a list, or all that the node has named.
 func namedFiles(over demes.OverLimit, all bool) []demes.ImportedFile {
 	if all {
 		return over.Files

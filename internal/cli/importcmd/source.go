@@ -12,6 +12,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/feature/imports/parse"
 )
 
 const (
@@ -22,10 +23,11 @@ const (
 
 // source is an export on the disk: a file, or a folder, which the node reads as a tar archive.
 type source struct {
-	path     string
-	size     int64 // of what open returns
-	isFolder bool
-	files    []folderFile
+	path      string
+	size      int64 // of what open returns
+	oversized int64 // of that, in files that no import holds
+	isFolder  bool
+	files     []folderFile
 }
 
 type folderFile struct {
@@ -91,6 +93,9 @@ func (s *source) add(name string, entry fs.DirEntry) error {
 	var header bytes.Buffer
 	if err := tar.NewWriter(&header).WriteHeader(f.header()); err != nil {
 		return err
+	}
+	if f.size > parse.MaxSize {
+		s.oversized += f.size
 	}
 	s.files = append(s.files, f)
 	s.size += int64(header.Len()) + (f.size+tarBlock-1)/tarBlock*tarBlock

@@ -48,6 +48,7 @@ func (im *Imports) storeExport(ctx context.Context, chat demes.ChatID, export *p
 		v.Whole = new(export.Extent())
 	}
 	v.Existing, v.Overlaps, v.OverLimit = isKnown, add.overlaps, export.Summary.OverLimit
+	v.Unused = export.Summary.Unused
 	return v, err
 }
 

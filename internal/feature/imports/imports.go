@@ -147,6 +147,7 @@ func (im *Imports) hasMessage(ctx context.Context, chat demes.ChatID, id demes.E
 // be within the limit, and authors may be mapped only to members.
 func (im *Imports) validate(ctx context.Context, chat demes.ChatID, how demes.NewImport, size int64) error {
 	view, err := im.node.Chat(ctx, chat)
+	stored := size - how.Oversized
 	switch {
 	case err != nil:
 		return err
@@ -154,7 +155,7 @@ func (im *Imports) validate(ctx context.Context, chat demes.ChatID, how demes.Ne
 		return demes.Problem(demes.CodeNotAllowed, "This node cannot import chats", "Use the node of a member, with a data folder.")
 	case size > parse.MaxExport:
 		return parse.ErrTooLarge
-	case !im.local.hasRoomFor(size + min(size, parse.MaxSize)): // the export, and the import that is made of it
+	case !im.local.hasRoomFor(stored + min(stored, parse.MaxSize)): // the export, and the import that is made of it
 		return errNoRoom
 	}
 	for _, account := range how.Members {

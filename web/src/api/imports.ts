@@ -13,6 +13,9 @@ export type PastPage = Schemas['PastPage']
 export type PastRange = Query<'get', '/chats/{chat}/past'>
 export type DateOrder = Schemas['DateReading']['order']
 
+/** A file to import. A packed folder says how many of its bytes the node will not store. */
+export type Export = File & { oversized?: number }
+
 /** What the user says about an export. */
 export interface NewImport {
   /** Only say what it has. */
@@ -28,14 +31,14 @@ export interface NewImport {
 /** Sharing copies the whole import. */
 const SLOW_MS = 600_000
 
-function queryOf(file: File, { dryRun = false, dates, from, members, share = false }: NewImport): Query<'post', '/chats/{chat}/imports'> {
+function queryOf(file: Export, { dryRun = false, dates, from, members, share = false }: NewImport): Query<'post', '/chats/{chat}/imports'> {
   const matched = [...(members ?? [])].filter(([, account]) => account !== '')
-  return { name: file.name, dry_run: dryRun, share, dates, from, member: matched.map(([name, account]) => `${account}=${name}`) }
+  return { name: file.name, oversized: file.oversized, dry_run: dryRun, share, dates, from, member: matched.map(([name, account]) => `${account}=${name}`) }
 }
 
 export function importRoutes(send: Send, post: Post) {
   return {
-    add: (chat: string, file: File, how: NewImport, onProgress: OnProgress, signal: AbortSignal) =>
+    add: (chat: string, file: Export, how: NewImport, onProgress: OnProgress, signal: AbortSignal) =>
       post('/chats/{chat}/imports', { path: { chat }, query: queryOf(file, how), body: file, onProgress, signal }),
     list: async (chat: string) => (await send('get', '/chats/{chat}/imports', { path: { chat } })).imports,
     share: (chat: string, id: string) => send('post', '/chats/{chat}/imports/{id}/share', { path: { chat, id }, timeoutMs: SLOW_MS }),

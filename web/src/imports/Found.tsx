@@ -11,7 +11,7 @@ import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { messengerOf, period, placeHint, wholeOf } from './describe'
-import { OverLimit } from './OverLimit'
+import { OverLimit, Unused } from './FilesLeftOut'
 import { TimerWarning } from './TimerWarning'
 import { useImports } from './useImports'
 
@@ -22,6 +22,7 @@ const ORDERS = { dmy: 'Day, month, year', mdy: 'Month, day, year', ymd: 'Year, m
 
 const REASONS = {
   notice: 'Lines of the messenger itself', deleted: 'Deleted messages', empty: 'Messages without content', heading: 'Lines before the first message',
+  present: 'Messages that this chat already has',
 } as const
 
 /** Says what else an export has, and shows what is left out. */
@@ -112,6 +113,7 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
       </ul>
       {found.existing === true && <p><strong>{t('All of this is imported already.')}</strong></p>}
       <OverLimit found={found} />
+      <Unused found={found} />
       {found.overlaps === true && <p><strong>{t('Another import has the same days, so messages may show twice.')}</strong></p>}
       {found.dates !== undefined && (
         <fieldset className="import-part">

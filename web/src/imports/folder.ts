@@ -1,4 +1,5 @@
 /** Packs a folder as a tar archive, in which form the node imports it. The result refers to the files, and reads none. */
+import type { Export } from '../api/imports'
 
 const BLOCK = 512
 const NAME_BYTES = 100
@@ -36,10 +37,14 @@ function partsOf({ path, file }: FolderFile): BlobPart[] {
   return [header(encoder.encode('././@LongLink'), name.length, LONG_NAME), name, padding(name.length), ...entry]
 }
 
+/** The largest file that an import holds. */
+const MAX_FILE = 2_000_000_000
+
 /** Returns the archive, which has the folder's name. */
-export function packFolder(files: readonly FolderFile[]): File {
+export function packFolder(files: readonly FolderFile[]): Export {
   const [name = ''] = files[0]?.path.split('/') ?? []
-  return new File([...files.flatMap(partsOf), new Uint8Array(2 * BLOCK)], name)
+  const oversized = files.reduce((total, { file }) => total + (file.size > MAX_FILE ? file.size : 0), 0)
+  return Object.assign(new File([...files.flatMap(partsOf), new Uint8Array(2 * BLOCK)], name), oversized > 0 ? { oversized } : {})
 }
 
 /** Packs the folder that was chosen in a file input. */

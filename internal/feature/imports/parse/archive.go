@@ -46,6 +46,9 @@ func readArchive(all []*member, how Reading) (*Export, error) {
 		}
 		tried += min(f.size, MaxText)
 		export, err := readText(text{f.open}, f.size, filesBeside(f, all), how)
+		if err == errOtherPage && rankOf(f.name) == telegramPage {
+			err = errHTML
+		}
 		firstErr = cmp.Or(firstErr, err)
 		// A file with the name of an export may be the chat although it cannot be read. An attachment must not stand in.
 		isBrokenExport := rankOf(f.name) > otherText && err != errNoExport
@@ -102,9 +105,10 @@ func filesBeside(chat *member, all []*member) map[string]*member {
 	return files
 }
 
-// fileKey names a file as any system may spell it.
+// fileKey names a file as any system may spell it. Windows drops final dots.
 func fileKey(name string) string {
-	return strings.ToLower(norm.NFC.String(withoutMarks(strings.ReplaceAll(name, `\`, "/"))))
+	name = withoutMarks(strings.ReplaceAll(name, `\`, "/"))
+	return strings.TrimRight(strings.ToLower(norm.NFC.String(name)), ".")
 }
 
 func depthOf(f *member) int { return strings.Count(f.name, "/") + strings.Count(f.name, `\`) }

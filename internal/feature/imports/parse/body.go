@@ -13,7 +13,7 @@ import (
 
 var (
 	// "<attached: 0001-PHOTO.jpg>", perhaps after a caption or the name of a document.
-	attachedOnIPhone = regexp.MustCompile(`<[^<>:\n]{1,40}: ?([^<>\n]+\.[\pL\d]{1,8})\p{Cf}*>`)
+	attachedOnIPhone = regexp.MustCompile(`<[^<>:：\n]{1,40}[:：] ?([^<>\n]+\.[\pL\d]{1,8})\p{Cf}*>`)
 	// "IMG-20231231-WA0001.jpg (file attached)", and a caption in the next lines. Old iPhones have angle brackets.
 	attachedOnAndroid = regexp.MustCompile(`^([^\n]+\.[\pL\d]{0,8})\p{Cf}* [(<]([^()<>\n]{1,40})[)>]$`)
 	trailingTag       = regexp.MustCompile(`\s*(\p{Cf}*)<([^<>\n]{2,80})>\p{Cf}*$`)

@@ -57,7 +57,7 @@ type stored struct {
 func (e *Export) Write(to io.Writer) error {
 	w := &writer{Writer: zip.NewWriter(to), files: map[*member]stored{}}
 	summary := e.Summary
-	summary.LeftOut, summary.Known, summary.OverLimit = nil, 0, nil // they are for the importer alone
+	summary.LeftOut, summary.Known, summary.OverLimit, summary.Unused = nil, 0, nil, nil // they are for the importer alone
 	err := e.writeMessages(w, true)
 	m := Manifest{Format: format, Digest: e.Digest, Summary: summary, Pages: w.pages, IsWhole: true, Later: Later{Origins: e.origins}}
 	if err == nil && e.Summary.Known > 0 {

@@ -9,6 +9,7 @@
 //	upload.go    keeps the files that can never fit off the disk
 //	survey.go    where WhatsApp's records begin; stamp.go has their times, and dates.go the order of day and month
 //	whatsapp.go  its records; names.go has their authors, and body.go their texts
+//	named_file.go  a file's line in any language; unused.go lists the files that no message names
 //	dialect.go   how a file words WhatsApp's own parts; language.go has the phrases, and notices.go an iPhone's notices
 //	telegram.go  Telegram's JSON; telegram_message.go has one message of it
 //	saved.go     the chats that DeMes has saved
@@ -134,6 +135,7 @@ func Read(file io.ReaderAt, size int64, how Reading) (*Export, error) {
 		if err != nil {
 			return nil, err
 		}
+		e.Summary.Unused = e.unusedFiles()
 		return e, e.chooseFiles(how)
 	}
 	if kind, _, _ := strings.Cut(filetype.Of(file, size, ""), "/"); kind == "image" || kind == "video" {
@@ -160,6 +162,10 @@ func readText(t text, size int64, files map[string]*member, how Reading) (*Expor
 	}
 	if e.Summary.Source == "demes" && e.textSize > MaxText { // its proofs do not count
 		return nil, errLongText
+	}
+	isPresent := func(l demes.LeftOut) bool { return l.Reason == demes.LeftOutPresent }
+	if e.Summary.Messages == 0 && slices.ContainsFunc(e.Summary.LeftOut, isPresent) {
+		return nil, refuse("This chat already has all messages of the file.")
 	}
 	if e.Summary.Messages == 0 {
 		return nil, errNoMessages
@@ -221,10 +227,12 @@ func explain(err error) error {
 	case errors.Is(err, zip.ErrAlgorithm):
 		return refuse("The archive is packed in a way that DeMes does not know. Use the file as the messenger made it.")
 	case badArchive || truncated:
-		return refuse("It is damaged or cut short. Export the chat again.")
+		return errDamagedExport
 	}
 	return err
 }
+
+var errDamagedExport = refuse("It is damaged or cut short. Export the chat again.")
 
 var errLongMessage = refuse("One of its messages has more than 256 KiB of text.")
 
@@ -253,13 +261,13 @@ func (e *Export) recognise(t text, size int64, how Reading) error {
 	}
 	switch {
 	case mayBeSaved(head):
-		return e.readSaved(t, how)
+		return e.readSaved(t, head, how)
 	case size > MaxText:
 		return errLongText
 	case bytes.HasPrefix(head, []byte("{")):
 		return e.readTelegram(t, how)
 	}
-	w, err := readWhatsApp(t, how, func(name string) bool { return e.files[fileKey(name)] != nil })
+	w, err := readWhatsApp(t, how, func(name string) bool { return len(e.files) > 0 && e.files[fileKey(name)] != nil })
 	if err != nil {
 		return err
 	}
@@ -334,7 +342,7 @@ func (e *Export) countSkipped(one entry) {
 
 // count fills in the summary anew.
 func (e *Export) count() error {
-	e.Summary, e.used = demes.ImportView{Source: e.Summary.Source, Dates: e.Summary.Dates, OverLimit: e.Summary.OverLimit}, map[*member]bool{}
+	e.Summary, e.used = demes.ImportView{Source: e.Summary.Source, Dates: e.Summary.Dates, OverLimit: e.Summary.OverLimit, Unused: e.Summary.Unused}, map[*member]bool{}
 	e.textSize = 0
 	s, written, digest := &e.Summary, map[string]int{}, sha256.New()
 	err := e.messages(func(m demes.ImportedMessage, file *member) error {

@@ -33,7 +33,7 @@ func mayBeSaved(head []byte) bool {
 }
 
 // readSaved reads a saved chat. Its texts come from its proofs, and whatever a page shows is ignored.
-func (e *Export) readSaved(t text, how Reading) error {
+func (e *Export) readSaved(t text, head []byte, how Reading) error {
 	raw, err := t.open()
 	if err != nil {
 		return err
@@ -42,7 +42,7 @@ func (e *Export) readSaved(t text, how Reading) error {
 	m, err := transcript.ReadData(raw)
 	switch {
 	case errors.Is(err, transcript.ErrNoExport):
-		return errHTML
+		return whyNotSaved(head)
 	case errors.Is(err, transcript.ErrUnread):
 		return err
 	case err != nil:
@@ -59,6 +59,19 @@ func (e *Export) readSaved(t text, how Reading) error {
 		return s.findPresent(how.Has)
 	}
 	return nil
+}
+
+var errOtherPage = refuse("This web page lacks the chat’s data. Of a chat that DeMes has saved, choose the whole ZIP or folder.")
+
+// whyNotSaved explains a text that begins like a saved chat, and is none.
+func whyNotSaved(head []byte) error {
+	switch {
+	case jsonStart.Match(head):
+		return errDamagedExport
+	case bytes.Contains(head, []byte("<title>Exported Data</title>")): // Telegram's, in every language
+		return errHTML
+	}
+	return errOtherPage
 }
 
 // findPresent notes which messages the chat still has that the file was saved from. Unproven messages have no id to
@@ -91,7 +104,7 @@ func (s *saved) each(do func(entry) error) error {
 	return s.EachSaid(func(said transcript.Said) error {
 		number++
 		if s.isPresent(said) {
-			return nil
+			return do(entry{leftOut: demes.LeftOutPresent, number: number, original: said.Author + ": " + said.Text})
 		}
 		one := entry{number: number, original: said.Author}
 		one.ImportedMessage = demes.ImportedMessage{Name: said.Author, SentAt: said.SentAt, Text: said.Text, Edited: said.Edited, Missing: said.LacksFile}

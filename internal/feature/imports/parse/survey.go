@@ -60,6 +60,7 @@ type shapeUse struct {
 // survey is the result of the first pass over a WhatsApp text.
 type survey struct {
 	now        time.Time
+	has        func(file string) bool
 	candidates []candidate
 	shapes     []*shapeUse
 	shapeIndex map[shape]int16
@@ -92,8 +93,8 @@ func eachLine(t text, do func(number int, line string) error) error {
 }
 
 // surveyText finds the lines with which the records of a WhatsApp text begin.
-func surveyText(t text, how Reading) (*survey, error) {
-	s := &survey{now: how.Now, shapeIndex: map[shape]int16{}, authors: map[string]int32{}, votes: votes{}}
+func surveyText(t text, how Reading, has func(file string) bool) (*survey, error) {
+	s := &survey{now: how.Now, has: has, shapeIndex: map[shape]int16{}, authors: map[string]int32{}, votes: votes{}}
 	noStamps := errNoExport
 	err := eachLine(t, func(number int, line string) error {
 		switch {
@@ -148,6 +149,8 @@ func (s *survey) add(number int, line string) bool {
 		c.author, c.isMarked = s.authorIndex(name), leadingMark(body) != ""
 		use.messages++
 		s.votes.addBody(body)
+	} else if findNaming(rest, s.has).file != "" { // its name has other punctuation
+		c.notice = certainNotice
 	} else {
 		c.notice = noticeIn(rest)
 	}

@@ -31,7 +31,7 @@ type record struct {
 // readWhatsApp finds the records of a text, and learns how it words its own parts. has reports whether
 // the export has a file.
 func readWhatsApp(t text, how Reading, has func(file string) bool) (*whatsApp, error) {
-	s, err := surveyText(t, how)
+	s, err := surveyText(t, how, has)
 	if err != nil {
 		return nil, err
 	}
@@ -106,6 +106,7 @@ func (w *whatsApp) each(do func(entry) error) error {
 			}
 			e = w.dialect.readBody(r, name, body)
 		}
+		e = w.withNamedFile(e, r)
 		e.SentAt, e.number, e.original = r.at, r.line, r.stamp+r.rest
 		return do(e)
 	})
