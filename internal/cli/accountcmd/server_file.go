@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/feature/accountfile"
@@ -31,7 +32,7 @@ func ServerFile(p *task.Program) *cobra.Command {
 encrypted with a key from your 24 words. demes account recover --server ADDRESS
 then needs no invite link. So whoever has your words can find your chats.
 "off" withdraws the file. Notes and imports come back only from a backup file.`,
-		Args:      cobra.MatchAll(cobra.MaximumNArgs(1), cobra.OnlyValidArgs),
+		Args:      cmdline.OnOrOff,
 		ValidArgs: []string{"on", "off"},
 	}, func(ctx context.Context, t *task.Task) error {
 		account, err := client.Get[demes.AccountView](ctx, t.Node, "/account")

@@ -51,6 +51,14 @@ func AtMostOne(name string) cobra.PositionalArgs {
 	}
 }
 
+// OnOrOff is the check of commands that show a setting, or change it with "on" or "off".
+func OnOrOff(cmd *cobra.Command, args []string) error {
+	if len(args) > 1 || len(args) == 1 && args[0] != "on" && args[0] != "off" {
+		return console.Usagef("%q takes on or off", cmd.CommandPath())
+	}
+	return nil
+}
+
 // OptionalDash is the check of commands that ask for a secret: "-" makes them read it from
 // standard input.
 func OptionalDash(cmd *cobra.Command, args []string) error {

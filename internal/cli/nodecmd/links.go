@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/cli/console"
+	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/task"
 )
 
@@ -19,12 +19,7 @@ func LinkPreviews(p *task.Program) *cobra.Command {
 to send, for its title and picture. The site then sees your IP address. Those who
 read the message fetch nothing. In the shell, ask for it with demes send --preview.`,
 		ValidArgs: []string{"on", "off"},
-		Args: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 1 || cobra.OnlyValidArgs(cmd, args) != nil {
-				return console.Usagef("%q takes on or off", cmd.CommandPath())
-			}
-			return nil
-		},
+		Args:      cmdline.OnOrOff,
 	}, func(ctx context.Context, t *task.Task) (err error) {
 		var now demes.LinkPreviewSettings
 		if len(t.Args) == 0 {
