@@ -48,6 +48,7 @@ type PendingDevice struct {
 	Label   string `json:"label"` // what it calls itself
 	Address string `json:"address"`
 	Code    string `json:"code"`
+	Move    bool   `json:"move,omitempty" doc:"It has used the link of a move, so it also gets the 24 words once it is confirmed."`
 }
 
 // DevicesView lists the devices of the account.

@@ -34,7 +34,7 @@ func (c *Chat) explainRestored(stored []byte) {
 			"You left or were removed after the backup was made. You can still read and search it. To come back, ask a member for an invite link.").View())
 	case c.IsNotes():
 		c.owner.SetFatalError(demes.Problem(demes.CodeRestored, "These notes were restored from a backup",
-			"To write here again, start DeMes on your other device. If that is lost, revoke it in the list of your devices.").View())
+			"To write here again, start DeMes on your other device. If that is lost, remove it in the list of your devices.").View())
 	default:
 		c.owner.SetFatalError(session.RestoredProblem())
 	}

@@ -45,7 +45,8 @@ func TestTheShellMovesToANewDevice(t *testing.T) {
 	old, _ := startWithServer(t)
 	run := func(dir, command string) string { return command1(t, dir, strings.Fields(command), "") }
 	run(old, "send hello")
-	containsAll(t, run(old, "device move --finish"), "exit 1")
+	containsAll(t, run(old, "device move --finish"), "No move is under way", "exit 1")
+	containsAll(t, run(old, "device move --cancel"), "The move is cancelled")
 	link, _, _ := strings.Cut(run(old, "device move"), "\n")
 
 	fresh, confirmed := t.TempDir(), make(chan string, 1)
@@ -59,4 +60,15 @@ func TestTheShellMovesToANewDevice(t *testing.T) {
 	if had, has := run(old, "account words"), run(fresh, "account words"); had != has {
 		t.Errorf("the old device shows\n%s\nand the new one\n%s", had, has)
 	}
+}
+
+func TestTheShellRefusesToMoveAServer(t *testing.T) {
+	longtest.Only(t)
+	server := t.TempDir()
+	startServer(t, server, "serve", "--web", "http://"+freeAddress(t))
+	containsAll(t, command1(t, server, []string{"device", "move"}, ""), "A server cannot move this way", "exit 1")
+}
+
+func TestTheServerFileCommandNamesItsArguments(t *testing.T) {
+	containsAll(t, command1(t, t.TempDir(), []string{"account", "server-file", "yes"}, ""), "takes on or off")
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
+var errServerCannotMove = demes.Problem(demes.CodeNotAllowed, "A server cannot move this way", "Stop it, and copy its data folder to the new computer.")
+
 func (n *Node) openMover() {
 	n.mover = move.Open(move.Config{
 		Values: n.store, Me: n.me, Node: movingNode{n}, Log: n.log, OnChanged: func() { n.hub.Publish(demes.LiveEvent{Type: eventAccount}) },
@@ -19,11 +21,10 @@ func (n *Node) openMover() {
 // BeginMove returns a device link whose device, once the user has confirmed it, also gets the 24 words and this
 // device's only votes. If there is a browser app, the link is an address of that.
 func (n *Node) BeginMove(ctx context.Context) (link string, expires time.Time, err error) {
-	add := n.AddDevice
-	if n.linker.CanMail() {
-		add = n.AddDeviceByMail
+	if n.keeper {
+		return "", time.Time{}, errServerCannotMove
 	}
-	link, expires, err = add(ctx)
+	link, expires, err = n.linker.NewMoveLink(ctx)
 	if err != nil {
 		return "", time.Time{}, err
 	}
@@ -57,8 +58,14 @@ func (n *Node) FinishMove() error {
 	return n.mover.Finish()
 }
 
-// CancelMove ends a move. A device that was added stays, with what it has got.
-func (n *Node) CancelMove() error { return n.mover.Cancel() }
+// CancelMove ends a move. A device that waits for the confirmation is declined. One that was added stays, with what it
+// has got.
+func (n *Node) CancelMove() error {
+	if err := n.linker.EndMoveLink(); err != nil {
+		return err
+	}
+	return n.mover.Cancel()
+}
 
 // movingNode gives the mover access to the node. It implements move.Node.
 type movingNode struct{ *Node }

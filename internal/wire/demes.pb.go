@@ -16308,6 +16308,7 @@ type DeviceLink struct {
 	Secret        []byte                 `protobuf:"bytes,2,opt,name=secret,proto3" json:"secret,omitempty"`     // 16 bytes
 	Contacts      []*Contact             `protobuf:"bytes,3,rep,name=contacts,proto3" json:"contacts,omitempty"` // only the device that made the link
 	NotAfterMs    int64                  `protobuf:"varint,4,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
+	Move          bool                   `protobuf:"varint,5,opt,name=move,proto3" json:"move,omitempty"` // it begins a move; only for what the new device tells its user (spec/members.md#moving)
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -16368,6 +16369,13 @@ func (x *DeviceLink) GetNotAfterMs() int64 {
 		return x.NotAfterMs
 	}
 	return 0
+}
+
+func (x *DeviceLink) GetMove() bool {
+	if x != nil {
+		return x.Move
+	}
+	return false
 }
 
 type MoveAsk_Chat struct {
@@ -17834,14 +17842,15 @@ const file_demes_proto_rawDesc = "" +
 	"\x05suite\x18\x06 \x01(\rR\x05suite\x12\x1d\n" +
 	"\n" +
 	"server_tag\x18\a \x01(\tR\tserverTag\x12\x18\n" +
-	"\aprivate\x18\b \x01(\bR\aprivate\"\x8f\x01\n" +
+	"\aprivate\x18\b \x01(\bR\aprivate\"\xa3\x01\n" +
 	"\n" +
 	"DeviceLink\x12\x18\n" +
 	"\aaccount\x18\x01 \x01(\fR\aaccount\x12\x16\n" +
 	"\x06secret\x18\x02 \x01(\fR\x06secret\x12-\n" +
 	"\bcontacts\x18\x03 \x03(\v2\x11.demes.v1.ContactR\bcontacts\x12 \n" +
 	"\fnot_after_ms\x18\x04 \x01(\x03R\n" +
-	"notAfterMsB+Z)github.com/demes-chat/demes/internal/wireb\x06proto3"
+	"notAfterMs\x12\x12\n" +
+	"\x04move\x18\x05 \x01(\bR\x04moveB+Z)github.com/demes-chat/demes/internal/wireb\x06proto3"
 
 var (
 	file_demes_proto_rawDescOnce sync.Once

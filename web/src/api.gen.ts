@@ -4315,6 +4315,8 @@ export interface components {
              * @enum {string}
              */
             kind?: "invite" | "device" | "address";
+            /** @description The device link says that it begins a move. */
+            move?: boolean;
         };
         Peer: {
             account?: string;
@@ -4326,6 +4328,8 @@ export interface components {
             code: string;
             device: string;
             label: string;
+            /** @description It has used the link of a move, so it also gets the 24 words once it is confirmed. */
+            move?: boolean;
         };
         PeopleInputBody: {
             /** @description People who share another chat with this user. */

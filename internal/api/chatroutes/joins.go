@@ -82,6 +82,7 @@ type pastedInput struct {
 
 type pastedOutput struct {
 	Kind string `json:"kind,omitempty" enum:"invite,device,address" doc:"Absent if the text holds none of these. A damaged link has its kind too: the call that uses it says what is wrong."`
+	Move bool   `json:"move,omitempty" doc:"The device link says that it begins a move."`
 }
 
 func readPasted(_ context.Context, _ *node.Node, in *pastedInput) (*route.Answer[pastedOutput], error) {
@@ -89,7 +90,7 @@ func readPasted(_ context.Context, _ *node.Node, in *pastedInput) (*route.Answer
 	if found.Kind == pasted.Setup { // programs know only the three kinds
 		found.Kind = ""
 	}
-	return route.Answered(pastedOutput{string(found.Kind)}, nil)
+	return route.Answered(pastedOutput{Kind: string(found.Kind), Move: found.IsMove()}, nil)
 }
 
 type joinPath struct {

@@ -89,7 +89,7 @@ func OldCopyProblem(detail demes.Words) *demes.ProblemView {
 // member readmits this device.
 func RestoredProblem() *demes.ProblemView {
 	return demes.Problem(demes.CodeRestored, "This chat was restored from a backup",
-		"You can write here again as soon as a member lets this device back in. If that does not happen, ask one for an invite link. If your old device is lost, revoke it: a chat of two may be waiting for it. If nobody is left, you can still read and search it.").View()
+		"You can write here again as soon as a member lets this device back in. If that does not happen, ask one for an invite link. If your old device is lost, remove it: a chat of two may be waiting for it. If nobody is left, you can still read and search it.").View()
 }
 
 // SetFirst sets and persists the index of the first entry in the local log.

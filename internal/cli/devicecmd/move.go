@@ -48,8 +48,12 @@ and this device's only votes, and ends by revoking this device.
 			method, path = "DELETE", movePath
 		}
 		err := t.Node.Call(ctx, method, path, nil, &devices)
+		if err == nil && cancel {
+			t.PrintResult(devices, "The move is cancelled, if there was one. A device that it has added stays: see demes device list\n")
+			return nil
+		}
 		awaitsConfirmation := devices.Move == nil && devices.Pending != nil
-		if err != nil || cancel || awaitsConfirmation {
+		if err != nil || awaitsConfirmation {
 			return showDevices(t, devices, err)
 		}
 		if devices.Move != nil {

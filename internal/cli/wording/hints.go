@@ -12,6 +12,7 @@ var commandHints = map[string]string{
 	"This is a device link, not an invite link":                            "Or run there: demes run --link LINK",
 	"This is an invite link, not a device link":                            makeDeviceLink,
 	"This is not a device link":                                            makeDeviceLink,
+	"No move is under way":                                                 "To begin one: demes device move",
 	"No device waits to be confirmed":                                      "To make a link: demes device add",
 	"Your other device refuses this link":                                  makeDeviceLink,
 	"Your other device cannot be reached":                                  makeDeviceLink + ". To allow mailboxes here, add --by-mail.",

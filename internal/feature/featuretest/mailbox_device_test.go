@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/storekey"
+	"github.com/demes-chat/demes/internal/text/pasted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -106,6 +108,42 @@ func TestADeviceLinkByMailIsForOneDeviceAndOneDay(t *testing.T) {
 			t.Errorf("after a day the first device gets %v", err)
 		}
 	})
+}
+
+func TestADeclinedDeviceIsToldByMail(t *testing.T) {
+	for name, decline := range map[string]func(*nodetest.Person) error{
+		"by a new link":      func(p *nodetest.Person) error { _, _, err := p.AddDevice(ctx); return err },
+		"by ending the move": func(p *nodetest.Person) error { return p.CancelMove() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			inMailWorld(t, func(w *mailWorld) {
+				ann, phone := w.founder("Ann"), w.offline("Phone")
+				var link string
+				w.visit(ann, func() {
+					var err error
+					link, _, err = ann.BeginMove(ctx)
+					w.must(err)
+				})
+				_, err := w.useLink(phone, link)
+				w.must(err)
+				w.visit(ann, func() {
+					found, _ := pasted.Find(link + " and more words")
+					if v, err := ann.Devices(ctx); err != nil || v.Pending == nil || !v.Pending.Move || !found.IsMove() {
+						t.Errorf("the request or its link does not say that it is a move: %+v, %v", v.Pending, err)
+					}
+				})
+				w.visit(ann, func() { w.must(decline(ann)) }, pause(5*time.Second))
+				if v, err := w.useLink(phone, link); err == nil || !strings.Contains(err.Error(), "has declined") {
+					t.Errorf("the declined device shows %+v, %v", v, err)
+				}
+				w.visit(ann, func() {
+					if code := w.pendingCode(ann); code != "" {
+						t.Errorf("after a restart, the declined device waits again with the code %s", code)
+					}
+				})
+			})
+		})
+	}
 }
 
 // unreachable is a network in which no other device answers.

@@ -112,7 +112,7 @@ func TestARestoredFounderDoesNotWaitForTheDeviceThatSheHasRevoked(t *testing.T) 
 		w.joinByMail(ann, bo)
 		w.visit(ann)
 		phone := w.restored("Ann's new phone", w.backUp(ann))
-		w.visit(phone, func() { w.agree(phone, true) }, w.explains(phone, "revoke it"),
+		w.visit(phone, func() { w.agree(phone, true) }, w.explains(phone, "If it is lost, remove it"),
 			func() { w.must(phone.RevokeDevice(ctx, ann.DeviceID)) }, w.explains(phone, "when a member next opens DeMes"))
 		w.visit(bo, pause(time.Minute))
 		w.visit(phone, func() {

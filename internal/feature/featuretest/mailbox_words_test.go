@@ -91,7 +91,7 @@ func TestAFounderReturnsWithHerWordsByMail(t *testing.T) {
 				if tc.isLate {
 					time.Sleep(10 * day)
 				}
-				w.visit(phone, pause(2*time.Minute), w.joinSays(phone, "If it is lost, revoke it"))
+				w.visit(phone, pause(2*time.Minute), w.joinSays(phone, "If it is lost, remove it"))
 				if tc.isLost {
 					w.visit(phone, func() { w.must(phone.RevokeDevice(ctx, ann.DeviceID)) }, pause(5*time.Second), w.joinSays(phone, "when a member next opens"))
 					w.visit(bo, pause(time.Minute))
@@ -131,7 +131,7 @@ func TestAFounderReturnsWithHerWordsOverALink(t *testing.T) {
 				time.Sleep(time.Minute)
 				w.join(phone, w.invite(bo, 1))
 				time.Sleep(5 * time.Minute)
-				w.joinSays(phone, "If it is lost, revoke it")()
+				w.joinSays(phone, "If it is lost, remove it")()
 				w.seesWaiting(bo, ann)()
 				phone.Stop()
 				phone.Start()

@@ -21,6 +21,8 @@ const (
 	// maxVerifiedBytes limits the list of verified accounts sent to a new device: the account's chats must fit into
 	// the same response.
 	maxVerifiedBytes = 1 << 20
+	// codeDeclined is the code of the refusal for a device whose link has ended while it waited for the confirmation.
+	codeDeclined = "declined"
 )
 
 // LinkerConfig holds the dependencies of a Linker.
@@ -45,10 +47,10 @@ type Linker struct {
 	cfg     LinkerConfig
 	serving sync.WaitGroup
 
-	mu          sync.Mutex
-	current     *deviceLink        // the most recent link; nil if there is none
-	stopServing context.CancelFunc // stops reading the box of that link; nil if that has not begun
-	closed      bool
+	mu       sync.Mutex
+	current  *deviceLink // the most recent link; nil if there is none
+	declined *deviceLink // the last link that ended while its device waited; nil if there is none
+	closed   bool
 }
 
 // deviceLink is an issued device link and the device that claimed it: the first to prove possession.
@@ -62,6 +64,8 @@ type deviceLink struct {
 	address   string
 	confirmed chan struct{} // closed when the user confirms the requester
 	welcomed  bool          // the requester has been sent its certificate, or a relay has that
+
+	stopServing context.CancelFunc // stops reading the link's box; nil if that has not begun
 }
 
 // NewLinker returns a Linker, which adds new devices to this account. It has not issued a pairing link yet.
@@ -70,16 +74,23 @@ func NewLinker(cfg LinkerConfig) *Linker { return &Linker{cfg: cfg} }
 // NewLink creates a single-use pairing link (a URL) that lets a new device join this account. It replaces any
 // earlier link.
 func (l *Linker) NewLink(ctx context.Context) (link string, expires time.Time, err error) {
-	return l.newLink(ctx, false)
+	return l.newLink(ctx, linkOptions{})
 }
 
 // NewLastingLink is like NewLink, for two devices that are not online together. The link is valid for mailLinkTTL,
 // and outlasts a restart.
 func (l *Linker) NewLastingLink(ctx context.Context) (link string, expires time.Time, err error) {
-	return l.newLink(ctx, true)
+	return l.newLink(ctx, linkOptions{lasting: true})
 }
 
-func (l *Linker) newLink(ctx context.Context, lasting bool) (link string, expires time.Time, err error) {
+// NewMoveLink returns a link that says that it begins a move. It is a lasting one if this device uses a mailbox.
+func (l *Linker) NewMoveLink(ctx context.Context) (link string, expires time.Time, err error) {
+	return l.newLink(ctx, linkOptions{lasting: l.CanMail(), move: true})
+}
+
+type linkOptions struct{ lasting, move bool }
+
+func (l *Linker) newLink(ctx context.Context, options linkOptions) (link string, expires time.Time, err error) {
 	if l.cfg.isRevoked(l.cfg.Me.Device) {
 		return "", time.Time{}, session.RevokedProblem()
 	}
@@ -88,10 +99,10 @@ func (l *Linker) newLink(ctx context.Context, lasting bool) (link string, expire
 			"Another device added it to the account. Use the one that has the account's words.")
 	}
 	ttl, relays := deviceLinkTTL, l.relays()
-	if lasting && len(relays) == 0 {
+	if options.lasting && len(relays) == 0 {
 		return "", time.Time{}, demes.Problem(demes.CodeWrongPhase, "This device uses no mailbox", "Turn on the mailbox of a chat first, or use a link while both devices are online.")
 	}
-	if lasting {
+	if options.lasting {
 		ttl = mailLinkTTL
 	}
 	addresses := l.cfg.Addresses(ctx)
@@ -99,18 +110,57 @@ func (l *Linker) newLink(ctx context.Context, lasting bool) (link string, expire
 	_, _ = rand.Read(secret) // never fails
 	expires = time.UnixMilli(l.cfg.Now().Wall).Add(ttl)
 	made := &wire.DeviceLink{
-		Account: l.cfg.Me.Account[:], Secret: secret, NotAfterMs: expires.UnixMilli(),
+		Account: l.cfg.Me.Account[:], Secret: secret, NotAfterMs: expires.UnixMilli(), Move: options.move,
 		Contacts: []*wire.Contact{{Device: l.cfg.Me.Device[:], Addresses: addresses, Relays: relays}},
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	d := newDeviceLink(made, lasting)
+	d := newDeviceLink(made, options.lasting)
 	if err := l.replaceStored(d); err != nil {
 		return "", time.Time{}, err
 	}
+	l.endCurrent()
 	l.current = d
 	l.serveByMail(d)
 	return wire.PutDeviceLink(made), expires.UTC(), nil
+}
+
+// EndMoveLink ends the link of a move, unless the user has confirmed its device.
+func (l *Linker) EndMoveLink() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	d := l.activeLink()
+	if d == nil || !d.link.GetMove() || d.isConfirmed() {
+		return nil
+	}
+	if err := l.deleteStored(); err != nil {
+		return err
+	}
+	l.endCurrent()
+	return nil
+}
+
+// endCurrent ends the current link. If a device waits on it, its box is read on until that device has been told. l.mu
+// must be held.
+func (l *Linker) endCurrent() {
+	d := l.current
+	l.current = nil
+	if !d.awaitsConfirmation() {
+		d.stopMail()
+		return
+	}
+	l.declined.stopMail()
+	l.declined = d
+	d.changed <- struct{}{} // Confirm has not sent, so there is room
+}
+
+// refusal returns the response to a device that the current link does not serve. l.mu must be held.
+func (l *Linker) refusal(from demes.DeviceID, request *wire.DeviceAsk) *wire.JoinAnswer {
+	d := l.declined
+	if d != nil && d.requester == from && wire.IsProof(d.link, from, request.GetProof()) {
+		return &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: codeDeclined}
+	}
+	return &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
 }
 
 func newDeviceLink(link *wire.DeviceLink, lasting bool) *deviceLink {
@@ -121,6 +171,7 @@ func newDeviceLink(link *wire.DeviceLink, lasting bool) *deviceLink {
 // there is none, it has expired, or this device is revoked. l.mu must be held.
 func (l *Linker) activeLink() *deviceLink {
 	if l.current != nil && (l.cfg.Now().Wall > l.current.link.GetNotAfterMs() || l.cfg.isRevoked(l.cfg.Me.Device)) {
+		l.current.stopMail()
 		l.current = nil
 	}
 	return l.current
@@ -130,7 +181,7 @@ func (l *Linker) activeLink() *deviceLink {
 func (l *Linker) Pending() *demes.PendingDevice {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if d := l.activeLink(); d != nil && !d.requester.IsZero() && !d.isConfirmed() {
+	if d := l.activeLink(); d.awaitsConfirmation() {
 		return d.view()
 	}
 	return nil
@@ -175,8 +226,13 @@ func (d *deviceLink) isConfirmed() bool {
 	}
 }
 
+// awaitsConfirmation reports whether a device has claimed the link, and the user has not confirmed it. d may be nil.
+func (d *deviceLink) awaitsConfirmation() bool {
+	return d != nil && !d.requester.IsZero() && !d.isConfirmed()
+}
+
 func (d *deviceLink) view() *demes.PendingDevice {
-	return &demes.PendingDevice{Device: d.requester.String(), Label: d.label, Address: d.address, Code: d.code}
+	return &demes.PendingDevice{Device: d.requester.String(), Label: d.label, Address: d.address, Code: d.code, Move: d.link.GetMove()}
 }
 
 // Confirm approves the new device that is waiting to join this account. The user must first have seen the same
@@ -195,7 +251,7 @@ func (l *Linker) Confirm() error {
 		return err
 	}
 	close(d.confirmed)
-	d.changed <- struct{}{} // the only send, so there is room
+	d.changed <- struct{}{} // the only send while the link is current, so there is room
 	return nil
 }
 
@@ -245,8 +301,8 @@ func (l *Linker) respond(ctx context.Context, maxWait time.Duration, from demes.
 	hasProof := d != nil && wire.IsProof(d.link, from, request.GetProof())
 	first := hasProof && d.requester.IsZero() && l.claim(d, from, address, request)
 	if !hasProof || d.requester != from {
-		l.mu.Unlock()
-		return &wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeRefused)}
+		defer l.mu.Unlock()
+		return l.refusal(from, request)
 	}
 	if d.isConfirmed() { // only a new request proves that the device is still online
 		l.mu.Unlock()

@@ -89,35 +89,54 @@ func (l *Linker) parseRecord(raw []byte) *deviceLink {
 func (l *Linker) Close() {
 	l.mu.Lock()
 	l.closed = true
-	l.serveByMail(nil)
+	l.current.stopMail()
+	l.declined.stopMail()
 	l.mu.Unlock()
 	l.serving.Wait()
 }
 
-// serveByMail stops answering the requests in the box of the previous link, and starts on that of d until it expires.
-// l.mu must be held.
-func (l *Linker) serveByMail(d *deviceLink) {
-	if l.stopServing != nil {
-		l.stopServing()
+// stopMail stops answering the requests in the link's box. d may be nil.
+func (d *deviceLink) stopMail() {
+	if d != nil && d.stopServing != nil {
+		d.stopServing()
 	}
+}
+
+// serveByMail answers the requests in the box of d until it expires, or a relay has its device's decline. l.mu must be
+// held.
+func (l *Linker) serveByMail(d *deviceLink) {
 	if l.closed || len(d.link.GetContacts()[0].GetRelays()) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(d.link.GetNotAfterMs()-l.cfg.Now().Wall)*time.Millisecond)
-	l.stopServing = cancel
+	d.stopServing = cancel
 	respond := func(from demes.DeviceID, ask *wire.JoinAsk) *wire.JoinAnswer {
 		return l.respond(ctx, 0, from, "relay", ask.GetDevice())
 	}
-	l.serving.Go(func() { l.cfg.Mail.Serve(ctx, wire.DeviceRoute(d.link), d.changed, respond, l.recordSent) })
+	onPosted := func(answer *wire.JoinAnswer) {
+		l.recordSent(answer)
+		if answer.GetCode() == codeDeclined {
+			cancel()
+		}
+	}
+	l.serving.Go(func() { l.cfg.Mail.Serve(ctx, wire.DeviceRoute(d.link), d.changed, respond, onPosted) })
 }
 
 // replaceStored persists a new link if it is lasting, and otherwise deletes a lasting one that it replaces. l.mu must
 // be held.
 func (l *Linker) replaceStored(d *deviceLink) error {
-	if !d.lasting && l.current != nil && l.current.lasting {
-		return storageProblem(l.cfg.Values.SetValue(valueLink, nil))
+	if !d.lasting {
+		return l.deleteStored()
 	}
 	return l.store(d, false)
+}
+
+// deleteStored deletes the record of the current link, if that is lasting. l.mu must be held.
+func (l *Linker) deleteStored() error {
+	if l.current == nil || !l.current.lasting {
+		return nil
+	}
+	return storageProblem(l.cfg.Values.SetValue(valueLink, nil))
 }
 
 // store persists a link if it is lasting, with the given confirmation. l.mu must be held.

@@ -102,6 +102,8 @@ func parseResponse(a *wire.JoinAnswer) (*wire.DeviceAdded, error) {
 		return a.GetAdded(), nil
 	case a.GetState() == wire.JoinAnswer_WAITING:
 		return nil, nil
+	case a.GetCode() == codeDeclined:
+		return nil, demes.Problem(demes.CodeRefused, "Your other device has declined this request", "Get a new code there, and scan it or paste its link.")
 	}
 	return nil, demes.Problem(demes.CodeRefused, "Your other device refuses this link",
 		"A link works for ten minutes and for one device. It also ends when DeMes is restarted there. Do not confirm a device that waits there now, and make a new link.")

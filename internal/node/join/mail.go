@@ -156,11 +156,18 @@ func (j *join) setVoters(all contacts) {
 	}
 }
 
+const mailedTitle = "Your request is in the mailbox"
+
+// awaitsOwnDevice is the advice for a join that only another device of the user can let in.
+const awaitsOwnDevice demes.Words = "You will join when your other device next opens DeMes. If it is lost, remove it, or ask a member of this chat to go on without it."
+
 // mailedProblem returns the user-facing notice that a relay stores the join request, and who has to come online.
 // inviter is the inviter's name, and may be empty. j.mu must be held.
 func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 	detail := j.awaitedByMail(inviter)
 	switch {
+	case j.returns && detail == awaitsOwnDevice: // further advice would hide the one thing to do
+		return demes.ProblemOf(demes.CodeUnreachable, mailedTitle, detail).View()
 	case j.returns:
 		detail += " If nothing happens, the chat may use other servers by now: ask a member for an invite link."
 	case j.offered: // the user has never seen a link
@@ -174,7 +181,7 @@ func (j *join) mailedProblem(inviter string) *demes.ProblemView {
 	default:
 		detail += demes.Wordsf(" One member has to open it before the link expires, on %s.", timeValue(j.until))
 	}
-	return demes.ProblemOf(demes.CodeUnreachable, "Your request is in the mailbox", detail+" You can close DeMes.").View()
+	return demes.ProblemOf(demes.CodeUnreachable, mailedTitle, detail+" You can close DeMes.").View()
 }
 
 // awaitedByMail returns the sentence that names who has to come online. A link of an earlier release names no voters,
@@ -189,7 +196,7 @@ func (j *join) awaitedByMail(inviter string) demes.Words {
 	switch {
 	case needsOwn && !slices.ContainsFunc(j.voters, isAwaited): // any member goes on without it
 	case needsOwn && (j.returns || j.own.Load().GetNeedsOwn()):
-		return "You will join when your other device next opens DeMes. If it is lost, revoke it, or ask a member of this chat to go on without it."
+		return awaitsOwnDevice
 	case needsOwn:
 		return "This chat seems to wait for your other device. If it is lost, look here again after a member has opened DeMes, or ask one to go on without it."
 	case len(others) > 1:

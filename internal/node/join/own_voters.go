@@ -114,7 +114,7 @@ func (j *join) ownDeviceProblem() *demes.ProblemView {
 	case isNamed && len(j.awaitedDevices()) == 0:
 		return nil
 	case isNamed || j.returns:
-		why.Detail = "Start DeMes there. If it is lost, revoke it, or ask a member of this chat to go on without it."
+		why.Detail = "Start DeMes there. If it is lost, remove it, or ask a member of this chat to go on without it."
 	default:
 		why.Detail = "Start DeMes there. If it is lost, ask a member of this chat to go on without it."
 	}

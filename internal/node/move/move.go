@@ -19,6 +19,8 @@ import (
 
 var valueMove = storekey.NewProfile("move", storekey.NotInBackup, storekey.DeletedOnRestore)
 
+var errNoMove = demes.Problem(demes.CodeWrongPhase, "No move is under way", "Begin one, and confirm the new device.")
+
 var errNoWordsYet = demes.Problem(demes.CodeWrongPhase, "The new device does not have your 24 words yet", "Keep DeMes open on both devices.")
 
 // Node gives the Mover access to the node.
@@ -108,6 +110,9 @@ func (m *Mover) Confirmed(link demes.Hash, device demes.DeviceID) error {
 func (m *Mover) Finish() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.record.To.IsZero() {
+		return errNoMove
+	}
 	if !m.record.HasWords {
 		return errNoWordsYet
 	}

@@ -32,6 +32,12 @@ type Found struct {
 	Text string
 }
 
+// IsMove reports whether it is a device link that begins a move.
+func (f Found) IsMove() bool {
+	link, err := wire.GetDeviceLink(f.Text)
+	return err == nil && link.GetMove()
+}
+
 // Find returns the one link in a text, or else the one address. Errors are for the user. If
 // they are about a damaged link or about several, Found still has their kind.
 func Find(text string) (Found, error) {
