@@ -4,6 +4,9 @@ import { harmlessName, harmlessText } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { tRich, t } from '../words/words'
 
+/** The node's word for a request that has come through a server, which hides the address. */
+const NO_ADDRESS = 'relay'
+
 interface AskingDeviceProps {
   pending: PendingDevice
   asking: RefObject<HTMLDivElement | null>
@@ -24,7 +27,7 @@ export function AskingDevice({ pending, asking, busy, onConfirm, onDecline }: As
       <div ref={asking} className="device-asks" role="group" tabIndex={-1} aria-label={t('{name} wants to use your account, with code {code}', { name, code: [...pending.code].join(' ') })}>
         <p>{tRich('{name} wants to use your account.', { name: <strong><bdi>{name}</bdi></strong> })}</p>
         <p className="device-code" dir="ltr">{pending.code.slice(0, 3)}<span aria-hidden="true"> </span>{pending.code.slice(3)}</p>
-        <p className="hint">{t('from {address}', { address: harmlessText(pending.address) })}</p>
+        {pending.address !== NO_ADDRESS && <p className="hint">{t('from {address}', { address: harmlessText(pending.address) })}</p>}
       </div>
       <p>{t('Does the new device show the same code? If it doesn’t, or if you didn’t start this, decline.')}</p>
       <div className="dialog-actions">

@@ -76,11 +76,14 @@ export function DevicesPart({ state }: { state: DevicesState }) {
     const look = setInterval(refresh, LOOK_MS)
     return () => clearInterval(look)
   }, [refresh])
+  const isMoveUnfinished = devices.move !== undefined && devices.move.done !== true
+  // A move's request is confirmed only in its own dialog, which says that the device gets the words.
+  const compare = () => (pending?.move === true ? setIsMoving(true) : setOpen(true))
   const add = () => {
     // Shows a link again while it is valid, because a new one would replace it.
     const good = adding.link !== null && Date.parse(adding.link.expires_at) > Date.now()
     setAdding(good ? { ...adding, declined: false } : notAdding)
-    setOpen(true)
+    compare()
   }
   return (
     <section className="account-part" aria-labelledby="account-devices">
@@ -96,7 +99,15 @@ export function DevicesPart({ state }: { state: DevicesState }) {
           />
         ))}
       </ul>
-      {pending !== undefined && !open && !isMoving && <DeviceHint pending={pending} onOpen={() => setOpen(true)} />}
+      {pending !== undefined && !open && !isMoving && <DeviceHint pending={pending} onOpen={compare} />}
+      {isMoveUnfinished && !frozen && (
+        <aside className="words-hint" aria-label={t('Move to a new phone')}>
+          <p>{t('Your move to a new phone isn’t finished.')}</p>
+          <div className="account-buttons">
+            <Button look="primary" aria-haspopup="dialog" onClick={() => setIsMoving(true)}>{t('Continue')}</Button>
+          </div>
+        </aside>
+      )}
       {frozen ? (
         <RevokedHere />
       ) : devices.can_add ? (

@@ -66,34 +66,47 @@ function Steps({ state: { devices, setDevices, refresh }, isLocked, asking, onCl
   const { problem, busy, run } = useRequest()
   const [link, setLink] = useState<Invite | null>(null)
   const [passphrase, setPassphrase] = useState('')
-  const { move, pending } = devices
-  const begin = () => void run(async () => {
+  const [hasDeclined, setHasDeclined] = useState(false)
+  const { move } = devices
+  const pending = move === undefined && devices.pending?.move === true ? devices.pending : undefined
+  const needsCode = move === undefined && pending === undefined
+  // A new link would end the move that is under way.
+  const [beginsAtOnce] = useState(needsCode && !isLocked)
+  const createLink = async () => {
     setLink(await api.beginMove(isLocked ? passphrase : undefined))
     refresh()
+  }
+  const begin = () => void run(createLink)
+  const decline = () => void run(async () => {
+    setDevices(await api.cancelMove())
+    setLink(null)
+    setHasDeclined(true)
+    if (!isLocked || passphrase !== '') await createLink()
   })
   const change = (request: () => Promise<Devices>) => run(async () => setDevices(await request()))
   // Another device may be asking by now. The user has only compared the code of the first one.
   const confirm = () => api.devices().then((now) => (now.pending?.device === pending?.device ? api.confirmDevice() : now))
   useEffect(() => {
-    if (move === undefined && !isLocked) begin()
+    if (beginsAtOnce) begin()
     const look = setInterval(refresh, LOOK_MS)
     return () => clearInterval(look)
   }, []) // oxlint-disable-line
-  const isOwnRequest = move === undefined && link !== null && pending !== undefined
+  const isCreating = !isLocked && problem === null && (busy || beginsAtOnce)
   return (
     <div className="stack">
       {move !== undefined && <Progress move={move} busy={busy} onFinish={() => void change(api.finishMove)} onCancel={() => void change(api.cancelMove).then(onClose)} />}
-      {isOwnRequest && <AskingDevice asking={asking} pending={pending} busy={busy} onConfirm={() => void change(confirm)} onDecline={begin} />}
-      {move === undefined && link === null && isLocked && (
+      {pending !== undefined && <AskingDevice asking={asking} pending={pending} busy={busy} onConfirm={() => void change(confirm)} onDecline={decline} />}
+      {needsCode && hasDeclined && <p role="status">{t('The device was declined, and its link no longer works. None of your data was sent.')}</p>}
+      {needsCode && link === null && !isCreating && (
         <form className="stack" onSubmit={(event) => { event.preventDefault(); begin() }}>
-          <Field label={t('Passphrase')} type="password" value={passphrase} onChange={setPassphrase} autoComplete="current-password" />
-          <Button look="primary" type="submit" disabled={busy || passphrase === ''}>{t('Continue')}</Button>
+          {isLocked && <Field label={t('Passphrase')} type="password" value={passphrase} onChange={setPassphrase} autoComplete="current-password" />}
+          <Button look="primary" type="submit" disabled={busy || (isLocked && passphrase === '')}>{isLocked ? t('Continue') : t('New link')}</Button>
         </form>
       )}
-      {move === undefined && link === null && !isLocked && problem === null && <p className="hint" role="status">{t('Creating link…')}</p>}
-      {move === undefined && link !== null && !isOwnRequest && (
+      {needsCode && link === null && isCreating && <p className="hint" role="status">{t('Creating link…')}</p>}
+      {needsCode && link !== null && (
         <>
-          <p>{t('Scan this with the new phone’s camera, and keep this page open.')}</p>
+          <p>{hasDeclined && `${t('This code is new.')} `}{t('Scan this with the new phone’s camera, and keep this page open.')}</p>
           <QrCode key={link.link} text={link.link} label={t('The link as a QR code')} />
           <CopyButton text={link.link} label={t('Copy link')} />
         </>

@@ -190,3 +190,35 @@ describe('a device that asks', () => {
     expect(await screen.findByRole('timer')).toBeTruthy()
   })
 })
+
+describe('a move', () => {
+  const moving: Devices = { ...only, pending: { ...pending, address: 'relay', move: true } }
+
+  it.each(['Move to a new phone', 'Compare codes'])('resumes its waiting request by “%s”', async (button) => {
+    const beginMove = vi.fn(() => Promise.resolve(link))
+    await show(moving, { beginMove })
+    fireEvent.click((await openAccount()).getByRole('button', { name: button }))
+    const dialog = within(await screen.findByRole('dialog', { name: 'Move to a new phone' }))
+    expect((await dialog.findByRole('group')).textContent).toMatch(/012 345$/)
+    expect(beginMove).not.toHaveBeenCalled()
+  })
+
+  it('says that a decline has replaced the code', async () => {
+    const { api } = await show(moving, { beginMove: () => Promise.resolve(link), cancelMove: () => Promise.resolve(only) })
+    fireEvent.click(await screen.findByRole('button', { name: 'Compare codes' }))
+    const dialog = within(await screen.findByRole('dialog', { name: 'Move to a new phone' }))
+    const decline = await dialog.findByRole('button', { name: 'Decline' })
+    api.devices.mockImplementation(() => Promise.resolve(only))
+    fireEvent.click(decline)
+    await dialog.findByText(/was declined/)
+    await dialog.findByText(/^This code is new/)
+  })
+
+  it('is listed until it is finished', async () => {
+    await show({ ...only, move: { device: second.device, linked: true, has_words: true } })
+    const part = await openAccount()
+    part.getByText('Your move to a new phone isn’t finished.')
+    fireEvent.click(part.getByRole('button', { name: 'Continue' }))
+    await screen.findByRole('button', { name: 'Finish, and remove this device' })
+  })
+})

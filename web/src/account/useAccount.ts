@@ -1,6 +1,7 @@
 import { useCallback, useEffect, useState } from 'react'
 import type { Account, Lock } from '../api/types'
 import { useSession, useStore } from '../state/context'
+import type { State } from '../state/state'
 
 export interface AccountState {
   account: Account
@@ -8,12 +9,15 @@ export interface AccountState {
   refresh: () => void
 }
 
+const hasServerInUse = ({ rooms }: State) => Object.values(rooms).some(({ chat }) => chat.members.some(({ server }) => server?.in_use === true))
+
 /** Returns the account and how it is protected; null while that is loading. */
 export function useAccount(): AccountState | null {
   const session = useSession()
   const device = useStore((state) => state.node?.device)
   const changes = useStore((state) => state.accountChanges)
   const isOpen = useStore((state) => state.connection === 'open')
+  const usesServer = useStore(hasServerInUse) // the account has `server_file` only then
   const [state, setState] = useState<Omit<AccountState, 'refresh'> | null>(null)
   const [refreshes, setRefreshes] = useState(0)
   const refresh = useCallback(() => setRefreshes((count) => count + 1), [])
@@ -29,6 +33,6 @@ export function useAccount(): AccountState | null {
     return () => {
       gone = true
     }
-  }, [session, device, isOpen, changes, refreshes])
+  }, [session, device, isOpen, usesServer, changes, refreshes])
   return state === null ? null : { ...state, refresh }
 }

@@ -148,6 +148,7 @@ export class Api {
   setDesk = (chat: string, change: DeskChange) => this.#send('patch', '/chats/{chat}/desk', { path: { chat }, body: change })
   /** What kind of link a pasted text holds, if any. */
   pasted = async (text: string) => (await this.#send('post', '/pasted', { body: { text } })).kind
+  isMoveLink = async (text: string) => (await this.#send('post', '/pasted', { body: { text } })).move === true
   /** A text as a QR code, in SVG. */
   qr = async (text: string) => (await this.#send('post', '/qr', { body: { text } })).qr_svg
 

@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import { AccountHint, useReminder } from '../account/AccountHint'
 import { DeviceHint } from '../account/DeviceHint'
+import { MoveDialog } from '../account/MoveDialog'
 import { useAccount } from '../account/useAccount'
 import { useDevices } from '../account/useDevices'
 import { inApp } from '../android/port'
@@ -37,7 +38,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   const account = useAccount()
   const devices = useDevices()
   const [section, setSection] = useOpenSection()
-  const [comparing, setComparing] = useState(false)
+  const [comparing, setComparing] = useState<'add' | 'move' | null>(null)
   const used = useStore((state) => Object.values(state.rooms).some((room) => room.chat.position >= WORDS_AFTER))
   const { reminder, later: remindLater, putOff } = useReminder(account?.account, devices?.devices, used)
   const [starsOpen, setStarsOpen] = useState(false)
@@ -53,7 +54,7 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   const unsaved = account !== null && account.account.has_words && !account.account.words_saved
   return (
     <footer className="me">
-      {pending !== undefined && section === null && !comparing && <DeviceHint pending={pending} onOpen={() => setComparing(true)} />}
+      {pending !== undefined && section === null && comparing === null && <DeviceHint pending={pending} onOpen={() => setComparing(pending.move === true ? 'move' : 'add')} />}
       <NotifyHint>
         <Outdated>{reminder === undefined ? !awaitsReminders && hint : <AccountHint reminder={reminder} onOpen={() => setSection(reminder.group)} onLater={remindLater} />}</Outdated>
       </NotifyHint>
@@ -84,7 +85,8 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
       <PairDialog open={pairing} onClose={() => setPairing(false)} />
       <StarsDialog open={starsOpen} onClose={() => setStarsOpen(false)} />
       <QuitDialog open={quitting} onClose={() => setQuitting(false)} />
-      {devices !== null && <AddDeviceDialog state={devices} open={comparing} onClose={() => setComparing(false)} />}
+      {devices !== null && <AddDeviceDialog state={devices} open={comparing === 'add'} onClose={() => setComparing(null)} />}
+      {devices !== null && comparing === 'move' && <MoveDialog state={devices} open onClose={() => setComparing(null)} />}
       <SettingsDialog node={node} account={account} devices={devices} section={section} onSection={setSection} open={section !== null} onClose={() => setSection(null)} />
     </footer>
   )

@@ -18,10 +18,9 @@ const FIRST: Entry = { depth: 0, floor: 0, chat: null }
 /** A browser says nothing if the entry to go back to is gone: it keeps only about 50. */
 const ARRIVAL_MS = 2_000
 
-function currentEntry(): Entry | null {
-  const state = history.state as Partial<Entry> | null
-  return typeof state?.depth === 'number' ? (state as Entry) : null
-}
+const isEntry = (state: unknown): state is Entry => typeof (state as Partial<Entry> | null)?.depth === 'number'
+
+const currentEntry = (): Entry | null => (isEntry(history.state) ? history.state : null)
 
 /** A mini app can add entries of its own. `history.go` counts them, and the Navigation API does not. */
 function goBack(steps: number): void {
@@ -44,6 +43,7 @@ class History {
 
   constructor(session: Session) {
     this.#session = session
+    if (location.hash !== '') this.#write('replaceState', this.#at.depth) // or going back to it would count as a new address
   }
 
   /** Updates the history after everything that happens at once: a dialog takes over the entry of the menu that opened it. */
@@ -120,4 +120,14 @@ export function followHistory(session: Session): void {
   layers.watch(plan)
   addEventListener('popstate', moved)
   addEventListener('hashchange', plan)
+}
+
+/**
+ * Calls `follow` when an address that differs only in its fragment is opened in this tab. An earlier entry of the page may still
+ * have an earlier link. Going back to it opens nothing, and keeps the newer address.
+ */
+export function onNewAddress(follow: () => void): void {
+  let isOwnEntry = false
+  addEventListener('popstate', (event) => { isOwnEntry = isEntry(event.state) })
+  addEventListener('hashchange', ({ oldURL }) => (isOwnEntry ? history.replaceState(history.state, '', oldURL) : follow()))
 }

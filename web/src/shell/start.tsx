@@ -12,7 +12,7 @@ import { preloadParts } from '../ui/later'
 import { App } from './App'
 import { Colours } from './Colours'
 import { SessionContext } from '../state/context'
-import { followHistory } from './history'
+import { followHistory, onNewAddress } from './history'
 
 /** The icon replaces its old window meanwhile. Chromium keeps one for good that reloads while it is being closed. */
 const REPLACED_MS = 30_000
@@ -42,7 +42,7 @@ export function showMessenger(root: Root, session: Session, dialog?: ReactNode):
 
 /** Signs in again when the node's new address is pasted into this tab. That changes only the fragment, so the page is not loaded again. */
 function followAddress(session: Session): void {
-  addEventListener('hashchange', () => {
+  onNewAddress(() => {
     const { hash } = location
     if (isKeptForHomeScreen()) return location.reload()
     if (!/^#(token|code|pair|chat|join)=/.test(hash)) return

@@ -6,6 +6,7 @@ import { needsHomeScreen } from '../installed/homeScreen'
 import { ScreenKeeper } from '../lastScreen/keeper'
 import { type LastScreen, showLastScreen } from '../lastScreen/screen'
 import { type ScreenStorage, screenStorage } from '../lastScreen/storage'
+import { onNewAddress } from './history'
 import { showMessenger } from './start'
 import { changeNetwork } from '../state/mailbox'
 import { Session } from '../state/session'
@@ -21,7 +22,6 @@ import { hasMoveLink } from '../webapp/moveLink'
 import { isNewcomer } from '../webapp/newcomer'
 import { browserObstacle, hasProfile, seemsPrivate, storageObstacle } from '../webapp/obstacles'
 import { requestPersistence } from '../webapp/persistence'
-import { RestoreFirst } from '../webapp/RestoreFirst'
 import { hasChosenBrowser, openOrOffer, rememberChoice } from '../webapp/returning'
 import { downloaded, InstallFirst, Loading, MaybePrivate, OtherTab, Refusal, Stopped } from '../webapp/screens'
 import { OpenedSetup, openedSetup } from '../webapp/SetupDialog'
@@ -32,6 +32,7 @@ import { acquireTab, takeOverTab } from '../webapp/tabLock'
 import { portTransport } from '../webapp/transport'
 import { applyUpdate, cacheThisVersion, isCached, watchForUpdates } from '../webapp/updates'
 import { keepWakeCurrent } from '../webapp/wake'
+import { restoring } from '../welcome/restoring'
 
 /** Set across a reload by which a tab takes the node back. */
 const TAKE_OVER = 'take over'
@@ -51,6 +52,12 @@ function reportLifecycle(port: NodePort): void {
 }
 
 const offerInvitation = ({ store }: Session, link: string) => openOrOffer(store, link)
+
+/** Opens the move in the address, which keeps it for a reload. A profile with chats cannot take another account. */
+function followMoveLink({ store }: Session): void {
+  if (Object.keys(store.get().rooms).length === 0) restoring.set(location.href)
+  else void clearAddress()
+}
 
 const isByServer = (wish: Wish) => wish.kind === 'setup' || (wish.kind === 'join' && namesOnlyServer(wish.link))
 
@@ -79,7 +86,7 @@ class Webapp {
   }
 
   async start(): Promise<void> {
-    addEventListener('hashchange', () => this.#followAddress())
+    onNewAddress(() => this.#followAddress())
     await this.#guideOutOfApp()
     const lack = browserObstacle()
     if (lack !== null) return this.#show(<Refusal why={lack} invitation={findInvitation(location.hash)} />)
@@ -161,7 +168,8 @@ class Webapp {
     await fulfil(session, wish, introduction)
     if (wish.kind === 'setup') openedSetup.set({ link: wish.link, title: introduction?.title ?? null })
     if (wish.kind !== 'restore') await clearAddress() // the page reloads after a restore, and then follows the invitation
-    if (!this.#isOver) showMessenger(this.#root, session, <><OpenedSetup />{wish.kind === 'restore' && <RestoreFirst />}</>)
+    if (wish.kind === 'restore') restoring.set(hasMoveLink(location.hash) ? location.href : '')
+    if (!this.#isOver) showMessenger(this.#root, session, <OpenedSetup />)
   }
 
   /** Connects a session to the node, which may still be starting. Until it answers, the session has the last screen. */
@@ -217,12 +225,13 @@ class Webapp {
     Promise.all([this.#port, this.#keeper?.stop()]).then(([port]) => port?.stop()).catch(() => undefined) // a node that has failed holds no files
   }
 
-  /** Handles an invitation or setup link that is pasted into this tab's address bar, which does not load the page again. */
+  /** Handles a link that is opened in this tab, which does not load the page again. */
   #followAddress(): void {
     const invitation = findInvitation(location.hash)
-    if (hasMoveLink(location.hash)) return location.reload()
-    if (invitation === null && !hasSetupLink(location.hash)) return
+    const isMove = hasMoveLink(location.hash)
+    if (invitation === null && !isMove && !hasSetupLink(location.hash)) return
     if (this.#session === null || this.#isOver) return location.reload()
+    if (isMove) return followMoveLink(this.#session)
     if (invitation === null) openedSetup.set({ link: location.hash, title: null })
     else offerInvitation(this.#session, invitation.link || location.href) // the node says what is wrong with it
     void clearAddress()

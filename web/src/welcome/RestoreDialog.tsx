@@ -8,6 +8,8 @@ import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
 import { ProblemText } from '../ui/ProblemText'
+import { useLastValue } from '../ui/useLastValue'
+import { hasMoveLink } from '../webapp/moveLink'
 import { isWebapp } from '../webapp/site'
 import { t } from '../words/words'
 
@@ -40,6 +42,19 @@ function useLooksLikeWords(text: string): boolean {
     return () => { current = false }
   }, [api, text])
   return words
+}
+
+/** Whether a text has the link of a move. The browser app's address says so at once, and any other link once the node has read it. */
+function useIsMove(text: string): boolean {
+  const { api } = useSession()
+  const [moveLink, setMoveLink] = useState<string | null>(null)
+  useEffect(() => {
+    const ask = async () => {
+      if (await api.isMoveLink(text)) setMoveLink(text)
+    }
+    if (text.trim() !== '') ask().catch(() => undefined) // the wording for any device link remains
+  }, [api, text])
+  return hasMoveLink(text) || text === moveLink
 }
 
 const lacksServerFile = (problem: Problem | null) => problem?.code === 'no-account-file' || problem?.code === 'unreachable'
@@ -77,7 +92,19 @@ function useRestore() {
   return { ...request, code, mailed, restore, sent, restoreFile }
 }
 
-function RestoreForm({ begin }: { begin: string }) {
+function CodeCard({ code, isMove, mailed }: { code: string; isMove: boolean; mailed: boolean }) {
+  return (
+    <div className="code-card" role="status">
+      <span>{t('Confirm on your other device that it shows this code')}</span>
+      <strong className="code">{code.slice(0, 3)} {code.slice(3)}</strong>
+      {isMove && <span className="hint">{t('Keep DeMes open on both devices.')}</span>}
+      {!isMove && mailed && <span className="hint">{t('Your request is in the mailbox. You can close DeMes: write the code down, and paste the same link here again once you have confirmed.')}</span>}
+    </div>
+  )
+}
+
+/** `beginsMove`: `begin` is the link of a move, which the user has scanned and need not see. */
+function RestoreForm({ begin, beginsMove }: { begin: string; beginsMove: boolean }) {
   const session = useSession()
   const [words, setWords] = useState(begin)
   const [name, setName] = useState('')
@@ -86,6 +113,7 @@ function RestoreForm({ begin }: { begin: string }) {
   const [passphrase, setPassphrase] = useState('')
   const { problem, busy, code, mailed, restore, sent, restoreFile, clearProblem } = useRestore()
   const byWords = useLooksLikeWords(words) && file === null
+  const isMove = useIsMove(words)
   const asksForMailbox = useUnasked() && problem?.code === 'unreachable' && file === null && !byWords
   const canLock = useCan('passphrase')
   const [field, chooser] = [useId(), useId()]
@@ -93,13 +121,16 @@ function RestoreForm({ begin }: { begin: string }) {
     event.preventDefault()
     void (file === null ? restore(fromInput(session.api, words.trim(), name.trim(), server.trim())) : restoreFile(file, passphrase))
   }
-  if (code !== null) {
+  const mailboxQuestion = asksForMailbox && <Question onAnswer={(yes) => { if (yes) void restore(Promise.resolve({ link: words.trim() })) }} />
+  if (code !== null) return <CodeCard code={code} isMove={isMove} mailed={mailed} />
+  if (beginsMove && words === begin) {
     return (
-      <div className="code-card" role="status">
-        <span>{t('Confirm on your other device that it shows this code')}</span>
-        <strong className="code">{code.slice(0, 3)} {code.slice(3)}</strong>
-        {mailed && <span className="hint">{t('Your request is in the mailbox. You can close DeMes: write the code down, and paste the same link here again once you have confirmed.')}</span>}
-      </div>
+      <form className="stack" onSubmit={submit}>
+        <ProblemText problem={problem} />
+        {mailboxQuestion}
+        {problem?.code !== 'refused' && <Button look="primary" type="submit" disabled={busy}>{t('Continue')}</Button>}
+        {problem !== null && <Button onClick={() => { setWords(''); clearProblem() }}>{t('Paste another link')}</Button>}
+      </form>
     )
   }
   return (
@@ -110,7 +141,7 @@ function RestoreForm({ begin }: { begin: string }) {
           id={field} className="input restore-words" rows={4} autoComplete="off" spellCheck={false} disabled={file !== null}
           value={words} onChange={(event) => setWords(event.target.value)} aria-describedby={`${field}-hint`}
         />
-        <p id={`${field}-hint`} className="hint">{t('To get a link, choose “Add a device” under “Settings” on your other device.')}</p>
+        <p id={`${field}-hint`} className="hint">{!beginsMove && !isMove && t('To get a link, choose “Add a device” under “Settings” on your other device.')}</p>
       </div>
       {byWords && (
         <Field
@@ -144,7 +175,7 @@ function RestoreForm({ begin }: { begin: string }) {
       {byWords && server.trim() !== '' && lacksServerFile(problem) && (
         <Button onClick={() => { setServer(''); clearProblem() }}>{t('Go on with the words alone')}</Button>
       )}
-      {asksForMailbox && <Question onAnswer={(yes) => { if (yes) void restore(Promise.resolve({ link: words.trim() })) }} />}
+      {mailboxQuestion}
       <Button look="primary" type="submit" disabled={busy || (file === null ? words.trim() === '' : passphrase === '')}>{t('Continue')}</Button>
     </form>
   )
@@ -152,9 +183,13 @@ function RestoreForm({ begin }: { begin: string }) {
 
 /** Lets somebody who uses DeMes already go on with their account. `begin` is what they entered before; null closes it. */
 export function RestoreDialog({ begin, onClose }: { begin: string | null; onClose: () => void }) {
+  const shown = useLastValue(begin) ?? ''
+  const isMove = useIsMove(shown)
+  const title = isMove ? t('Move to this phone') : t('I already use DeMes')
+  const description = isMove ? t('It gets your 24 words and your chats from your old phone.') : t('Use the same account here.')
   return (
-    <Dialog open={begin !== null} onClose={onClose} title={t('I already use DeMes')} description={t('Use the same account here.')} first="textarea">
-      <RestoreForm begin={begin ?? ''} />
+    <Dialog open={begin !== null} onClose={onClose} title={title} description={description} first="textarea, [type=submit]">
+      <RestoreForm key={shown} begin={shown} beginsMove={isMove} />
     </Dialog>
   )
 }

@@ -16,6 +16,7 @@ import { JoinForm } from './JoinForm'
 import { JoinProgress } from './JoinProgress'
 import { Recovered } from './Recovered'
 import { RestoreDialog } from './RestoreDialog'
+import { restoring } from './restoring'
 import { StartForm } from './StartForm'
 import { useInviteCatcher } from './useInviteCatcher'
 
@@ -96,8 +97,8 @@ function useScannedDeviceLink(onDeviceLink: (link: string) => void): void {
 export function Welcome() {
   const node = useStore((state) => state.node)
   const [renaming, setRenaming] = useState(false)
-  const [restoring, setRestoring] = useState<string | null>(null) // what is entered so far
-  useScannedDeviceLink(setRestoring)
+  const begin = restoring.useValue()
+  useScannedDeviceLink(restoring.set)
   const join = useStore((state) => state.join)
   const canConnect = useCan('connections')
   const hasNewInvite = useStore((state) => state.invitedBy !== null)
@@ -117,12 +118,12 @@ export function Welcome() {
       {isGuestInBrowser ? (
         <div className="card"><JoinProgress join={join} /></div>
       ) : choosing ? (
-        <ChooseStep account={node.account} name={harmlessName(node.name)} onRename={() => setRenaming(true)} onDeviceLink={setRestoring} />
+        <ChooseStep account={node.account} name={harmlessName(node.name)} onRename={() => setRenaming(true)} onDeviceLink={restoring.set} />
       ) : (
         <NameStep name={node.name} onDone={() => setRenaming(false)} />
       )}
-      {!isGuestInBrowser && <Button icon="system" onClick={() => setRestoring('')}>{t('I already use DeMes')}</Button>}
-      <RestoreDialog begin={restoring} onClose={() => setRestoring(null)} />
+      {!isGuestInBrowser && <Button icon="system" onClick={() => restoring.set('')}>{t('I already use DeMes')}</Button>}
+      <RestoreDialog begin={begin} onClose={() => restoring.set(null)} />
       <div className="welcome-foot">
         <AutostartCheck />
         <QuitButton />

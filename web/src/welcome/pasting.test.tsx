@@ -7,6 +7,7 @@ import { node } from '../testing/samples'
 import { JoinForm } from './JoinForm'
 import { NewChatDialog } from './NewChatDialog'
 import { RestoreDialog } from './RestoreDialog'
+import { restoring } from './restoring'
 import { Welcome } from './Welcome'
 
 const wrapped = 'https://safelinks.example/?url=demes%3A%2F%2F…'
@@ -17,6 +18,7 @@ function withNode(api: Partial<Api>) {
 
 afterEach(() => {
   cleanup()
+  restoring.set(null)
   vi.restoreAllMocks()
 })
 
@@ -73,5 +75,28 @@ describe('what is pasted', () => {
     await screen.findByRole('alert')
     fireEvent.change(screen.getByLabelText('Device link or 24 words'), { target: { value: `${wrapped}x` } })
     expect(screen.queryByRole('alert')).toBeNull()
+  })
+})
+
+describe('a device link', () => {
+  const waiting = () => Promise.resolve({ done: false, code: '012345', mailed: true })
+
+  it('replaces the one whose code is shown', async () => {
+    withNode({ restoreAccount: waiting, pasted: () => Promise.resolve('device'), isMoveLink: () => Promise.resolve(false) })
+    const drawn = draw(<RestoreDialog begin="demes://device#first" onClose={() => undefined} />)
+    fireEvent.click(screen.getByRole('button', { name: 'Continue' }))
+    await screen.findByText('012 345')
+    drawn.draw(<RestoreDialog begin="demes://device#second" onClose={() => undefined} />)
+    expect(screen.getByLabelText<HTMLTextAreaElement>('Device link or 24 words').value).toBe('demes://device#second')
+  })
+
+  it('is worded as a move if it says so', async () => {
+    withNode({ restoreAccount: waiting, pasted: () => Promise.resolve('device'), isMoveLink: () => Promise.resolve(true) })
+    draw(<RestoreDialog begin={wrapped} onClose={() => undefined} />)
+    const dialog = await screen.findByRole('dialog', { name: 'Move to this phone' })
+    await waitFor(() => expect(screen.queryByRole('textbox')).toBeNull())
+    fireEvent.click(screen.getByRole('button', { name: 'Continue' }))
+    await screen.findByText('Keep DeMes open on both devices.')
+    expect(dialog.textContent).not.toMatch(/close DeMes|Add a device/)
   })
 })

@@ -47,6 +47,25 @@ async function readWords(page) {
   return (await page.locator('.words li').allInnerTexts()).join(' ')
 }
 
+async function openSettings(page, section) {
+  await button(page, /your profile and settings/u).click()
+  await page.getByRole('menuitem', { name: /^Settings/u }).click()
+  await page.getByRole('dialog').getByText(section, { exact: true }).first().click()
+}
+
+/** Opens the old phone's link on the new one, and returns the digits once both show them. */
+async function scanCode(old, fresh) {
+  await button(old, 'Copy link').click()
+  await look(old, 'move link')
+  const link = await old.evaluate(() => navigator.clipboard.readText())
+  await fresh.goto(link)
+  await button(fresh.getByRole('dialog', { name: 'Move to this phone' }), 'Continue').click()
+  const code = await fresh.locator('.code').innerText()
+  await expect(old.locator('.device-code')).toHaveText(code)
+  await expect(fresh).toHaveURL(link)
+  return code
+}
+
 async function removeLostDevice(page) {
   await button(page, 'Remove the lost device…').click()
   await button(page.getByRole('alertdialog').or(page.getByRole('dialog')), /^Remove/u).click()
@@ -64,15 +83,25 @@ test('a member moves to a new phone, and later comes back by that phone’s word
   step('move: the new phone opens the code of the old one')
   await ana.context().grantPermissions(['clipboard-read', 'clipboard-write'])
   await button(ana, 'All chats').click()
-  await button(ana, /your profile and settings/u).click()
-  await ana.getByRole('menuitem', { name: /^Settings/u }).click()
+  await openSettings(ana, 'Backup and recovery')
+  await button(ana, 'Store the list').waitFor()
+  await button(ana, 'All settings').click()
   await ana.getByText('Devices', { exact: true }).click()
   await button(ana, 'Move to a new phone').click()
-  await button(ana, 'Copy link').click()
-  await look(ana, 'move link')
-  await fresh.goto(await ana.evaluate(() => navigator.clipboard.readText()))
-  await button(fresh, 'Continue').click()
-  const code = await fresh.locator('.code').innerText()
+  await scanCode(ana, fresh)
+
+  step('move: both phones tell of a decline, and the new code replaces the first in the same tab')
+  await button(ana, 'Decline').click()
+  await ana.getByText(/^This code is new/u).waitFor()
+  await fresh.getByText(/Your other device has declined/u).waitFor()
+  await look(fresh, 'move declined')
+  const code = await scanCode(ana, fresh)
+
+  step('move: the old phone resumes the request after a reload')
+  await ana.reload()
+  await button(ana, 'All chats').click()
+  await openSettings(ana, 'Devices')
+  await button(ana, 'Move to a new phone').click()
   await expect(ana.locator('.device-code')).toHaveText(code)
   await button(ana, 'They match').click()
 
@@ -111,6 +140,7 @@ test('the founder comes back by her words alone', { tag: '@chromium' }, async ({
   step('words: her new phone finds the chat, and leads her to remove the phone with the only vote')
   await button(fresh, 'Continue').click()
   await button(fresh, 'Remove the lost device…').waitFor()
+  await fresh.getByText(/If it is lost, remove it, [^.]*\.$/u).waitFor()
   await look(fresh, 'words returning')
   await removeLostDevice(fresh)
 
