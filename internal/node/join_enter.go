@@ -57,6 +57,17 @@ func (e *joinChats) Leave(ctx context.Context, id demes.ChatID) error {
 	return e.mutate(ctx, id, (*chat.Chat).Leave)
 }
 
+// Delete leaves a chat that a join has just entered, and deletes it.
+func (e *joinChats) Delete(ctx context.Context, id demes.ChatID) error {
+	e.entering.Lock()
+	defer e.entering.Unlock()
+	r, err := e.find(id)
+	if err != nil {
+		return err
+	}
+	return e.delete(ctx, r)
+}
+
 // InheritOffer shares the duty to invite the other person of a private chat to which this device has returned. Only
 // the user's own devices can name that person.
 func (e *joinChats) InheritOffer(ctx context.Context, id demes.ChatID, one profile.Return) error {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/storekey"
 )
@@ -132,6 +133,44 @@ func TestAnAdmittedJoinFinishesAfterARestart(t *testing.T) {
 			t.Errorf("Dee reads %+v", m)
 		}
 	})
+}
+
+func TestAGuestWhoCancelsAfterBeingAcceptedIsNotListed(t *testing.T) {
+	for name, triesAgain := range map[string]bool{"for good": false, "and tries again": true} {
+		t.Run(name, func(t *testing.T) {
+			longtest.OrRace(t)
+			synctest.Test(t, func(t *testing.T) {
+				w := nodetest.ForTest(t)
+				ana, ben, cy := w.Add("Ana"), w.Add("Ben"), w.Add("Cy")
+				chat := w.Group("Ducks", ana, ben, cy)
+				link := ana.Link(chat)
+				w.Settle(chat, ana.Say(chat, "before"), ana, ben, cy)
+				ben.Kill()
+				cy.Kill()
+				time.Sleep(30 * time.Second)
+				dee := follow(t, w, w.Add("Dee"), link)
+				dee.reaches(demes.JoinWaiting)
+				if err := dee.CancelJoin(t.Context(), dee.join); err != nil {
+					t.Fatal(err)
+				}
+				dee.restart()
+				if waiting := dee.WaitingJoins(t.Context()); len(waiting) > 0 {
+					t.Errorf("Dee still lists %+v", waiting)
+				}
+				want := 0
+				if triesAgain {
+					dee, want = follow(t, w, dee.Person, link), 1
+				}
+				ben.Start()
+				time.Sleep(5 * time.Minute)
+				chats, _ := dee.Chats(t.Context())
+				if members := ana.View(chat).Members; len(members) != 3+want || len(chats) != want {
+					t.Errorf("Ana lists %d members, and Dee has %d chats", len(members), len(chats))
+				}
+				dee.isOver()
+			})
+		})
+	}
 }
 
 func TestAWaitingJoinEnds(t *testing.T) {

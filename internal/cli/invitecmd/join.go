@@ -197,8 +197,8 @@ func cancelJoinCommand(p *task.Program) *cobra.Command {
 		Use:   "cancel ID",
 		Short: "Stop waiting to join a chat",
 		Long: `Stop waiting to join a chat. ID is the join's id, or the start of it, from
-demes chat joins. If you were accepted already, the members may still list you.
-For a join that has failed, this dismisses the notice.`,
+demes chat joins. If the members let you in all the same, your device leaves
+again. For a join that has failed, this dismisses the notice.`,
 		Args: cmdline.Needs("an id"),
 	}, func(ctx context.Context, t *task.Task) error {
 		list, err := client.Get[task.JoinList](ctx, t.Node, "/joins")

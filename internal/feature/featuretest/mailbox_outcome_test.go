@@ -75,3 +75,24 @@ func TestAnUnansweredRequestThatHasExpiredStaysAndACancelledOneDoesNot(t *testin
 		w.visit(cy, w.hasFailedJoins(cy, 0))
 	})
 }
+
+func TestAGuestWhoCancelsAMailedRequestLeavesAgain(t *testing.T) {
+	longtest.OrRace(t)
+	inMailWorld(t, func(w *mailWorld) {
+		ann, bo := w.founder("Ann"), w.offline("Bo")
+		var link string
+		w.visit(ann, func() { link = w.invite(ann, 1) })
+		w.visit(bo, func() {
+			join := w.join(bo, link)
+			time.Sleep(time.Minute)
+			w.must(bo.CancelJoin(ctx, join))
+		})
+		w.visitInTurn(3, ann, bo)
+		w.visit(bo, w.hasChats(bo, 0), w.hasFailedJoins(bo, 0))
+		w.visit(ann, func() {
+			if members := ann.View(w.chat).Members; len(members) != 1 {
+				t.Errorf("Ann lists %+v", members)
+			}
+		})
+	})
+}

@@ -26,7 +26,7 @@ type failureRecord struct {
 // saveFailure persists v, the final status of j, if the user has started j with a link that names relays and it has
 // not succeeded. An error is logged.
 func (j *join) saveFailure(v demes.JoinView) {
-	if !isMailFailure(v) || j.offered {
+	if !isMailFailure(v) || j.offered || j.cancelled.Load() {
 		return
 	}
 	cfg := j.joins.cfg

@@ -52,7 +52,7 @@ func (j *join) setServer(server demes.DeviceID) {
 
 // pushNote returns what the join's server should know of this browser.
 func (j *join) pushNote() *wire.PushNote {
-	if j.isBlockedOffer() {
+	if j.isBlockedOffer() || j.cancelled.Load() {
 		return &wire.PushNote{}
 	}
 	return j.joins.cfg.GuestNote(j.chat, j.server, j.offered)

@@ -152,6 +152,7 @@ func (j *join) handleWelcome(ctx context.Context, target wire.Target, from demes
 	if j.ended() {
 		return said
 	}
+	wasMember := j.cancelled.Load() && j.joins.cfg.Chats.IsMember(ctx, j.chat)
 	// Entering must complete even if the round's other requests are cancelled.
 	if err := j.enter(context.WithoutCancel(ctx), from, a.GetBase()); errors.Is(err, ErrEarly) || errors.Is(err, demes.ShuttingDown()) {
 		return answer{verdict: admitted}
@@ -172,6 +173,9 @@ func (j *join) handleWelcome(ctx context.Context, target wire.Target, from demes
 	if a.GetOut() && !j.returns {
 		j.fail(cmp.Or(j.joins.cfg.Chats.Leave(context.WithoutCancel(ctx), j.chat), j.refusalError(answer{out: true})))
 		return said
+	}
+	if !wasMember {
+		j.leaveIfCancelled(context.WithoutCancel(ctx), a.GetBase())
 	}
 	j.markJoined()
 	return said

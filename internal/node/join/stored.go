@@ -38,6 +38,7 @@ type record struct {
 	Since     int64  `json:"since"`
 	Until     int64  `json:"until"`
 	Mailed    bool   `json:"mailed,omitempty"` // before the link expired
+	Cancelled bool   `json:"cancelled,omitempty"`
 
 	Known   []byte   `json:"known"` // a wire.Link with the chat, its suite and the contacts
 	Code    string   `json:"code,omitempty"`
@@ -57,6 +58,7 @@ func (j *join) save() error {
 		Offered: j.offered, WasMember: j.wasMember, Since: j.requestedAt(), Until: j.until, Code: v.Code, State: string(v.State),
 		Waits: j.responses.best.waits.String(), CodedWaits: j.responses.best.waits,
 		Known: wire.Marshal(&wire.Link{Chat: j.chat[:], Suite: j.suite, Contacts: j.currentContacts()}), Mailed: j.mailedInTime.Load(),
+		Cancelled: j.cancelled.Load(),
 	}
 	if own := j.own.Load(); own != nil {
 		r.Own = wire.Marshal(own)
@@ -145,6 +147,7 @@ func (s *Joins) restore(id string, r record) (*join, error) {
 	j.address, j.offered, j.wasMember, j.since, j.until = r.Address, r.Offered, r.WasMember, r.Since, r.Until
 	j.unattended.Store(true)
 	j.mailedInTime.Store(r.Mailed)
+	j.cancelled.Store(r.Cancelled)
 	own := &wire.JoinAnswer{}
 	if err := errors.Join(wire.Unmarshal(r.Known, known), wire.Unmarshal(r.Own, own)); err != nil {
 		return nil, err

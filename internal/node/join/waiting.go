@@ -22,18 +22,18 @@ func (s *Joins) WaitingJoins(context.Context) []demes.JoinView { return views(s.
 // may have missed the failure when it happened. Only those whose link names relays outlast a restart.
 func (s *Joins) FailedJoins(context.Context) []demes.JoinView {
 	return views(s.list(func(j *join) bool {
-		startedByUser := !j.returns && !j.offered
+		startedByUser := !j.returns && !j.offered && !j.cancelled.Load()
 		return startedByUser && j.ended() && j.state().State != demes.JoinJoined
 	}))
 }
 
 func (s *Joins) waiting() []*join {
-	return s.list(func(j *join) bool { return !j.returns && !j.ended() })
+	return s.list(func(j *join) bool { return !j.returns && !j.ended() && !j.cancelled.Load() })
 }
 
 // CancelJoin stops and deletes a pending attempt to join a chat. It returns an error if the user's account is
-// already a member of the chat. A member who has already accepted the request may still add this device
-// afterwards. If the attempt has failed already, CancelJoin dismisses the failure.
+// already a member of the chat. If members still add this device, it leaves (cancelled.go).
+// If the attempt has failed already, CancelJoin dismisses the failure.
 func (s *Joins) CancelJoin(_ context.Context, id string) error {
 	j, err := s.find(id)
 	switch {
@@ -51,6 +51,9 @@ func (s *Joins) CancelJoin(_ context.Context, id string) error {
 	}
 	if j.state().State == demes.JoinJoined {
 		return demes.Problem(demes.CodeWrongPhase, "You have joined this chat already", "Leave the chat if you do not want to be in it.")
+	}
+	if j.mayBeAdmitted() {
+		return s.goOnCancelled(j)
 	}
 	s.withdraw(j)
 	for _, earlier := range s.list(j.isSamePrivateOffer) {
@@ -72,7 +75,7 @@ func (s *Joins) withdraw(j *join) {
 	s.mu.Unlock()
 	if waited {
 		s.erase(j.id)
-		j.fail(demes.Problem(demes.CodeUnknownJoin, "The join was cancelled", "Start it again."))
+		j.fail(errCancelled)
 	} else if isMailFailure(j.state()) {
 		s.deleteFailure(j.id)
 		j.publish()
