@@ -114,7 +114,7 @@ func (e *Error) DetailWords() Words { return wordsOf(e.Detail, e.CodedDetail) }
 
 // ShuttingDown is what every call returns once the program is closing.
 func ShuttingDown() *Error {
-	return Problem(CodeShuttingDown, "DeMes is closing", "Start it again.")
+	return Problem(CodeShuttingDown, "DeMes is closing", "Start DeMes again.")
 }
 
 // View is the error as the API shows it.

@@ -54,6 +54,8 @@ type ServerCheck struct {
 	OK     bool   `json:"ok"`
 	Detail string `json:"detail"`
 	Advice string `json:"advice"`
+
+	Skipped bool `json:"skipped,omitempty" doc:"Nothing was measured. The detail says why."`
 }
 
 // CertificateView describes the certificate that a server orders itself.

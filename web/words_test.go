@@ -2,9 +2,13 @@ package web
 
 import (
 	"encoding/json"
+	"go/ast"
+	"go/token"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -72,19 +76,23 @@ func TestEverySentenceOfTheNodeIsTranslated(t *testing.T) {
 	if t.Failed() {
 		t.Logf(`Add each missing sentence to web/%s with the context "node", or to web/%s. Remove the unused ones.`, englishWords, neverShown)
 	}
+	checkSubjects(t, node, translated)
+}
+
+func readJSON(t *testing.T, path string, into any) {
+	file, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(file, into); err != nil {
+		t.Fatalf("%s: %v", path, err)
+	}
 }
 
 func listedSentences(t *testing.T) (translated, hidden []string) {
 	var english map[string]any
-	for path, into := range map[string]any{englishWords: &english, neverShown: &hidden} {
-		file, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := json.Unmarshal(file, into); err != nil {
-			t.Fatalf("%s: %v", path, err)
-		}
-	}
+	readJSON(t, englishWords, &english)
+	readJSON(t, neverShown, &hidden)
 	for _, key := range slices.Sorted(maps.Keys(english)) {
 		note, _ := english["@"+key].(map[string]any)
 		if contexts, _ := note["context"].(string); slices.Contains(strings.Fields(contexts), "node") {
@@ -94,24 +102,60 @@ func listedSentences(t *testing.T) (translated, hidden []string) {
 	return translated, hidden
 }
 
-// src/state/dissent.ts and the shell's wording.RepeatsDissent recognise these notices by their codes or words.
-func TestNoticesOfTwoOrdersKeepTheirWords(t *testing.T) {
+// The shell, the API and the page say the same.
+func TestNoSentenceOfTheNodeHasOtherEnglish(t *testing.T) {
+	t.Parallel()
+	var english map[string]any
+	readJSON(t, englishWords, &english)
+	translated, _ := listedSentences(t)
+	for _, sentence := range translated {
+		if english[sentence] != sentence {
+			t.Errorf("%s has %q for %q: reword the sentence in the node, and rename its key", englishWords, english[sentence], sentence)
+		}
+	}
+}
+
+// lacksSubject matches a sentence whose translation depends on a noun that stands before it.
+var lacksSubject = regexp.MustCompile(`^(It|Its|They|Their)\b|^\w+ it (again|in parts)$`)
+
+// checkSubjects reports the translated sentences that lack their subject although several texts have them.
+func checkSubjects(t *testing.T, node *program, translated []string) {
+	places := map[string][]string{}
+	for _, file := range node.syntax {
+		for found := range ast.Preorder(file) {
+			literal, is := found.(*ast.BasicLit)
+			if !is || literal.Kind != token.STRING {
+				continue
+			}
+			text, _ := strconv.Unquote(literal.Value)
+			for _, sentence := range sentenceEnd.Split(verb.ReplaceAllString(text, anyText), -1) {
+				places[sentence] = append(places[sentence], node.files.Position(literal.Pos()).String())
+			}
+		}
+	}
+	placeholder := regexp.MustCompile(`\{n?\d\}`)
+	for _, sentence := range translated {
+		at := places[placeholder.ReplaceAllString(sentence, anyText)]
+		if len(at) > 1 && lacksSubject.MatchString(sentence) {
+			t.Errorf("%q is shared, so it must name its subject: %s", sentence, at)
+		}
+	}
+}
+
+// The page and the shell act on these kinds, and src/state/dissent.ts takes the host's name from the first value.
+func TestNoticesOfTwoOrdersHaveKinds(t *testing.T) {
 	t.Parallel()
 	core, err := readProgram("github.com/demes-chat/demes", "..", "/internal/chat", values)
 	if err != nil {
 		t.Fatal(err)
 	}
-	said, err := core.sentences([]string{"/internal/chat/session.Notice.Text", "/internal/chat/session.Notice.Words"})
+	said, err := core.sentences([]string{"/internal/chat/session.Notice.Line", "/internal/chat/session.Notice.Words"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, sentence := range []string{
-		"{1} has this chat in a different order",
-		"The members had this chat in two different orders", "This device has taken the other one",
-		"{1} sent the members different versions of this chat", "The chat continues without it",
-	} {
-		if !slices.Contains(said, sentence) {
-			t.Errorf("no notice says %q; they say %q", sentence, said)
+	for _, want := range []string{"dissent", "reordered", "dishonest", "{1} sent the members different versions of this chat"} {
+		if !slices.Contains(said, want) {
+			t.Errorf("no notice has %q; they have %q", want, said)
 		}
 	}
 }

@@ -50,7 +50,7 @@ func (s *Server) serveLive(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if !s.sockets.acquire() {
-		problem.Write(w, problem.New(http.StatusTooManyRequests, demes.CodeTooMany, "Too many pages or tools follow this node", "Close some of them."))
+		problem.Write(w, problem.New(http.StatusTooManyRequests, demes.CodeTooMany, "Too many pages or tools follow this node", "Close some of these pages or tools."))
 		return
 	}
 	defer s.sockets.release()

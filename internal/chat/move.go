@@ -3,6 +3,7 @@ package chat
 import (
 	"fmt"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/audit"
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/hosting"
@@ -241,6 +242,6 @@ func (mv *mover) leaveOutrankedOrder(winner *proof.Winner) (refused *rollback.Pr
 	mv.replication.TrustAgain()
 	mv.out.Notify(session.Notice{Kind: session.NoticeMode}) // messages have new places
 	const line = "The members had this chat in two different orders. This device has taken the other one"
-	mv.out.Notify(session.Notice{Kind: session.NoticeHost, Text: line, Words: line})
+	mv.out.Notify(session.Notice{Kind: session.NoticeHost, Text: line, Words: line, Line: demes.LineReordered})
 	return nil
 }

@@ -63,7 +63,7 @@ func TestAScriptContactsNoRelayUntilItsUserAgrees(t *testing.T) {
 
 		relay.SetDown(true)
 		s.ann.Found("Swans")
-		s.wantShown("invite -c Swans", "demes://join#", "None of the suggested relays works")
+		s.wantShown("invite -c Swans", "demes://join#", "None of the suggested servers works")
 	})
 }
 
@@ -91,7 +91,7 @@ func TestTheShellJoinsAndWritesByMail(t *testing.T) {
 			return !slices.ContainsFunc(s.ann.View(chat).Members, func(m demes.MemberView) bool { return m.Name == "Bo" && m.Online })
 		})
 		s.wantShown("send quack", "Waiting for Bo. You can close DeMes")
-		s.wantShown("chat mailbox", "Waiting for Bo. You can close DeMes.", "ready: It may keep notes for ever.")
+		s.wantShown("chat mailbox", "Waiting for Bo. You can close DeMes.", "ready: It may keep messages for ever.")
 		s.wantShown("doctor", relayURL+" takes and returns messages")
 
 		relay.SetDown(true)
@@ -208,7 +208,7 @@ func TestTheDoctorAcceptsADeadRelayWhileASpareWorks(t *testing.T) {
 		s.run("chat", "mailbox", "on", relayURL, "--spare", spareURL)
 		time.Sleep(5 * time.Second)
 		relay.SetDown(true)
-		if shown := s.run("doctor"); !strings.Contains(shown, "Its chats use another relay") || strings.Contains(shown, "choose others") {
+		if shown := s.run("doctor"); !strings.Contains(shown, "Its chats use another server") || strings.Contains(shown, "choose others") {
 			s.t.Errorf("while the spare works, demes doctor says:\n%s", shown)
 		}
 		spare.SetDown(true)

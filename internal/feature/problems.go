@@ -13,7 +13,7 @@ func CheckText(text string) error {
 		return demes.Problem(demes.CodeTextEmpty, "The message is empty", "Write something first.")
 	case len(text) > demes.MaxText:
 		return demes.ProblemOf(demes.CodeTextTooLong, "The message is too long",
-			demes.Wordsf("It has %d bytes, and %d is the most. Send it in parts.", len(text), demes.MaxText))
+			demes.Wordsf("It has %d bytes, and %d is the most. Send the message in parts.", len(text), demes.MaxText))
 	case !utf8.ValidString(text):
 		return demes.Problem(demes.CodeBadInput, "The message is not valid UTF-8", "Send text encoded as UTF-8.")
 	}

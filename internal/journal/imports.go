@@ -25,7 +25,7 @@ type ImportIndexes interface {
 }
 
 // ErrUnknownImport means that an import, or its index, does not exist.
-var ErrUnknownImport = demes.Problem(demes.CodeUnknownImport, "This chat has no such import", "It may have been deleted.")
+var ErrUnknownImport = demes.Problem(demes.CodeUnknownImport, "This chat has no such import", "The import may have been deleted.")
 
 // ImportIndex says how much of an import is indexed.
 type ImportIndex struct {

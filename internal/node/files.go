@@ -185,7 +185,7 @@ func isStorageError(err error) bool {
 	return errors.Is(err, &demes.Error{Code: demes.CodeStorage}) || errors.Is(err, &demes.Error{Code: demes.CodeStorageFull})
 }
 
-var errFileTooLarge = demes.Problem(demes.CodeFileTooLarge, "This file is too large", "A file can have up to 2 GB. Send it in parts.")
+var errFileTooLarge = demes.Problem(demes.CodeFileTooLarge, "This file is too large", "A file can have up to 2 GB. Send the file in parts.")
 
 // storeFile encrypts and stores an attachment, and detects its media type. It strips location metadata, unless
 // body was wrapped by outgoing.Original. Every file that leaves this device passes through here.
@@ -271,7 +271,7 @@ func (cs *chats) storeBytes(file demes.NewFile, size int64, body io.Reader) (out
 	}
 	var known *demes.Error
 	if err != nil && !errors.As(err, &known) {
-		return out, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send it again.", Cause: err}
+		return out, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send the file again.", Cause: err}
 	}
 	if err != nil {
 		return out, err
@@ -335,7 +335,7 @@ func (r *runner) fileByID(id demes.Hash) (*wire.File, error) {
 			}
 		}
 	}
-	return nil, demes.Problem(demes.CodeUnknownFile, "There is no such file in this chat", "It may have been deleted. See the files with: demes file list.")
+	return nil, demes.Problem(demes.CodeUnknownFile, "There is no such file in this chat", "The file may have been deleted. See the files with: demes file list.")
 }
 
 // plaintextOf returns the plaintext of a message from the store or the outbox, or nil if the message is unknown.

@@ -163,7 +163,7 @@ func (r *runner) findChangeable(c *chat.Chat, target demes.EventID) (demes.Messa
 	case v.Deleted:
 		err = demes.Problem(demes.CodeUnknownMessage, "This message was deleted", "It cannot be changed any more.")
 	case v.State == demes.StateFailed:
-		err = demes.Problem(demes.CodeWrongPhase, "This message was not sent", "Only you can see it. Send it again.")
+		err = demes.Problem(demes.CodeWrongPhase, "This message was not sent", "Only you can see it. Send the message again.")
 	}
 	return v, err
 }

@@ -182,12 +182,12 @@ func TestAHiddenChatPublishesNothing(t *testing.T) {
 
 func TestAChatWithoutATitleIsNamedAfterWhoIsInvited(t *testing.T) {
 	r := newFeedReader(t, "")
-	if got := r.feed.Last().Title; got != demes.EmptyTitle {
-		t.Errorf("alone, the title is %q, want that of an empty chat", got)
+	if got := r.feed.Last(); got.Title != demes.EmptyTitle || !got.Empty {
+		t.Errorf("alone, the title is %q and empty is %v, want an empty chat", got.Title, got.Empty)
 	}
 	r.invited = []demes.PersonView{{Name: "Bo"}}
-	if got := r.feed.Build(r.chat).Title; got != "Bo" {
-		t.Errorf("the title is %q, want Bo", got)
+	if got := r.feed.Build(r.chat); got.Title != "Bo" || got.Empty {
+		t.Errorf("the title is %q and empty is %v, want Bo", got.Title, got.Empty)
 	}
 }
 

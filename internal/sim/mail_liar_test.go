@@ -3,7 +3,6 @@ package sim
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"testing/cryptotest"
 
@@ -164,20 +163,23 @@ func TestTwoOrdersAreShownAndHealedByMail(t *testing.T) {
 			disagrees := func(n *Node) bool {
 				return slices.ContainsFunc(honest, func(o *Node) bool { return slices.Contains(n.chat.Proofs().Dissenters(), o.ID) })
 			}
-			wasShown := false
+			shown := map[demes.LineKind]bool{}
 			p.onNotices = func(_ *Node, notices []session.Notice) {
 				for _, one := range notices {
-					wasShown = wasShown || strings.Contains(one.Text, "different order")
+					shown[one.Line] = one.Text != ""
 				}
 			}
 			for _, n := range slices.Concat(honest, honest) {
 				p.visit(n, func() { _ = n.Say("meanwhile") })
 			}
-			if !wasShown {
+			if !shown[demes.LineDissent] {
 				t.Error("nobody has noticed")
 			}
 			p.decides(8, honest...)
 			p.visitUntilAll(2, honest, func(n *Node) bool { return !disagrees(n) && len(n.listed()) == 2*len(honest) })
+			if !shown[demes.LineReordered] {
+				t.Error("nobody was told that the order has changed")
+			}
 		})
 	}
 }

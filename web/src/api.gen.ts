@@ -2789,6 +2789,8 @@ export interface components {
             desk: components["schemas"]["Desk"];
             /** @description Devices whose letters show the chat in another order. */
             dissenters?: components["schemas"]["Peer"][];
+            /** @description The chat has no title, and nobody to be called after. Its title is a placeholder, to be translated. */
+            empty?: boolean;
             /** Format: int64 */
             epoch: number;
             epoch_code?: string;
@@ -2910,6 +2912,11 @@ export interface components {
             /** @description The text as codes and values, if it is about two orders of the chat. */
             coded_text?: components["schemas"]["Sentence"][];
             detail?: components["schemas"]["Chat"];
+            /**
+             * @description What the text says: a member has another order, this device has taken the other order, or a host has sent different versions. That host's name is the first value of coded_text. Other texts have no kind.
+             * @enum {string}
+             */
+            line_kind?: "dissent" | "reordered" | "dishonest";
             /** @description Identifies one start of the node. Sequence numbers are only valid in their own run. */
             run: string;
             /**
@@ -4634,6 +4641,11 @@ export interface components {
             detail?: string;
             /** @description Only after a test: the proxy through which the node reaches it. */
             proxy?: string;
+            /**
+             * @description What the detail says, if a client may act on it: the proxy fails, or its address is misspelt; the chat's server needs --local-mailboxes; the relay is ready, but may keep messages for ever.
+             * @enum {string}
+             */
+            reason?: "proxy" | "proxy-address" | "local-server" | "keeps-messages";
             /** @enum {string} */
             state: "off" | "connecting" | "ready" | "idle" | "limited" | "refused" | "unreachable";
             url: string;
@@ -4869,6 +4881,8 @@ export interface components {
             detail: string;
             name: string;
             ok: boolean;
+            /** @description Nothing was measured. The detail says why. */
+            skipped?: boolean;
         };
         ServerChecksOutput: {
             checks: components["schemas"]["ServerCheck"][];

@@ -37,7 +37,7 @@ func messageText(text string) error {
 		return demes.Problem(demes.CodeTextEmpty, "The message is empty", "Write something first.")
 	case len(text) > demes.MaxText:
 		return demes.ProblemOf(demes.CodeTextTooLong, "The message is too long",
-			demes.Wordsf("It has %d bytes, and the limit is %d. Send it in parts.", len(text), demes.MaxText))
+			demes.Wordsf("It has %d bytes, and the limit is %d. Send the message in parts.", len(text), demes.MaxText))
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func (in *PhotoInput) photo() ([]byte, error) {
 	}
 	photo, err := io.ReadAll(io.LimitReader(in.body, demes.MaxPhoto+1))
 	if err != nil {
-		return nil, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send it again.", Cause: err}
+		return nil, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send the file again.", Cause: err}
 	}
 	return photo, nil
 }

@@ -236,7 +236,7 @@ func (c *Client) transportError(err error) error {
 		return context.Canceled
 	case errors.Is(err, context.DeadlineExceeded):
 		return &demes.Error{Code: demes.CodeUnreachable, Title: "The node did not answer in time", Cause: err,
-			Detail: "It may have done what you asked. Check before you try again."}
+			Detail: "DeMes may have done what you asked. Check before you try again."}
 	}
 	return c.unreachableError(err)
 }

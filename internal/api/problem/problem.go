@@ -181,7 +181,7 @@ func Of(log *slog.Logger, operation string, err error) *Problem {
 		return From(status, coded)
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return New(http.StatusGatewayTimeout, codeSlow, "The node did not finish in time",
-			"It may have done what you asked. Check before you try again. A message with the same Idempotency-Key is stored only once.")
+			"DeMes may have done what you asked. Check before you try again. A message with the same Idempotency-Key is stored only once.")
 	}
 	log.Error("a call failed", "call", operation, "error", err)
 	return Internal()
@@ -196,11 +196,11 @@ func FromHuma(status int, message string, errs ...error) huma.StatusError {
 	case status == http.StatusUnsupportedMediaType:
 		return New(status, CodeMediaType, "The node accepts only JSON", "Send Content-Type: application/json.")
 	case status == http.StatusRequestTimeout:
-		return New(status, codeSlow, "The request did not arrive in time", "Send it again.")
+		return New(status, codeSlow, "The request did not arrive in time", "Send the request again.")
 	case status == http.StatusInternalServerError && message != "cannot read request body":
 		return Internal()
 	case status >= 500:
-		return New(http.StatusBadRequest, demes.CodeBadInput, "The request could not be read", "Send it again.")
+		return New(http.StatusBadRequest, demes.CodeBadInput, "The request could not be read", "Send the request again.")
 	}
 	p := New(http.StatusBadRequest, demes.CodeBadInput, "The request is not valid", message+".")
 	for _, err := range errs[:min(len(errs), maxFieldErrors)] {

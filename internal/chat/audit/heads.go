@@ -222,7 +222,7 @@ func (a *Audit) recordLie(liar demes.DeviceID, head *wire.SignedHead) {
 	// The logs cannot converge, so stop voting in this Raft group.
 	a.voting.GiveUpVote()
 	line := demes.Wordsf("%s sent the members different versions of this chat. The chat continues without it", a.roster.Name(liar))
-	a.out.Notify(session.Notice{Kind: session.NoticeHost, Peer: liar, Text: line.String(), Words: line})
+	a.out.Notify(session.Notice{Kind: session.NoticeHost, Peer: liar, Text: line.String(), Words: line, Line: demes.LineDishonest})
 }
 
 // ClearLie makes this device trust a Raft leader that it had marked as dishonest. Call it when the device

@@ -98,7 +98,7 @@ func (vs *Views) fillContent(v *demes.MessageView, e *demes.Event, index uint64)
 		}
 	case errors.Is(err, wire.ErrNewer):
 		v.Newer = true
-		v.Problem = demes.Problem(demes.CodeNeedsUpdate, "This message needs a newer version of DeMes", "It is kept, and you can read it after the update.").View()
+		v.Problem = demes.Problem(demes.CodeNeedsUpdate, "This message needs a newer version of DeMes", "The message is kept, and you can read it after the update.").View()
 	case err != nil:
 		v.Problem = demes.Problem(demes.CodeBadInput, "This message cannot be read", "Its author sent something that is not a message. Ask them to send it again.").View()
 	default:
@@ -243,8 +243,8 @@ var voidProblems = map[string]demes.Error{
 	ledger.VoidKind:      {Code: demes.CodeBadInput, Title: "This kind of message needs a newer version of DeMes", Detail: "Update DeMes on all devices."},
 	ledger.VoidRight:     {Code: demes.CodeNotAllowed, Title: "Its author was not allowed to do this", Detail: "Ask the founder."},
 	ledger.VoidFork:      {Code: demes.CodeBadInput, Title: "Its author's device sent contradicting messages", Detail: "That device is blocked, and will be removed from the chat."},
-	ledger.VoidLamport:   {Code: demes.CodeBadInput, Title: "Its author's counter was out of range", Detail: "Send it again."},
-	ledger.VoidMalformed: {Code: demes.CodeBadInput, Title: "The message was damaged", Detail: "Send it again."},
+	ledger.VoidLamport:   {Code: demes.CodeBadInput, Title: "Its author's counter was out of range", Detail: "Send the message again."},
+	ledger.VoidMalformed: {Code: demes.CodeBadInput, Title: "The message was damaged", Detail: "Send the message again."},
 }
 
 // voidProblem returns the user-facing explanation for a message that was committed to the log but rejected as
@@ -252,7 +252,7 @@ var voidProblems = map[string]demes.Error{
 func voidProblem(reason string) *demes.ProblemView {
 	p, known := voidProblems[reason]
 	if !known {
-		p = demes.Error{Code: demes.CodeBadInput, Title: "The message had no effect", Detail: "Send it again."}
+		p = demes.Error{Code: demes.CodeBadInput, Title: "The message had no effect", Detail: "Send the message again."}
 	}
 	return p.View()
 }

@@ -176,7 +176,7 @@ func (m *Mailbox) SetRelays(relays []string, spares ...string) error {
 // CheckRelays returns an error if relays is not a valid list of relay addresses for a mailbox.
 func CheckRelays(relays []string) error {
 	if !wire.ValidRelays(relays) {
-		return demes.ProblemOf(demes.CodeBadInput, "These relays cannot be used", demes.Wordsf("A mailbox has at most %d relays, with addresses of up to 200 characters.", demes.MaxRelays))
+		return demes.ProblemOf(demes.CodeBadInput, "These servers cannot be used", demes.Wordsf("A mailbox has at most %d servers, with addresses of up to 200 characters.", demes.MaxRelays))
 	}
 	return nil
 }

@@ -26,7 +26,7 @@ func isValidWebApp(address string) bool {
 func (md *Metadata) SetWebApp(address string) error {
 	self, isLive := md.facts.Self(), md.facts.State().Live
 	if !isValidWebApp(address) {
-		return demes.Problem(demes.CodeBadInput, "This is not an address of the browser app", "It looks like https://chat.example.org/.")
+		return demes.Problem(demes.CodeBadInput, "This is not an address of the browser app", "The address looks like https://chat.example.org/.")
 	}
 	if !md.roster.HasAdminRights(self, 0) {
 		return feature.AdminsOnly()

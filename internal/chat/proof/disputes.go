@@ -96,6 +96,7 @@ func (p *Proofs) reportDispute(d demes.DeviceID, c *claim) {
 	notice := session.Notice{Kind: session.NoticeHost}
 	if c.Differs != 0 {
 		notice.Text = p.roster.Name(d) + " has this chat in a different order"
+		notice.Line = demes.LineDissent
 	}
 	p.out.Notify(notice)
 }

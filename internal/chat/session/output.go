@@ -65,6 +65,7 @@ type Notice struct {
 	Peer  demes.DeviceID  // the new host, for NoticeHost; who is typing, for NoticeTyping
 	Text  string          // a line to show in the chat; empty: none
 	Words demes.Words     // Text with its values, for a line that the page translates
+	Line  demes.LineKind  // what Text says, if a client may act on it
 	// Changes holds the new system messages, for NoticeChanges. If it is empty, any of them may have been added or
 	// removed.
 	Changes []demes.ChangeView

@@ -24,11 +24,15 @@ func TestTailReportsDissentOnce(t *testing.T) {
 	follower := tail{Task: &task.Task{Console: &console.Console{Stdout: &out}}}
 	for i, step := range []struct {
 		dissenters []demes.Peer
+		kind       demes.LineKind
 		text, want string
-	}{{bo, differs, line}, {bo, "", ""}, {nil, moved, moved}, {nil, lied, lied}, {bo, "", line}} {
+	}{
+		{bo, demes.LineDissent, differs, line}, {bo, demes.LineDissent, "Bo, in other words", ""}, {bo, "", "", ""},
+		{nil, demes.LineReordered, moved, moved}, {nil, demes.LineDishonest, lied, lied}, {bo, "", "", line},
+	} {
 		out.Reset()
 		detail, _ := json.Marshal(demes.ChatView{Dissenters: step.dissenters})
-		event := client.Event{LiveEvent: demes.LiveEvent{Type: "host", Text: step.text}, Detail: detail}
+		event := client.Event{LiveEvent: demes.LiveEvent{Type: "host", Text: step.text, LineKind: step.kind}, Detail: detail}
 		if err := follower.show(t.Context(), event); err != nil {
 			t.Fatal(err)
 		}

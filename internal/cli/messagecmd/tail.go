@@ -380,7 +380,7 @@ func (t *tail) show(ctx context.Context, event client.Event) error {
 		t.printOrHold(m)
 	}
 	t.followHost(event)
-	if event.Text != "" && !wording.RepeatsDissent(event.Text) {
+	if event.Text != "" && event.LineKind != demes.LineDissent { // followHost names the dissenters
 		t.Printf("%6s  %s\n", "*", console.Plain(event.Text))
 	}
 	return nil

@@ -37,28 +37,28 @@ const (
 	strictRouter    = "Your router is strict: it takes a new port for each destination, as in many mobile networks"
 )
 
-// These results do not hold for a keeper, which invites nobody and has to start by itself.
-const (
-	inviteToCheck  = "To check them, create an invite (demes invite) and run demes node doctor again."
-	routerNotAsked = "Not checked: your router is asked for a port once you invite somebody, or a member is away"
-	keyInFile      = "The key of your chats is stored next to them: anyone who can read the data folder can read your chats"
-	setPassphrase  = "Set a passphrase: demes node passphrase set"
-)
-
-// forKeeper says the results as they hold for a keeper.
-var forKeeper = strings.NewReplacer(
-	inviteToCheck, "Run demes node doctor again when a member in another network is online.",
-	routerNotAsked, "Not checked: your router is asked for a port once a member is away or in another network",
-	keyInFile, "A server has no key that opens messages",
-	setPassphrase, "",
-)
-
 // check is one result of demes node doctor.
 type check struct {
 	Name   string `json:"name"`
 	OK     bool   `json:"ok"`
 	Detail string `json:"detail"`
 	Advice string `json:"advice"` // empty when there is nothing to improve
+
+	Skipped bool `json:"skipped,omitempty"` // nothing was measured
+
+	// onKeeper replaces the words on a keeper, which invites nobody and has to start by itself.
+	onKeeper *checkWords
+}
+
+// checkWords are the detail and the advice of a check.
+type checkWords struct{ detail, advice string }
+
+// forKeeper returns the result as it holds for a keeper.
+func (c check) forKeeper() check {
+	if c.onKeeper != nil {
+		c.Detail, c.Advice = c.onKeeper.detail, c.onKeeper.advice
+	}
+	return c
 }
 
 // mark returns the first column of a result. What was not measured is neither ok nor bad.
@@ -66,7 +66,7 @@ func (c check) mark() string {
 	switch {
 	case !c.OK:
 		return "bad"
-	case strings.HasPrefix(c.Detail, "Not checked"):
+	case c.Skipped:
 		return "-"
 	}
 	return "ok"
@@ -74,9 +74,9 @@ func (c check) mark() string {
 
 // systemChecks name the permissions of a system that keep members apart, and that no program can ask about.
 var systemChecks = map[string][]check{
-	"darwin": {{Name: "system", OK: true, Detail: "Not checked: whether macOS lets DeMes use the local network, and run in the background",
+	"darwin": {{Name: "system", OK: true, Skipped: true, Detail: "Not checked: whether macOS lets DeMes use the local network, and run in the background",
 		Advice: "If members nearby are not found (\"no route to host\"), allow DeMes under System Settings > Privacy & Security > Local Network. If it ends by itself, allow it under General > Login Items."}},
-	"windows": {{Name: "system", OK: true, Detail: "Not checked: whether the firewall of Windows lets others connect",
+	"windows": {{Name: "system", OK: true, Skipped: true, Detail: "Not checked: whether the firewall of Windows lets others connect",
 		Advice: "If nobody can, have an administrator allow demes.exe under Windows Security > Firewall & network protection > Allow an app through firewall."}},
 }
 
@@ -115,7 +115,7 @@ On a server (demes serve --web), it also checks name, port and certificate.`,
 			}
 			if isStoppedKeeper || isRunningKeeper {
 				for i, c := range checks {
-					checks[i].Detail, checks[i].Advice = forKeeper.Replace(c.Detail), forKeeper.Replace(c.Advice)
+					checks[i] = c.forKeeper()
 				}
 			}
 			return printChecks(p, checks)
@@ -222,7 +222,7 @@ func checkReach(v demes.NetworkView) check {
 	case v.Reach == demes.ReachAll && len(confirmed) > 0:
 		return check{Name: "reach", OK: true, Detail: "A member has reached this node at " + strings.Join(confirmed, " and ")}
 	case v.Reach == demes.ReachAll && v.Relays == 0:
-		return check{Name: "reach", OK: true, Detail: "Not checked: no member has confirmed that this node can be reached at " + strings.Join(v.Open, " and "),
+		return check{Name: "reach", OK: true, Skipped: true, Detail: "Not checked: no member has confirmed that this node can be reached at " + strings.Join(v.Open, " and "),
 			Advice: fmt.Sprintf("Port %d (UDP and TCP) has to be open in every firewall on the way.", v.Port)}
 	case v.Reach == demes.ReachAll:
 		return check{Name: "reach", OK: true, Detail: fmt.Sprintf("Anyone can connect to this node, through %d other members", v.Relays)}
@@ -231,8 +231,9 @@ func checkReach(v demes.NetworkView) check {
 	case v.Reach == demes.ReachSought:
 		return check{Name: "reach", OK: true, Detail: "People in other networks can connect to this node, but it may take a minute and fails with some routers", Advice: advice}
 	case v.Search == demes.SearchIdle || v.Search == demes.SearchOff && v.Router == demes.RouterIdle:
-		return check{Name: "reach", OK: true, Detail: "People in your local network can connect to this node. Other networks are not checked",
-			Advice: inviteToCheck}
+		const detail = "People in your local network can connect to this node. Other networks are not checked"
+		return check{Name: "reach", OK: true, Detail: detail, Advice: "To check them, create an invite (demes invite) and run demes node doctor again.",
+			onKeeper: &checkWords{detail, "Run demes node doctor again when a member in another network is online."}}
 	}
 	return check{Name: "reach", Detail: "Only people in your local network can connect to this node", Advice: advice}
 }
@@ -263,7 +264,9 @@ func checkRouter(v demes.NetworkView) check {
 	case v.Router == demes.RouterOff:
 		c.Detail = "Asking your router for a port is turned off (see demes node network)"
 	case v.Router == demes.RouterIdle:
-		c.Detail = routerNotAsked
+		c.Skipped = true
+		c.Detail = "Not checked: your router is asked for a port once you invite somebody, or a member is away"
+		c.onKeeper = &checkWords{detail: "Not checked: your router is asked for a port once a member is away or in another network"}
 	}
 	if len(v.Open) > 0 { // the port is open in another way
 		c.Advice = ""
@@ -272,7 +275,11 @@ func checkRouter(v demes.NetworkView) check {
 		c.Advice += " A mailbox needs no open port."
 	}
 	if v.Pinhole {
-		c.Detail += ". For IPv6, its firewall lets others in"
+		const pinhole = ". For IPv6, its firewall lets others in"
+		c.Detail += pinhole
+		if c.onKeeper != nil {
+			c.onKeeper.detail += pinhole
+		}
 	}
 	return c
 }
@@ -284,7 +291,7 @@ func checkSearch(v demes.NetworkView) check {
 	case demes.SearchOff:
 		return check{Name: "search", OK: true, Detail: search + "is turned off (see demes node network)"}
 	case demes.SearchIdle:
-		return check{Name: "search", OK: true, Detail: "Not checked: there is nobody to look for in the BitTorrent network, such as a guest or a member who is away"}
+		return check{Name: "search", OK: true, Skipped: true, Detail: "Not checked: there is nobody to look for in the BitTorrent network, such as a guest or a member who is away"}
 	case demes.SearchWorks:
 		return check{Name: "search", OK: true, Detail: search + "works"}
 	case demes.SearchStarting:
@@ -342,8 +349,8 @@ func checkKey(dir string) check {
 	case place == keystore.KeyKeychain:
 		return check{Name: "key", OK: true, Detail: "Your chats are protected by the system's keychain"}
 	}
-	return check{Name: "key", OK: true, Detail: keyInFile,
-		Advice: setPassphrase}
+	return check{Name: "key", OK: true, Detail: "The key of your chats is stored next to them: anyone who can read the data folder can read your chats",
+		Advice: "Set a passphrase: demes node passphrase set", onKeeper: &checkWords{detail: "A server has no key that opens messages"}}
 }
 
 // unchecked returns the result of a check whose request has failed. A node of an earlier release that lacks the route has nothing to check.

@@ -34,7 +34,7 @@ func TestTheDoctorsAdvice(t *testing.T) {
 		"nobody invited":    {checkReach(demes.NetworkView{Reach: demes.ReachNear, Search: demes.SearchIdle}), true, "not checked", "demes invite"},
 		"a relay works":     {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayReady}})[0], true, "wss://a takes and returns", ""},
 		"a relay refuses":   {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayRefused, Detail: "pay"}})[0], false, "wss://a does not work. pay", "demes chat mailbox on"},
-		"a misspelt proxy":  {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayRefused, Detail: "The proxy's address is misspelt."}})[0], false, "misspelt", "# as %23"},
+		"a misspelt proxy":  {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayRefused, Detail: "It is misspelt.", Reason: demes.RelayProxyAddress}})[0], false, "misspelt", "# as %23"},
 		"no consent":        {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayOff}})[0], true, "Not checked", "--mailboxes on"},
 		"only a server":     {checkRelays([]demes.RelayView{{URL: "wss://a", State: demes.RelayOff}, {State: demes.RelayReady}}, "wss://a")[0], true, "Not checked: wss://a", "--mailboxes on"},
 		"no search needed":  {checkSearch(demes.NetworkView{Search: demes.SearchIdle}), true, "Not checked", ""},
@@ -52,6 +52,9 @@ func TestTheDoctorsAdvice(t *testing.T) {
 		"slow clock of two": {checkClock(demes.NetworkView{Connected: 1, ClockOff: -hour}), false, "1h0m behind", "One of the two is wrong"},
 	} {
 		c := test.check
+		if c.Skipped != strings.HasPrefix(c.Detail, "Not checked") {
+			t.Errorf("%s: skipped %v, %q", name, c.Skipped, c.Detail)
+		}
 		if c.OK != test.ok || !strings.Contains(c.Detail, test.says) || !strings.Contains(c.Advice, test.advice) || test.advice == "" && c.Advice != "" {
 			t.Errorf("%s: ok %v, %q, %q", name, c.OK, c.Detail, c.Advice)
 		}

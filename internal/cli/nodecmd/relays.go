@@ -3,7 +3,6 @@ package nodecmd
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/client"
@@ -62,7 +61,7 @@ func dispensableRelays(ctx context.Context, node *client.Client, tested []demes.
 // dispensable relay is only mentioned.
 func checkRelays(relays []demes.RelayView, dispensable ...string) (checks []check) {
 	if len(relays) > 0 && !slices.ContainsFunc(relays, func(r demes.RelayView) bool { return r.State != demes.RelayOff }) {
-		return []check{{Name: "mailbox", OK: true, Detail: "Not checked: a chat has a mailbox, but this device does not use mailboxes",
+		return []check{{Name: "mailbox", OK: true, Skipped: true, Detail: "Not checked: a chat has a mailbox, but this device does not use mailboxes",
 			Advice: "To get messages that were sent while you were offline: demes node network --mailboxes on"}}
 	}
 	for _, relay := range relays {
@@ -71,30 +70,35 @@ func checkRelays(relays []demes.RelayView, dispensable ...string) (checks []chec
 		switch relay.State {
 		case demes.RelayReady, demes.RelayIdle:
 		case demes.RelayOff:
+			c.Skipped = true
 			c.Detail = "Not checked: " + name + ", because this device does not use public mailboxes"
 			c.Advice = "To agree to them: demes node network --mailboxes on"
 		case demes.RelayLimited:
 			c.Detail, c.Advice = name+" works. "+relay.Detail, "DeMes sends less often there for a while."
 		default:
 			c.OK, c.Detail = false, name+" does not work. "+relay.Detail
-			c.Advice = "A chat needs one relay that works. If this lasts, choose others: demes chat mailbox on [RELAY...]"
-			if demes.IsServerRelay(relay.URL) {
-				c.Advice = "This is a chat's own server. Check that it runs with --web, and run demes node doctor there. If it is gone for good, an admin runs: demes chat server off"
-			}
-			if strings.Contains(relay.Detail, "--local-mailboxes") { // the detail has the advice
-				c.Advice = ""
-			}
-			if strings.HasPrefix(relay.Detail, "The proxy") {
-				c.Advice = "Check HTTPS_PROXY and ALL_PROXY where the node starts: http://HOST:PORT or socks5h://HOST:PORT."
-			}
-			if strings.HasPrefix(relay.Detail, "The proxy's address is misspelt") {
-				c.Advice += " In a password, write # as %23, / as %2F, ? as %3F and % as %25."
-			}
+			c.Advice = relayAdvice(relay)
 			if slices.Contains(dispensable, relay.URL) {
-				c.OK, c.Advice = true, "Its chats use another relay meanwhile."
+				c.OK, c.Advice = true, "Its chats use another server meanwhile."
 			}
 		}
 		checks = append(checks, c)
 	}
 	return checks
+}
+
+// relayAdvice says what to do about a relay that does not work.
+func relayAdvice(relay demes.RelayView) string {
+	const proxyAdvice = "Check HTTPS_PROXY and ALL_PROXY where the node starts: http://HOST:PORT or socks5h://HOST:PORT."
+	switch {
+	case relay.Reason == demes.RelayProxy:
+		return proxyAdvice
+	case relay.Reason == demes.RelayProxyAddress:
+		return proxyAdvice + " In a password, write # as %23, / as %2F, ? as %3F and % as %25."
+	case relay.Reason == demes.RelayLocalServer:
+		return "" // the detail has the advice
+	case demes.IsServerRelay(relay.URL):
+		return "This is a chat's own server. Check that it runs with --web, and run demes node doctor there. If it is gone for good, an admin runs: demes chat server off"
+	}
+	return "A chat needs one server that works. If this lasts, choose others: demes chat mailbox on [RELAY...]"
 }

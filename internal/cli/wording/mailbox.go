@@ -35,11 +35,13 @@ func MayWork(relay demes.RelayView) bool {
 
 // RelayState says whether a relay works, and why not.
 func RelayState(relay demes.RelayView) string {
-	detail := strings.TrimSpace(strings.TrimPrefix(relay.Detail, "The relay is ready."))
-	if detail == "" {
+	switch {
+	case relay.Reason == demes.RelayKeepsMessages:
+		return string(relay.State) + ": It may keep messages for ever."
+	case relay.State == demes.RelayReady, relay.Detail == "":
 		return string(relay.State)
 	}
-	return string(relay.State) + ": " + detail
+	return string(relay.State) + ": " + relay.Detail
 }
 
 // IsUnsent reports whether neither a relay nor another device is known to have a message.

@@ -98,7 +98,7 @@ func (im *Imports) Import(ctx context.Context, chat demes.ChatID, how demes.NewI
 	if errors.Is(err, blob.ErrTooLarge) {
 		return v, parse.ErrTooLarge
 	} else if known := (*demes.Error)(nil); err != nil && !errors.As(err, &known) {
-		return v, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send it again.", Cause: err}
+		return v, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send the file again.", Cause: err}
 	} else if err != nil {
 		return v, err
 	}

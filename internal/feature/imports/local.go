@@ -186,7 +186,7 @@ func (s *localStore) remove(chat demes.ChatID, which func(file) bool) error {
 func (s *localStore) open(ctx context.Context, f file) (content, error) {
 	disk, err := s.blobs.Open(f.ID)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, &demes.Error{Code: demes.CodeStorage, Title: "This import cannot be read", Detail: "It is damaged. Delete it, and import the chat again.", Cause: err}
+		return nil, &demes.Error{Code: demes.CodeStorage, Title: "This import cannot be read", Detail: "The import is damaged. Delete it, and import the chat again.", Cause: err}
 	}
 	if err != nil {
 		return nil, err

@@ -115,7 +115,7 @@ func (ms *Mailboxes) RelaysToInherit(id demes.ChatID) (relays, spares []string) 
 }
 
 func viewOf(s nostr.RelayState) demes.RelayView {
-	return demes.RelayView{URL: s.URL, State: demes.RelayState(s.State), Detail: s.Detail.String(), CodedDetail: s.Detail}
+	return demes.RelayView{URL: s.URL, State: demes.RelayState(s.State), Detail: s.Detail.String(), CodedDetail: s.Detail, Reason: s.Reason}
 }
 
 // SetMailbox turns on a chat's mailbox at the given Nostr relays. If relays is empty, it keeps the chat's current
@@ -134,7 +134,7 @@ func (o Operations) SetMailbox(ctx context.Context, id demes.ChatID, relays []st
 		return v, nil
 	case !o.ms.Allowed():
 		return v, demes.Problem(demes.CodeNotAllowed, "This device does not use mailboxes",
-			"Relays see your IP address, and when and how much is sent. To agree, run: demes node network --mailboxes on")
+			"Servers see your IP address, and when and how much is sent. To agree, run: demes node network --mailboxes on")
 	}
 	v, err = o.choose(ctx, v, relays, spares)
 	if err = cmp.Or(ctx.Err(), err); err != nil {
@@ -183,7 +183,7 @@ func (o Operations) pickSuggested(ctx context.Context) (relays, spares []demes.R
 	}
 	rest = slices.DeleteFunc(rest, demes.IsServerRelay) // see checkOffered
 	if len(rest) == 0 {
-		return nil, nil, demes.Problem(demes.CodeBadInput, "A chat's own server cannot be a suggested relay",
+		return nil, nil, demes.Problem(demes.CodeBadInput, "A chat's own server cannot be a suggested one",
 			"Suggest an address without /demes/mail/, or add that server to the chat.")
 	}
 	rand.Shuffle(len(rest), func(i, j int) { rest[i], rest[j] = rest[j], rest[i] })
@@ -201,7 +201,7 @@ func (o Operations) pickSuggested(ctx context.Context) (relays, spares []demes.R
 		rest = rest[n:]
 	}
 	if len(ready) == 0 {
-		return nil, nil, demes.Problem(demes.CodeUnreachable, "None of the suggested relays works right now", "Check the connection and try again, or name relays of your own.")
+		return nil, nil, demes.Problem(demes.CodeUnreachable, "None of the suggested servers works right now", "Check the connection and try again, or name servers of your own.")
 	}
 	all := slices.Concat(ready, down)
 	for _, url := range rest {
@@ -219,7 +219,7 @@ func (o Operations) checkNamed(ctx context.Context, typed []string) ([]demes.Rel
 	for _, one := range typed {
 		url, err := o.ms.client.NormalizeURL(one)
 		if err != nil {
-			return nil, demes.ProblemOf(demes.CodeBadInput, "This address of a relay cannot be used", demes.Wordsf("%.100q: %v.", one, err))
+			return nil, demes.ProblemOf(demes.CodeBadInput, "This address of a server cannot be used", demes.Wordsf("%.100q: %v.", one, err))
 		}
 		if !slices.Contains(urls, url) {
 			urls = append(urls, url)
@@ -236,7 +236,7 @@ func (o Operations) checkNamed(ctx context.Context, typed []string) ([]demes.Rel
 	if checked[0].State == demes.RelayRefused {
 		code = demes.CodeBadInput
 	}
-	return nil, demes.ProblemOf(code, "None of these relays takes messages", demes.Wordsf("%s: %s", checked[0].URL, checked[0].CodedDetail))
+	return nil, demes.ProblemOf(code, "None of these servers takes messages", demes.Wordsf("%s: %s", checked[0].URL, checked[0].CodedDetail))
 }
 
 // check tests the relays concurrently and returns their states. Without the user's consent it contacts none and

@@ -45,7 +45,7 @@ func New(cfg Config) *MiniApps { return &MiniApps{cfg} }
 func Check(file *demes.NewFile, body io.Reader) (string, io.Reader, error) {
 	zipped, err := io.ReadAll(io.LimitReader(body, archive.MaxArchive+1))
 	if err != nil {
-		return "", nil, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send it again.", Cause: err}
+		return "", nil, &demes.Error{Code: demes.CodeBadInput, Title: "The file did not arrive completely", Detail: "Send the file again.", Cause: err}
 	}
 	app, err := archive.Open(zipped, file.Name)
 	if err != nil {

@@ -150,7 +150,7 @@ func (s *Scheduler) Schedule(ctx context.Context, id demes.ChatID, text string, 
 			return nil
 		}
 		if len(d.Scheduled()) >= preferences.MaxScheduled {
-			return demes.ProblemOf(demes.CodeTooMany, "This chat has too many scheduled messages", demes.Wordsf("It can have %d.", preferences.MaxScheduled))
+			return demes.ProblemOf(demes.CodeTooMany, "This chat has too many scheduled messages", demes.Wordsf("The limit is %d.", preferences.MaxScheduled))
 		}
 		*l = (preferences.Later{Device: c.Facts().Self().String(), SendAt: at.UTC(), Text: text})
 		if replyTo != nil {

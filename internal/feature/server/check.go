@@ -85,7 +85,7 @@ func (s *Server) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 func (s *Server) checkName(ctx context.Context) demes.ServerCheck {
 	name := s.origin.Hostname()
 	if s.opts.Loopback {
-		return demes.ServerCheck{Name: "name", OK: true, Detail: "Not checked: this node keeps to this machine"}
+		return demes.ServerCheck{Name: "name", OK: true, Skipped: true, Detail: "Not checked: this node keeps to this machine"}
 	}
 	found, err := s.resolveName(ctx)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 // A request cannot be taken back once a member has accepted it or a relay has stored it, and only a member's own
 // device can leave. So such a join goes on unseen after it is cancelled, and leaves when it is welcomed.
 
-var errCancelled = demes.Problem(demes.CodeUnknownJoin, "The join was cancelled", "Start it again.")
+var errCancelled = demes.Problem(demes.CodeUnknownJoin, "The join was cancelled", "Try to join again.")
 
 // mayBeAdmitted reports whether the members may add this device although its stopped join asks no more.
 func (j *join) mayBeAdmitted() bool {

@@ -24,7 +24,10 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 		v.ServerOffer = nil
 	}
 	if v.Title == "" { // the chat has no other members
-		v.Title = cmp.Or(demes.NamesTitle(v.Invited), c.FormerTitle(), demes.EmptyTitle)
+		v.Title = cmp.Or(demes.NamesTitle(v.Invited), c.FormerTitle())
+	}
+	if v.Title == "" {
+		v.Title, v.Empty = demes.EmptyTitle, true
 	}
 	f.cfg.Verified.Annotate(&v)
 	f.addConsent(c, &v)

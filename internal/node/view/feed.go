@@ -180,7 +180,7 @@ func (f *Feed) ShowFiles(c *chat.Chat, id demes.EventID) {
 
 // publishChat rebuilds the chat's UI state and publishes it as an update of the given kind, with the text of a notice.
 func (f *Feed) publishChat(c *chat.Chat, kind session.NoticeKind, notice session.Notice) {
-	f.send(c, demes.LiveEvent{Type: string(kind), Detail: f.Build(c), Text: notice.Text, CodedText: notice.Words})
+	f.send(c, demes.LiveEvent{Type: string(kind), Detail: f.Build(c), Text: notice.Text, CodedText: notice.Words, LineKind: notice.Line})
 }
 
 // ShowNew sends the UI the newly received, uncommitted messages listed in out.Notices, and removes them from that

@@ -36,7 +36,7 @@ func (f *Feed) SetStar(c *chat.Chat, id string, on bool) error {
 	case err != nil || f.prefs.stored.IsStarred(id) == on:
 		return err
 	case on && f.prefs.stored.CountStars() >= preferences.MaxStars:
-		return demes.ProblemOf(demes.CodeTooMany, "This chat has too many starred messages", demes.Wordsf("It can have %d. Remove a star first.", preferences.MaxStars))
+		return demes.ProblemOf(demes.CodeTooMany, "This chat has too many starred messages", demes.Wordsf("The limit is %d. Remove a star first.", preferences.MaxStars))
 	}
 	next := preferences.Star{At: f.prefs.newStamp().After(f.prefs.stored.Stars[id].At), Off: !on}
 	return f.replacePrefs(c, f.prefs.stored.WithStars(map[string]preferences.Star{id: next}))

@@ -199,9 +199,9 @@ func (l link) problem() error {
 	case l.Kind == Setup:
 		return malformed("This setup link is damaged", "Part of it is missing. Copy it again, whole.")
 	case l.fault == cutShort && l.Kind == Device:
-		return malformed("This device link is cut short", "Its end or another part is missing. Copy it again, whole.")
+		return malformed("This device link is cut short", "The end or another part of the link is missing. Copy it again, whole.")
 	case l.fault == cutShort:
-		return malformed("This invite link is cut short", "Its end or another part is missing. Ask for the link again and paste it whole.")
+		return malformed("This invite link is cut short", "The end or another part of the link is missing. Ask for the link again and paste it whole.")
 	case l.Kind == Device:
 		return malformed("This device link is damaged", "Part of it is missing. Copy it again, whole.")
 	}

@@ -36,13 +36,13 @@ func WebApp(text string) (string, error) {
 	}
 	address, err := url.Parse(text)
 	if err != nil || address.User != nil || strings.ContainsFunc(text, unicode.IsSpace) {
-		return "", badWebApp("It looks like https://chat.example.org/.")
+		return "", badWebApp("The address looks like https://chat.example.org/.")
 	}
 	if address.RawQuery != "" {
 		return "", badWebApp("Leave out the part from the question mark on.")
 	}
 	if !setASCIIHost(address) {
-		return "", badWebApp("It looks like https://chat.example.org/.")
+		return "", badWebApp("The address looks like https://chat.example.org/.")
 	}
 	isLocalTrial := address.Scheme == "http" && isLoopback(address.Hostname())
 	if address.Scheme != "https" && !isLocalTrial {

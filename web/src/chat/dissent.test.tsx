@@ -14,8 +14,8 @@ afterEach(() => {
 
 const shown = () => screen.getByRole('status').textContent
 const opened: Action = { type: 'opened', node, chats: [chat()], asOf: 0, at: 0 }
-const hostEvent = (seq: number, text: string, coded?: NodeSentence): Action => (
-  { type: 'live', at: 0, event: { type: 'host', run: 'r', seq, chat: 'c1', detail: chat(), text, coded_text: coded && [coded] } }
+const hostEvent = (seq: number, text: string, kind?: 'reordered' | 'dishonest', coded?: NodeSentence): Action => (
+  { type: 'live', at: 0, event: { type: 'host', run: 'r', seq, chat: 'c1', detail: chat(), text, line_kind: kind, coded_text: coded && [coded] } }
 )
 
 it('names the dissenters while there are any', () => {
@@ -28,11 +28,11 @@ it('names the dissenters while there are any', () => {
 })
 
 it.each([
-  ['The members had this chat in two different orders. This device has taken the other one', 'zwei Reihenfolgen', { code: 'The members had this chat in two different orders' }],
-  ['Dr. Bo sent the members different versions of this chat. The chat continues without it', 'Dr. Bo hat den', { code: '{1} sent the members different versions of this chat', values: [{ text: 'Dr. Bo' }] }],
-])('translates "%s", and shows it until it is dismissed', (text, german, coded) => {
+  ['reordered' as const, 'zwei Reihenfolgen', { code: 'Any words' }],
+  ['dishonest' as const, 'Dr. Bo hat den', { code: 'Any words about {1}', values: [{ text: 'Dr. Bo' }] }],
+])('translates a line of the kind %s, and shows it until it is dismissed', (kind, german, coded) => {
   setLanguage('de')
-  draw(<Banners chat={chat()} />, opened, hostEvent(1, text, coded), hostEvent(2, 'zoe hosts now'))
+  draw(<Banners chat={chat()} />, opened, hostEvent(1, 'Any words', kind, coded), hostEvent(2, 'zoe hosts now'))
   expect(shown()).toContain(german)
   fireEvent.click(screen.getByRole('button'))
   expect(shown()).toBe('')

@@ -26,17 +26,17 @@ const STATES: Record<Relay['state'], Text> = {
   unreachable: 'Can’t be reached',
 }
 
-/** The node's sentence for a relay about which there is nothing more to say. */
-const PLAINLY_READY = 'The relay is ready.'
+/** Whether the tag of its state says all about a relay. */
+const isPlainlyReady = ({ state, reason }: Pick<Relay, 'state' | 'reason'>) => state === 'ready' && reason === undefined
 
 function Relays({ relays, label }: { relays: readonly Relay[]; label: string }) {
   return (
     <ul className="relays" aria-label={label}>
-      {relays.map(({ url, state, detail, coded_detail: coded }) => (
+      {relays.map(({ url, state, reason, detail, coded_detail: coded }) => (
         <li key={url}>
           <code dir="ltr">{harmlessLine(relayName(url))}</code>
           <span className={state === 'ready' ? 'tag tag-good' : 'tag'}>{t(STATES[state])}</span>
-          {detail !== undefined && detail !== PLAINLY_READY && <p className="hint" dir="auto">{fromNode(harmlessLine(detail), coded)}</p>}
+          {detail !== undefined && !isPlainlyReady({ state, reason }) && <p className="hint" dir="auto">{fromNode(harmlessLine(detail), coded)}</p>}
         </li>
       ))}
     </ul>

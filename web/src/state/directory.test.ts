@@ -40,3 +40,8 @@ it('does not compare names again for a message', () => {
   const state = after(chat())
   expect(everybody(reduce(state, live({ type: 'message', message: message('bob', 1) })).rooms)).toBe(everybody(state.rooms))
 })
+
+it('knows an empty chat by its field, whatever the node calls it', () => {
+  const empty = chat({ title: 'Any words', untitled: true, empty: true, members: [me] })
+  expect(chatTitle(roomsOf(empty), empty)).toBe('Empty chat')
+})

@@ -39,7 +39,7 @@ const ownTitles = new WeakMap<Chat, { known: Namesakes; title: string }>()
 
 function ownTitle(known: Namesakes, chat: Chat): string {
   if (chat.notes === true) return t('Note to self')
-  if (chat.untitled === true && namesOf(chat).length === 0 && chat.title === 'Empty chat') return t('Empty chat')
+  if (chat.empty === true) return t('Empty chat')
   const kept = ownTitles.get(chat)
   if (kept?.known === known) return kept.title
   const named = chat.untitled === true ? namesOf(chat) : []

@@ -1,14 +1,12 @@
-/** Recognises the node's notices about two orders of a chat. ../../words_test.go pins their codes. */
+/** Reads the node's notices about two orders of a chat. */
 import type { LiveEvent } from '../api/types'
 
 export type OrderNotice = { kind: 'reordered' } | { kind: 'dishonest'; name: string }
 
-const REORDERED = 'The members had this chat in two different orders'
-const DISHONEST = '{1} sent the members different versions of this chat'
-
 /** Returns the notice in a live event, if any. A new dissenter needs none: the chat itself lists it. */
 export function orderNoticeOf(event: LiveEvent): OrderNotice | undefined {
-  const first = event.type === 'host' ? event.coded_text?.[0] : undefined
-  if (first?.code === REORDERED) return { kind: 'reordered' }
-  return first?.code === DISHONEST ? { kind: 'dishonest', name: first.values?.[0]?.text ?? '' } : undefined
+  if (event.type !== 'host') return undefined
+  if (event.line_kind === 'reordered') return { kind: 'reordered' }
+  if (event.line_kind !== 'dishonest') return undefined
+  return { kind: 'dishonest', name: event.coded_text?.[0]?.values?.[0]?.text ?? '' }
 }

@@ -28,7 +28,7 @@ afterEach(() => {
 
 it.each([
   [[said('The message is too long')], 'Die Nachricht ist zu lang'],
-  [[stop(said('It has {n1} bytes, and the limit is {n2}', number(20000), number(16384))), stop(said('Send it in parts'))], 'Sie hat 20.000 Bytes, erlaubt sind 16.384. Sende sie in Teilen.'],
+  [[stop(said('It has {n1} bytes, and the limit is {n2}', number(20000), number(16384))), stop(said('Send the message in parts'))], 'Sie hat 20.000 Bytes, erlaubt sind 16.384. Sende die Nachricht in Teilen.'],
   [[stop(said('Ask {1} to press Start chat', { text: 'Dr. A. Roy' }))], 'Bitte Dr. A. Roy, auf „Chat starten“ zu drücken.'],
   [[said('{1} is offline', { text: 'Try again' })], 'Try again ist offline'],
   [[stop(said('{1} is offline', { text: '$& {1}' }))], '$& {1} ist offline.'],
@@ -66,11 +66,16 @@ it('translates every sentence, with any name in it', () => {
   }
 })
 
-it('has English words of its own only where en.json differs from the code', () => {
-  expect(fromNode('The relay wants payment.', [stop(said('The relay wants payment'))])).toBe('The server wants payment.')
-  const nested = said('{1}: {2}', { text: 'a.example' }, { text: '', words: [said('The relay has a fault')] })
-  expect(fromNode('a.example: The relay has a fault', [nested])).toBe('a.example: The server has a fault')
+it('shows the node’s own English', () => {
   expect(fromNode('It has 20000 bytes', [said('It has {n1} bytes', number(20000))])).toBe('It has 20000 bytes')
+})
+
+it('leaves the sentences of an older node or a stored problem in English, and translates the rest', () => {
+  const english = 'The relay wants payment. It says: pay. Try again.'
+  const coded = [stop(said('The relay wants payment')), stop(said('It says: {1}', { text: 'pay' })), stop(said('Try again'))]
+  expect(fromNode(english, coded)).toBe(english)
+  setLanguage('de')
+  expect(fromNode(english, coded)).toBe('The relay wants payment. It says: pay. Noch einmal versuchen.')
 })
 
 it('leaves a text without codes as it is', () => {

@@ -2,7 +2,6 @@
  * Translates what the node says. Beside each English text, the node sends its sentences as codes and values
  * (../../../words.go). A code is a key of web/locales; ../../words_test.go compares the keys with the Go source.
  */
-import { englishSentences } from 'virtual:words'
 import type { Join, NodeSentence, NodeValue, Problem } from '../api/types'
 import { sizeText } from '../files/size'
 import { harmlessLine } from '../text/harmless'
@@ -50,16 +49,11 @@ function translate(coded: readonly NodeSentence[], texts: Texts): string {
   return translated.join(' ')
 }
 
-function hasEnglishWording(coded: Coded): boolean {
-  return (coded ?? []).some(({ code, values }) => Object.hasOwn(englishSentences, code) || values?.some(({ words }) => hasEnglishWording(words)))
-}
-
 /** Returns a text of the node in the page's language. A sentence without a translation stays English, and a text without codes as it is. */
 export function fromNode(english: string, coded: Coded): string {
   if (!coded) return english
   const texts = catalogues.get(currentLanguage())?.sentences
-  if (texts !== undefined) return translate(coded, texts)
-  return hasEnglishWording(coded) ? translate(coded, englishSentences) : english
+  return texts === undefined ? english : translate(coded, texts)
 }
 
 export const titleOf = (problem: Problem) => fromNode(problem.title, problem.coded_title)

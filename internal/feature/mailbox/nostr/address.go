@@ -20,13 +20,13 @@ import (
 const maxAddress = 200
 
 var (
-	errNoAddress   = errors.New("this is not a relay's address: it should look like wss://relay.example.com")
-	errNoTLS       = errors.New("the relay's address has no TLS: it must begin with wss://")
-	errPrivate     = errors.New("the relay has a private address: name one on the Internet")
+	errNoAddress   = errors.New("this is not a server's address: it should look like wss://relay.example.com")
+	errNoTLS       = errors.New("the server's address has no TLS: it must begin with wss://")
+	errPrivate     = errors.New("the server has a private address: name one on the Internet")
 	errLocalServer = errors.New("the chat's server has no TLS or a private address: to use it, start with demes run --local-mailboxes")
-	errUserInfo    = errors.New("the relay's address has a user name or password: leave them out")
-	errQuery       = errors.New(`the relay's address has a part after "?": leave it out`)
-	errLong        = errors.New("the relay's address is too long")
+	errUserInfo    = errors.New("the server's address has a user name or password: leave them out")
+	errQuery       = errors.New(`the server's address has a part after "?": leave it out`)
+	errLong        = errors.New("the server's address is too long")
 
 	hostNames = idna.New(idna.MapForLookup(), idna.BidiRule(), idna.VerifyDNSLength(true))
 	// localName matches names that mean something only in one's own network.

@@ -281,7 +281,7 @@ func (b *Box) states() []RelayState {
 	for _, rd := range b.readers {
 		state := rd.relay.state()
 		if !rd.active && rd.relay.works() {
-			state.State, state.Detail = Idle, "The relay is read when this device wakes."
+			state = RelayState{URL: state.URL, State: Idle, Detail: "The server is read when this device wakes."}
 		}
 		states = append(states, state)
 	}

@@ -51,7 +51,7 @@ func (c *Client) Check(ctx context.Context, url string) RelayState {
 		return failed || isPaused || passed, forever
 	})
 	if err != nil {
-		return RelayState{r.url, Unreachable, "The relay has not answered in time."}
+		return RelayState{URL: r.url, State: Unreachable, Detail: "The server has not answered in time."}
 	}
 	return state
 }
@@ -59,7 +59,11 @@ func (c *Client) Check(ctx context.Context, url string) RelayState {
 // badAddress returns the Refused state for a relay whose URL is invalid, with err as the explanation.
 func badAddress(url string, err error) RelayState {
 	cause := err.Error()
-	return RelayState{sanitize(url), Refused, demes.Words(strings.ToUpper(cause[:1]) + cause[1:] + ".")}
+	state := RelayState{URL: sanitize(url), State: Refused, Detail: demes.Words(strings.ToUpper(cause[:1]) + cause[1:] + ".")}
+	if errors.Is(err, errLocalServer) {
+		state.Reason = demes.RelayLocalServer
+	}
+	return state
 }
 
 // isKnown reports whether the relay was tested or read before. The client's lock must be held.

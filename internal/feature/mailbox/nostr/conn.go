@@ -24,8 +24,8 @@ const (
 )
 
 var (
-	errLost   = &relayError{state: Unreachable, detail: "The connection to the relay was lost.", unanswered: true}
-	errFlood  = &relayError{state: Unreachable, detail: "The relay sends far more than it was asked for.", pause: rateLimitDelay}
+	errLost   = &relayError{state: Unreachable, detail: "The connection to the server was lost.", unanswered: true}
+	errFlood  = &relayError{state: Unreachable, detail: "The server sends far more than it was asked for.", pause: rateLimitDelay}
 	errJumped = errors.New("this computer's clock has jumped")
 )
 

@@ -31,11 +31,11 @@ const (
 )
 
 const (
-	wantsPayment = "The relay wants payment."
-	wantsSignIn  = "The relay wants its users to sign in."
-	wantsWork    = "The relay wants more proof of work than DeMes can spare."
-	wantsLess    = "The relay has asked to slow down."
-	tooSmall     = "The relay's limits are too small."
+	wantsPayment = "The server wants payment."
+	wantsSignIn  = "The server wants its users to sign in."
+	wantsWork    = "The server wants more proof of work than DeMes can spare."
+	wantsLess    = "The server has asked to slow down."
+	tooSmall     = "The server's limits are too small."
 )
 
 var (
@@ -48,6 +48,7 @@ var (
 type relayError struct {
 	state      string
 	detail     demes.Words
+	reason     demes.RelayReason
 	pause      time.Duration // the minimum delay before a retry; for a refusal, the limit of its backoff
 	size       bool          // a smaller event might be accepted
 	unanswered bool          // the request got no response
@@ -70,21 +71,21 @@ func classifyError(err error) *relayError {
 	}
 	if errors.Is(err, publicnet.ErrNotAllowed) {
 		// A captive portal resolves all names to its own address for a while.
-		return &relayError{state: Refused, detail: "The relay's address is not one that this device may contact.", pause: rateLimitDelay}
+		return &relayError{state: Refused, detail: "The server's address is not one that this device may contact.", pause: rateLimitDelay}
 	}
 	if errors.Is(err, publicnet.ErrProxySpelling) {
-		return outage("The proxy's address is misspelt.")
+		return &relayError{state: Unreachable, detail: "The proxy's address is misspelt.", reason: demes.RelayProxyAddress}
 	}
 	if publicnet.IsProxyError(err) {
-		return outage("The proxy cannot be used, or does not connect to the relay.")
+		return &relayError{state: Unreachable, detail: "The proxy cannot be used, or does not connect to the server.", reason: demes.RelayProxy}
 	}
 	if _, is := errors.AsType[*tls.CertificateVerificationError](err); is {
-		return outage("The relay's certificate is not valid.")
+		return outage("The server's certificate is not valid.")
 	}
 	if _, is := errors.AsType[*net.DNSError](err); is {
-		return outage("The relay's name was not found.")
+		return outage("The server's name was not found.")
 	}
-	return outage("The relay cannot be reached.")
+	return outage("The server cannot be reached.")
 }
 
 // errorFromReason converts the reason text of a relay's OK or CLOSED message to a relayError. NIP-01 and NIP-42
@@ -106,14 +107,14 @@ func errorFromReason(reason string) *relayError {
 	case aboutPayment.MatchString(reason):
 		t = refusal(wantsPayment)
 	case prefix == "blocked", prefix == "banned", prefix == "restricted", prefix == "mute":
-		t = refusal("The relay does not take notes from DeMes.")
+		t = refusal("The server does not take messages from DeMes.")
 		t.auth = prefix == "restricted"
 	case aboutRateLimit.MatchString(reason):
 		t = &relayError{state: Limited, detail: wantsLess, pause: rateLimitDelay}
 	case prefix == "error", reason == "":
-		t = outage("The relay has a fault.")
+		t = outage("The server has a fault.")
 	default:
-		t = &relayError{state: Refused, detail: "The relay has refused a request.", pause: softRefusalDelay}
+		t = &relayError{state: Refused, detail: "The server has refused a request.", pause: softRefusalDelay}
 	}
 	t.size = t.state != Limited && aboutSize.MatchString(reason)
 	t.detail = withQuote(t.detail, reason)
@@ -123,7 +124,7 @@ func errorFromReason(reason string) *relayError {
 // withQuote appends a relay's own text, if there is any, to the sentence detail.
 func withQuote(detail demes.Words, text string) demes.Words {
 	if words := sanitize(text); words != "" {
-		return detail + demes.Wordsf(" It says: %s", words)
+		return detail + demes.Wordsf(" The server says: %s", words)
 	}
 	return detail
 }
@@ -139,11 +140,11 @@ func errorFromHTTP(answer *http.Response) *relayError {
 	case code == http.StatusUnauthorized:
 		return refusal(wantsSignIn)
 	case code == http.StatusForbidden:
-		return refusal("The relay does not let this device in.")
+		return refusal("The server does not let this device in.")
 	case code/100 == 3:
-		return &relayError{state: Refused, detail: "The relay points to another address, which is not followed.", pause: softRefusalDelay}
+		return &relayError{state: Refused, detail: "The server points to another address, which is not followed.", pause: softRefusalDelay}
 	default:
-		return &relayError{state: Unreachable, detail: demes.Wordsf("No relay answers at this address (HTTP %d).", code), pause: wait}
+		return &relayError{state: Unreachable, detail: demes.Wordsf("No server answers at this address (HTTP %d).", code), pause: wait}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/longtest"
@@ -99,16 +100,16 @@ func TestCheckSaysWhatIsWrong(t *testing.T) {
 		{f{Payment: true}, Refused, "payment"},
 		{f{Refuse: "pow: 20 bits"}, Refused, "proof of work"},
 		{f{Refuse: "banned: too many rate-limit violations"}, Refused, "DeMes"},
-		{f{Refuse: "blocked: \x1b[2Jkind\n\u202enot " + strings.Repeat("a", 999)}, Refused, "It says: blocked: [2Jkind not aaa"},
+		{f{Refuse: "blocked: \x1b[2Jkind\n\u202enot " + strings.Repeat("a", 999)}, Refused, "The server says: blocked: [2Jkind not aaa"},
 		{f{Refuse: "rate-limited: wait"}, Limited, "slow down"},
 		{f{Refuse: "error: disk full"}, Unreachable, "disk full"},
 		{f{Closed: "auth-required: who are you"}, Refused, "sign in"},
 		{f{Drop: true}, Refused, "does not return"},
 		{f{Alter: true}, Refused, "does not return"},
 		{f{NoOK: true}, Unreachable, "does not answer"},
-		{f{Notice: "closed for repairs"}, Unreachable, "It says: closed for repairs"},
+		{f{Notice: "closed for repairs"}, Unreachable, "The server says: closed for repairs"},
 		{f{Notice: "Subscription error: Maximum concurrent subscription count reached", Limits: nip01.Limits{Subscriptions: 2}}, Refused, "too small"},
-		{f{NIPs: []any{1, 11}}, Ready, "may keep notes for ever"},
+		{f{NIPs: []any{1, 11}}, Ready, "may keep messages for ever"},
 		{f{Giant: true}, Unreachable, "far more"},
 		{f{Status: 402}, Refused, "payment"},
 		{f{Status: 404}, Unreachable, "404"},
@@ -120,6 +121,9 @@ func TestCheckSaysWhatIsWrong(t *testing.T) {
 			got := w.client().Check(w.Context(), "Relay0.example/")
 			if got.URL != w.urls[0] || got.State != c.state || !strings.Contains(got.Detail.String(), c.words) || len(got.Detail) > 200 {
 				w.Errorf("with %+v: got %q, want %s and %q", c.faults, got, c.state, c.words)
+			}
+			if keeps := got.Reason == demes.RelayKeepsMessages; keeps != (c.faults.NIPs != nil && c.state == Ready) {
+				w.Errorf("with %+v: the reason is %q", c.faults, got.Reason)
 			}
 			pass(testEventTTL)
 			if stats := w.relays[0].Stats(); stats.Notes > 0 || stats.Connections > 0 || stats.Dials != 1 || w.relays[1].Stats().Dials > 0 {

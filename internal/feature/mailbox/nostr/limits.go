@@ -74,7 +74,7 @@ func checkUsable(advertised nip01.Limits) error {
 	case advertised.ProofOfWork > maxDifficulty:
 		return refusal(wantsWork)
 	case advertised.RestrictedWrites:
-		return refusal("The relay does not take notes from everybody.")
+		return refusal("The server does not take messages from everybody.")
 	case l.eventSize < paddingStep || l.listeners < 1:
 		return refusal(tooSmall)
 	}

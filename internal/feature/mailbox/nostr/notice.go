@@ -13,7 +13,7 @@ var errCrowded = &relayError{state: Limited, detail: wantsLess}
 var aboutFilter = regexp.MustCompile(`(?i)filter validation failed`)
 
 // errFilter ends a connection on which the relay has refused a filter. The next one names one author in each.
-var errFilter = &relayError{state: Refused, detail: "The relay has refused a request.", pause: softRefusalDelay}
+var errFilter = &relayError{state: Refused, detail: "The server has refused a request.", pause: softRefusalDelay}
 
 // handleNotice interprets a NOTICE. Some relays refuse a request only in this way, although a notice does not name
 // the request. c.mu must be held.
@@ -42,5 +42,5 @@ func (c *conn) handleNotice(text string) {
 func (c *conn) timeoutError() *relayError {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return &relayError{state: Unreachable, detail: withQuote("The relay does not answer.", c.notice), unanswered: true}
+	return &relayError{state: Unreachable, detail: withQuote("The server does not answer.", c.notice), unanswered: true}
 }

@@ -41,7 +41,7 @@ func TestOnlyAListWithoutNIP40MeansThatNotesStay(t *testing.T) {
 	for _, nips := range [][]any{nil, {1, 40}, {"EE", "40"}} {
 		inWorld(t, 1, func(w *world) {
 			w.relays[0].SetFaults(relaytest.Faults{NIPs: nips})
-			if got := w.client().Check(w.Context(), w.urls[0]); got.Detail != "The relay is ready." {
+			if got := w.client().Check(w.Context(), w.urls[0]); got.Detail != "The server is ready." {
 				w.Errorf("with %v, the relay is %v", nips, got)
 			}
 		})

@@ -13,7 +13,7 @@ const maxMissing = 2
 // readBackDelays are how long to wait for a posted event to come back on a subscription, before each query for it.
 var readBackDelays = []time.Duration{2 * time.Second, 3 * time.Second}
 
-var errNotStored = &relayError{state: Refused, detail: "The relay takes notes, but does not return them.", pause: softRefusalDelay}
+var errNotStored = &relayError{state: Refused, detail: "The server takes messages, but does not return them.", pause: softRefusalDelay}
 
 // An echo is a posted event that the relay is expected to return.
 type echo struct {

@@ -86,19 +86,19 @@ func (r *relay) updateDemand() {
 func (r *relay) state() RelayState {
 	switch {
 	case r.fault != nil:
-		return RelayState{r.url, r.fault.state, r.fault.detail}
+		return RelayState{URL: r.url, State: r.fault.state, Detail: r.fault.detail, Reason: r.fault.reason}
 	case r.sender.ban.cause != nil:
-		return RelayState{r.url, Refused, r.sender.ban.cause.detail}
+		return RelayState{URL: r.url, State: Refused, Detail: r.sender.ban.cause.detail}
 	case r.waiting > 0:
-		return RelayState{r.url, Limited, wantsLess}
+		return RelayState{URL: r.url, State: Limited, Detail: wantsLess}
 	case r.conn == nil:
-		return RelayState{r.url, Connecting, "Connecting to the relay."}
+		return RelayState{URL: r.url, State: Connecting, Detail: "Connecting to the server."}
 	case r.sender.rateLimited != nil:
-		return RelayState{r.url, Limited, r.sender.rateLimited.detail}
+		return RelayState{URL: r.url, State: Limited, Detail: r.sender.rateLimited.detail}
 	case r.conn.keepsForever:
-		return RelayState{r.url, Ready, "The relay is ready. It may keep notes for ever."}
+		return RelayState{URL: r.url, State: Ready, Detail: "The server is ready. It may keep messages for ever.", Reason: demes.RelayKeepsMessages}
 	}
-	return RelayState{r.url, Ready, "The relay is ready."}
+	return RelayState{URL: r.url, State: Ready, Detail: "The server is ready."}
 }
 
 // notifyStateChange propagates a change of the relay's connection state. It reselects the relays to read from,

@@ -55,7 +55,7 @@ type channel struct {
 }
 
 // ErrTooMany is returned when a new channel would exceed maxChannels.
-var ErrTooMany = demes.Problem(demes.CodeTooMany, "Too many apps are running", "Close some of them.")
+var ErrTooMany = demes.Problem(demes.CodeTooMany, "Too many apps are running", "Close some of the apps.")
 
 // MaySend reports whether the rate limit allows sending a packet of size bytes now, and consumes the tokens if so.
 func (cs *Channels) MaySend(size int) bool {

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Plugin } from 'vite'
-import { catalogueOf, type Context, infoOf, type Locales, readLocales, textsOf } from './locales.ts'
+import { catalogueOf, infoOf, type Locales, readLocales, textsOf } from './locales.ts'
 import { tablesOf } from './tables.ts'
 
 const MODULE = 'virtual:words'
@@ -11,12 +11,10 @@ const MODULE = 'virtual:words'
 function sourceOf(locales: Locales): string {
   const byLanguage = (make: (language: string) => unknown) => Object.fromEntries([...locales.messages.keys()].map((language) => [language, make(language)]))
   const isReworded = ([key]: [string, unknown]) => locales.messages.get('en')?.[key] !== key
-  const reworded = (context: Context) => Object.fromEntries(Object.entries(textsOf(locales, 'en', context)).filter(isReworded))
   const inAllLanguages = (key: string) => [...locales.messages.values()].flatMap((messages) => messages[key] ?? [])
   const exported = {
     languages: byLanguage(infoOf),
-    english: reworded('page'),
-    englishSentences: reworded('node'),
+    english: Object.fromEntries(Object.entries(textsOf(locales, 'en', 'page')).filter(isReworded)),
     appNames: Object.fromEntries(['Checklist', 'Four in a row'].map((key) => [key, inAllLanguages(key)])),
     workerTexts: byLanguage((language) => textsOf(locales, language, 'worker')),
   }
