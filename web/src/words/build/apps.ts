@@ -1,7 +1,7 @@
 /** Makes the words of the mini apps that come with DeMes, and the sums by which archive/own.go recognises those apps. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { infoOf, type Locales, textsOf } from './locales.ts'
+import { infoOf, type Locales, pathOf, textsOf } from './locales.ts'
 import { sumOf, withSums } from './sums.ts'
 
 const FOLDER = 'internal/feature/miniapp/archive'
@@ -10,7 +10,7 @@ function wordsScript(locales: Locales): string {
   const languages = [...locales.messages.keys()].map((language) => {
     const texts = textsOf(locales, language, 'app')
     const plural = Object.keys(texts).find((key) => typeof texts[key] !== 'string')
-    if (plural !== undefined) throw new Error(`locales/${language}.json: "${plural}": the texts of mini apps take no plural`)
+    if (plural !== undefined) throw new Error(`${pathOf(locales, language)}: "${plural}": the texts of mini apps take no plural`)
     return [language, { direction: infoOf(language).direction, texts }]
   })
   return `// Generated from web/locales.\nexport const languages = ${JSON.stringify(Object.fromEntries(languages), null, 1)}\n`

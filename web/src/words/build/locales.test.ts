@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import type { Forms } from '../forms'
-import { compile, entriesOf, infoOf, readLocales } from './locales'
+import { catalogueOf, compile, entriesOf, infoOf, type Locales, readLocales } from './locales'
 import { tablesOf } from './tables'
 
 const locales = readLocales(join(process.cwd(), 'locales'))
@@ -65,9 +66,37 @@ it('compiles a plural anywhere in a text, and refuses what the page cannot show'
 })
 
 it('reads a file as editors save it, and names the line of a fault', () => {
-  expect(entriesOf('\uFEFF{\r\n"a": "b"\r\n}', 'pl')).toEqual([['a', 'b']])
-  expect(() => entriesOf('{\n"a": "b"\n"c": "d"}', 'pl')).toThrow('locales/pl.json, line 3')
+  expect(entriesOf('\uFEFF{\r\n"a": "b"\r\n}', 'pl.json')).toEqual([['a', 'b']])
+  expect(() => entriesOf('{\n"a": "b"\n"c": "d"}', 'pl.json')).toThrow('locales/pl.json, line 3')
 })
+
+/** Reads a folder with these files beside a small en.json. */
+function readWith(files: Record<string, string | Uint8Array>): Locales {
+  const folder = mkdtempSync(join(tmpdir(), 'locales-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const english = JSON.stringify({ 'Ask {name}.': 'Ask {name}.', '@Ask {name}.': { context: 'page', description: 'A hint' } })
+  for (const [name, content] of Object.entries({ 'en.json': english, 'README.md': '', '.DS_Store': '', ...files })) writeFileSync(join(folder, name), content)
+  return readLocales(folder)
+}
+
+const asking = (message: unknown) => JSON.stringify({ '@@locale': 'it', 'Ask {name}.': message }, null, 4)
+
+it.each([['it.arb', 'it'], ['pt_BR.json', 'pt-BR'], ['zh_hant.arb', 'zh-Hant']])('takes %s, with four spaces and a byte order mark, as %s', (file, language) => {
+  const read = readWith({ [file]: `\uFEFF${asking("L'amico d’{name}, d''{name}")}` })
+  expect([...read.messages.keys()]).toEqual(['en', language])
+  expect(catalogueOf(read, language).texts).toEqual({ 'Ask {name}.': "L'amico d’{name}, d'{name}" })
+})
+
+it.each<[string, Record<string, string | Uint8Array>]>([
+  ['locales/it.po', { 'it.po': '' }],
+  ['locales/app_it.arb', { 'app_it.arb': asking('a') }],
+  ['locales/it (1).json', { 'it (1).json': asking('a') }],
+  ['locales/it.json: it.arb has the same language', { 'it.arb': asking('a'), 'it.json': asking('a') }],
+  ['locales/it.arb, line 2', { 'it.arb': '{\n,}' }],
+  ['locales/it.arb: save it as UTF-8', { 'it.arb': Buffer.from(asking('è'), 'latin1') }],
+  ['locales/it.arb: "Ask {name}."', { 'it.arb': asking({ '': 'a' }) }],
+  ['locales/it.arb: "Ask {name}.": Error: write the apostrophe as ’', { 'it.arb': asking("Chiedi d'{name}.") }],
+])('refuses a file with %j', (fault, files) => expect(() => catalogueOf(readWith(files), 'it')).toThrow(fault))
 
 it('derives a language’s name and direction from its code', () => {
   expect(['es', 'he'].map(infoOf)).toEqual([{ name: 'Español', direction: 'ltr' }, { name: 'עברית', direction: 'rtl' }])

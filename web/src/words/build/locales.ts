@@ -1,6 +1,7 @@
 /** Reads web/locales, and compiles its ICU messages. No parser is shipped. */
+import { isUtf8 } from 'node:buffer'
 import { readdirSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { isArgumentElement, isLiteralElement, isPluralElement, isPoundElement, type MessageFormatElement, parse } from '@formatjs/icu-messageformat-parser'
 import type { Catalogue, Forms, LanguageInfo, Texts } from '../forms.ts'
 
@@ -16,35 +17,89 @@ interface Note {
 }
 
 export interface Locales {
+  /** The name of each language's file. */
+  files: Map<string, string>
   notes: Map<string, Note>
   /** The messages of each language, by their English. English is first. */
   messages: Map<string, Record<string, string>>
 }
 
-const isMessage = (entry: [string, unknown]): entry is [string, string] => !entry[0].startsWith('@') && entry[1] !== ''
-
 /** Parses a language's file, also with the byte order mark that some editors write. */
-export function entriesOf(json: string, language: string): [string, unknown][] {
+export function entriesOf(json: string, file: string): [string, unknown][] {
   try {
     return Object.entries(JSON.parse(json.trimStart()) as Record<string, unknown>)
   } catch (cause) {
     const position = /position (\d+)/u.exec(String(cause))?.[1]
     const line = position === undefined ? '' : `, line ${json.trimStart().slice(0, Number(position)).split('\n').length}`
-    throw new Error(`locales/${language}.json${line}: ${String(cause)}`, { cause })
+    throw new Error(`locales/${file}${line}: ${String(cause)}`, { cause })
   }
+}
+
+function readEntries(folder: string, file: string): [string, unknown][] {
+  const bytes = readFileSync(join(folder, file))
+  if (!isUtf8(bytes)) throw new Error(`locales/${file}: save it as UTF-8`)
+  return entriesOf(bytes.toString(), file)
+}
+
+function readMessages(folder: string, file: string): Record<string, string> {
+  const messages: Record<string, string> = {}
+  for (const [key, message] of readEntries(folder, file)) {
+    if (key.startsWith('@') || message === '') continue
+    if (typeof message !== 'string') throw new Error(`locales/${file}: "${key}": the value is no text. Has a tool split the keys at their dots?`)
+    messages[key] = message
+  }
+  return messages
+}
+
+/** Returns the BCP 47 tag that a file is named by. Translators' tools write pt_BR for pt-BR. */
+function languageOf(file: string): string {
+  const advice = `locales/${file}: name it by its language, such as it.json, it.arb or pt_BR.json`
+  const tag = /^([a-z]{2,3}(?:[_-][a-z\d]+)*)\.(?:json|arb)$/iu.exec(file)?.[1]?.replaceAll('_', '-') ?? ''
+  let locale: Intl.Locale
+  try {
+    locale = new Intl.Locale(tag)
+  } catch (cause) {
+    throw new Error(advice, { cause })
+  }
+  const name = new Intl.DisplayNames('en', { type: 'language', fallback: 'none' }).of(locale.language)
+  if (name === undefined) throw new Error(advice)
+  return locale.baseName
+}
+
+/** Matches the glossary, hidden files, and the backups of editors. */
+const NO_LANGUAGE = /^\.|\.md$|~$/u
+
+/** Returns the file of each language. English is first. */
+function filesIn(folder: string): Map<string, string> {
+  const files = new Map([['en', 'en.json']])
+  const others = readdirSync(folder).filter((file) => file !== 'en.json' && !NO_LANGUAGE.test(file))
+  for (const file of others.sort()) {
+    const language = languageOf(file)
+    const earlier = files.get(language)
+    if (earlier !== undefined) throw new Error(`locales/${file}: ${earlier} has the same language`)
+    files.set(language, file)
+  }
+  return files
 }
 
 export function readLocales(folder: string): Locales {
-  const read = (language: string) => entriesOf(readFileSync(join(folder, `${language}.json`), 'utf8'), language)
-  const others = readdirSync(folder).filter((name) => name.endsWith('.json') && name !== 'en.json').map((name) => basename(name, '.json')).sort()
+  const files = filesIn(folder)
   return {
-    notes: new Map(read('en').filter(([key]) => /^@[^@]/u.test(key)).map(([key, note]) => [key.slice(1), note as Note])),
-    messages: new Map(['en', ...others].map((language) => [language, Object.fromEntries(read(language).filter(isMessage))])),
+    files,
+    notes: new Map(readEntries(folder, 'en.json').filter(([key]) => /^@[^@]/u.test(key)).map(([key, note]) => [key.slice(1), note as Note])),
+    messages: new Map([...files].map(([language, file]) => [language, readMessages(folder, file)])),
   }
 }
 
+/** Returns the path of a language's file, for an error. */
+export const pathOf = ({ files }: Locales, language: string) => `locales/${files.get(language) ?? language}`
+
+/** Matches an apostrophe that ICU drops, and that makes plain text of what follows. Two stand for one. */
+const QUOTING = /(?<!')(?:'')*'[{}#<>]/u
+
 /** Compiles a message with plain values and at most one plural. `types` follow their values, as fromNode.ts reads them. */
 export function compile(message: string, types: Note['placeholders'] = {}): Forms {
+  if (QUOTING.test(message)) throw new Error('write the apostrophe as ’, because a straight one escapes what follows')
   const elements = parse(message, { ignoreTag: true })
   const plural = elements.find(isPluralElement)
   const place = (name: string) => (types[name] === undefined ? `{${name}}` : `{${name}:${types[name].type}}`)
@@ -63,15 +118,15 @@ export function compile(message: string, types: Note['placeholders'] = {}): Form
 }
 
 /** Returns the texts that a language has for a context. */
-export function textsOf({ notes, messages }: Locales, language: string, context: Context): Texts {
+export function textsOf(locales: Locales, language: string, context: Context): Texts {
   const texts: Texts = {}
-  for (const [key, note] of notes) {
-    const message = messages.get(language)?.[key]
+  for (const [key, note] of locales.notes) {
+    const message = locales.messages.get(language)?.[key]
     if (message === undefined || !note.context.split(' ').includes(context)) continue
     try {
       texts[key] = compile(message, note.placeholders)
     } catch (cause) {
-      throw new Error(`locales/${language}.json: "${key}": ${String(cause)}`, { cause })
+      throw new Error(`${pathOf(locales, language)}: "${key}": ${String(cause)}`, { cause })
     }
   }
   return texts

@@ -1,7 +1,7 @@
 /** Makes the words that a saved chat carries. spec/contents.md describes them, and transcript/words.go reads them. */
 import { join } from 'node:path'
 import type { Forms } from '../forms.ts'
-import { infoOf, type Locales, textsOf } from './locales.ts'
+import { infoOf, type Locales, pathOf, textsOf } from './locales.ts'
 import { sumOf, withSums } from './sums.ts'
 
 type Words = Record<string, string>
@@ -28,7 +28,7 @@ export function savedWords(locales: Locales, language: string): Words {
   const words: Words = infoOf(language).direction === 'rtl' ? { '@direction': 'rtl' } : {}
   for (const [key, forms] of Object.entries({ ...textsOf(locales, 'en', 'saved'), ...textsOf(locales, language, 'saved') })) {
     const fault = faultOf(key, forms)
-    if (fault !== undefined) throw new Error(`locales/${language}.json: "${key}": ${fault}`)
+    if (fault !== undefined) throw new Error(`${pathOf(locales, language)}: "${key}": ${fault}`)
     const isDefaultPattern = key.startsWith('{month}') && forms === key // without these, earlier releases know the English words
     if (isDefaultPattern) continue
     const { by: _by, other, ...plurals } = typeof forms === 'string' ? { other: forms, by: undefined } : forms

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Forms } from '../forms.ts'
 import { appTables } from './apps.ts'
-import { type Locales, textsOf } from './locales.ts'
+import { type Locales, pathOf, textsOf } from './locales.ts'
 import { savedTables } from './saved.ts'
 
 const asPlural = (forms: Forms) => (typeof forms === 'string' ? { other: forms } : forms)
@@ -25,7 +25,7 @@ function androidResources(english: string, locales: Locales, language: string): 
   const lines = [...english.matchAll(/<string name="(\w+)">(.*)<\/string>/gu)].flatMap(([, name, text = '']) => {
     const forms = texts[text.replace(ANDROID_NUMBER, '{n}')]
     if (forms === undefined) return []
-    if (typeof forms !== 'string') throw new Error(`locales/${language}.json: "${text}": Android's texts take no plural`)
+    if (typeof forms !== 'string') throw new Error(`${pathOf(locales, language)}: "${text}": Android's texts take no plural`)
     const escaped = forms.replace(/[&<"'\\]/gu, (sign) => XML_ESCAPES[sign] ?? sign)
     return `  <string name="${name}">${escaped.replace('{n}', () => ANDROID_NUMBER)}</string>\n`
   })
