@@ -185,7 +185,10 @@ export function Composer(props: ComposerProps) {
           aria-activedescendant={suggestions.length === 0 ? undefined : `${id}-${selected}`}
           placeholder={editing !== null ? t('Edit message') : attached ? t('Add a caption') : thread === undefined ? t('Message') : t('Reply in thread')}
           value={text}
-          onChange={(event) => changed(event.target.value)}
+          onChange={(event) => {
+            changed(event.target.value)
+            cursorMoved() // an input method may commit text without a key event
+          }}
           onKeyDown={pressed}
           onSelect={cursorMoved}
           onPaste={(event) => {

@@ -30,6 +30,12 @@ describe('the composer', () => {
   const field = () => screen.getByRole<HTMLTextAreaElement>('textbox', { name: 'Message' })
   const type = (text: string) => fireEvent.change(field(), { target: { value: text } })
 
+  it('suggests members for text that comes without a key event', () => {
+    show()
+    type('@b')
+    expect(screen.getAllByRole('option').map((option) => option.textContent)).toEqual([expect.stringContaining('bob')])
+  })
+
   it('sends on Enter and is empty again', () => {
     const { sent } = show()
     type('hello')
