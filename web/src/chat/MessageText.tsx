@@ -7,6 +7,7 @@ import { isLarge } from '../text/emoji'
 import { harmlessText } from '../text/harmless'
 import { directionIn, runsOf } from '../text/lines'
 import { CopyIcon } from '../ui/Copy'
+import { withPhoneNumbers } from '../ui/phoneNumbers'
 import { t } from '../words/words'
 import { Spoiler } from './Spoiler'
 
@@ -69,7 +70,7 @@ function Part({ node, around }: { node: TextNode; around: Direction }): ReactNod
     case 'code': return <code>{text}</code>
     case 'link': return <Link text={text} href={node.href ?? ''} />
     case 'mention': return <Mention text={text} accounts={node.accounts} />
-    case 'text': return node.hidden === undefined ? text : <Spoiler key={JSON.stringify(node.hidden)}>{parts(node.hidden, around)}</Spoiler>
+    case 'text': return node.hidden === undefined ? withPhoneNumbers(text, around) : <Spoiler key={JSON.stringify(node.hidden)}>{parts(node.hidden, around)}</Spoiler>
   }
 }
 

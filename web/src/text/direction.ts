@@ -33,6 +33,14 @@ export function directionOf(text: string): Direction {
 /** Splits a text into its own words, at the even places, and its mentions and links. */
 export const splitForeign = (text: string) => text.split(FOREIGN_PARTS)
 
+/** A further digit of a phone number, perhaps of its next group. */
+const NEXT_DIGIT = '(?:\\)?[ \\u00A0-]?\\(?\\p{Nd})'
+/** Seven or more digits after a plus, or nine from a zero on. Other rows of numbers are lists or dates, and follow the sentence. */
+const PHONE_NUMBER = new RegExp(`(?<![\\p{Nd}+])(\\+\\p{Nd}${NEXT_DIGIT}{6,14}|(?:\\((?=\\p{Nd}+\\)))?[0٠۰]${NEXT_DIGIT}{8,16})(?!\\p{Nd})`, 'u')
+
+/** Splits a text into its words, at the even places, and its phone numbers. */
+export const splitPhoneNumbers = (text: string) => text.split(PHONE_NUMBER)
+
 /** Returns `dir` for a field. If its lines differ, only the browser can give each its own direction. */
 export function directionOfField(text: string): Direction | 'auto' | undefined {
   if (text === '') return undefined
