@@ -167,7 +167,7 @@ type Bundle struct {
 	sumBudget int64                 // bytes that may still be read for that
 }
 
-var errDamaged = demes.Problem(demes.CodeBadInput, "This import cannot be read", "It is damaged. Delete it, and import the chat again.")
+var errDamaged = demes.Problem(demes.CodeBadInput, "This import cannot be read", "The import is damaged. Delete it, and import the chat again.")
 
 // damaged maps a read error to errDamaged, except for timeouts and for disk and network errors that are worded for
 // the user already.

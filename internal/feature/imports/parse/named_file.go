@@ -32,7 +32,8 @@ func findNaming(text string, has func(file string) bool) (n naming) {
 	if at := strings.LastIndex(line, openers[last]); openers[last] != "" && at >= 0 {
 		inside := line[at+len(openers[last]) : len(line)-size]
 		line, n.bracket = trim(line[:at]), last
-		if _, n.file = cutFile(inside, has); n.file == "" {
+		_, n.file = cutFile(inside, has)
+		if n.file == "" {
 			n.file = leadingFile(inside, has)
 		}
 	}

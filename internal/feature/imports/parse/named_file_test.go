@@ -18,7 +18,8 @@ func TestARecordThatNamesAFileIsAMessage(t *testing.T) {
 	} {
 		text := first + "\u200e[2024/3/20 15:02:10] " + record + "\n"
 		got := shown(t, zipOf("_chat.txt", text, photo, png, "my (1) plan.png", png), false)
-		if want = "安娜|到了\n" + want + " image/png"; got != want {
+		want = "安娜|到了\n" + want + " image/png"
+		if got != want {
 			t.Errorf("%q gives\n%s\nwant\n%s", record, got, want)
 		}
 	}
