@@ -151,8 +151,8 @@ func TestOnlyPagesLackThePlaceOfAnImportedPhoto(t *testing.T) {
 func TestASavedChatAddsNothingTwiceToItsOwnChat(t *testing.T) {
 	inImportWorld(t, func(w *importWorld) {
 		w.Settle(w.chat, w.bo.Say(w.chat, "settled"), w.ann, w.bo)
-		if _, err := w.try(w.ann, w.saved(w.ann, true), demes.NewImport{}); err == nil {
-			w.t.Error("a file with only the chat's own messages is imported")
+		if _, err := w.try(w.ann, w.saved(w.ann, true), demes.NewImport{}); !strings.Contains(fmt.Sprint(err), "already has all") {
+			w.t.Errorf("a file with only the chat's own messages gives %v", err)
 		}
 		w.imports(w.ann, "13/01/2024, 09:00 - Mum: old\n", demes.NewImport{})
 		if v := w.imports(w.bo, w.saved(w.ann, false), demes.NewImport{}); v.Messages != 1 {
@@ -171,8 +171,8 @@ func TestASavedChatBringsBackWhatItsOwnChatLacks(t *testing.T) {
 		w.Settle(w.chat, w.bo.Say(w.chat, "early"), w.ann, w.bo)
 		w.must(w.bo.ClearHistory(ctx, w.chat))
 		w.Settle(w.chat, w.ann.Say(w.chat, "late"), w.ann, w.bo)
-		if v := w.imports(w.bo, w.saved(w.ann, true), demes.NewImport{}); v.Messages != 1 {
-			w.t.Errorf("Bo imports %d messages, want only the early one", v.Messages)
+		if v := w.imports(w.bo, w.saved(w.ann, true), demes.NewImport{}); v.Messages != 1 || v.Skipped != 1 {
+			w.t.Errorf("Bo imports %d messages and leaves out %d, want the early one and the late one", v.Messages, v.Skipped)
 		}
 	})
 }

@@ -219,3 +219,11 @@ func TestABlockedPersonsImportIsDiscarded(t *testing.T) {
 		w.has(w.ann, 0, 0)
 	})
 }
+
+func TestAnImportAsksForNoRoomForFilesThatItNeverStores(t *testing.T) {
+	const text, oversized = "13/01/2024, 09:00 - Mum: old\n", 199_000_000_000
+	inImportWorld(t, func(w *importWorld) {
+		_, err := w.ann.Import(ctx, w.chat, demes.NewImport{Oversized: oversized}, oversized+int64(len(text)), strings.NewReader(text))
+		w.must(err)
+	})
+}

@@ -73,3 +73,9 @@ it('cancels an upload without an error', async () => {
   await waitFor(() => screen.getByText('Send as a file'))
   expect(screen.queryByRole('alert')).toBeNull()
 })
+
+it('names the files that no message names', async () => {
+  drop(async () => ({ ...past, unused: { count: 1, size: 2000, files: [{ name: 'lake.jpg', size: 2000, type: '' }] } }))
+  fireEvent.click(await screen.findByRole('button', { name: /no message names them: 1/u }))
+  expect(screen.getByText('lake.jpg')).toBeDefined()
+})
