@@ -75,7 +75,7 @@ func TestNotesGoOnAfterARestore(t *testing.T) {
 		for _, name := range []string{"second", "third"} { // notes that went on can be lost again
 			p := restoreBackup(t, w, name, file)
 			letNodesFinish()
-			if v, err := p.Notes(ctx); err != nil || v.ID != made.ID || v.Problem == nil || !strings.Contains(v.Problem.Detail, "revoke") {
+			if v, err := p.Notes(ctx); err != nil || v.ID != made.ID || v.Problem == nil || !strings.Contains(v.Problem.Detail, "remove it") {
 				t.Fatalf("before the lost device is revoked, the notes are %s with %+v: %v", v.ID, v.Problem, err)
 			}
 			must(t, p.RevokeDevice(ctx, last.DeviceID))

@@ -101,7 +101,7 @@ func TestWhatANewDeviceIsSent(t *testing.T) {
 		wants("at first", declined(), waiting)
 		wants("while the user thinks", declined(), waiting)
 		late := newLink()
-		wants("after it was declined", declined(), refused)
+		wants("after it was declined", declined(), wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: "declined"}))
 		time.Sleep(10*time.Minute + time.Second)
 		wants("after ten minutes", late(), refused)
 
