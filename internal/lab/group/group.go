@@ -38,6 +38,8 @@ func Build(dir string) (string, error) {
 	}
 	binary := filepath.Join(dir, "demes.exe")
 	command := exec.Command("go", "build", "-ldflags=-w", "-o", binary, "github.com/demes-chat/demes/cmd/demes") // links sooner without DWARF
+	// The linker is quicker if it collects garbage less often. A GOGC of the caller comes later, so it wins.
+	command.Env = append([]string{"GOGC=400"}, os.Environ()...)
 	if out, err := command.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build demes: %w\n%s", err, out)
 	}
