@@ -6,11 +6,14 @@ import (
 	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestOpenAheadChangesNothing gives a reader that opened all messages ahead, and one that did
 // not, the same good and bad ones: both must say the same and keep the same keys.
 func TestOpenAheadChangesNothing(t *testing.T) {
+	longtest.Only(t)
 	eachSuite(t, func(t *testing.T, s Suite) {
 		w := crowd(t, s, 4)
 		reader, writers := w.members[0], w.members[1:]

@@ -97,6 +97,7 @@ func TestDroppedProposalHoldsNothingBack(t *testing.T) {
 // The obvious call works in everyday cases: the committer's own update waits, two
 // members propose one removal, and some of what waits is not valid at all.
 func TestCommitTakesWhatIsValidOfWhatWaits(t *testing.T) {
+	longtest.Only(t)
 	w := crowd(t, X25519, 7)
 	alice, bob, carol, dave := w.members[0], w.members[1], w.members[2], w.members[3]
 	propose := func(m *member, p Proposal) []byte {

@@ -1,8 +1,13 @@
 package mls
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
+)
 
 func TestAGroupRestartsFromItsPublicState(t *testing.T) {
+	longtest.Only(t)
 	eachSuite(t, func(t *testing.T, s Suite) {
 		w := crowd(t, s, 3)
 		before, old := w.observe(), w.members

@@ -33,6 +33,7 @@ func TestASubsetMessageOpensForAllButTheExcluded(t *testing.T) {
 }
 
 func TestASubsetMessageHasFewCiphertexts(t *testing.T) {
+	longtest.Only(t)
 	const leaves = 256
 	full := &tree{}
 	for x := range nodeIndex(2*leaves - 1) {

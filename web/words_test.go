@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 const (
@@ -144,6 +146,7 @@ func checkSubjects(t *testing.T, node *program, translated []string) {
 
 // The page and the shell act on these kinds, and src/state/dissent.ts takes the host's name from the first value.
 func TestNoticesOfTwoOrdersHaveKinds(t *testing.T) {
+	longtest.Only(t)
 	t.Parallel()
 	core, err := readProgram("github.com/demes-chat/demes", "..", "/internal/chat", values)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/api/problem"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 var badIDs = []string{
@@ -221,6 +222,7 @@ func TestTextsThatAreEmptyOrTooLong(t *testing.T) {
 }
 
 func TestBodiesThatAreTooLarge(t *testing.T) {
+	longtest.OrRace(t)
 	s, _ := newTestServer(t)
 	for _, a := range withBodies(started(t, s)) {
 		a.body = `{"text":"` + strings.Repeat("x", 1<<20) + `"}`

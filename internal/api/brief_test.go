@@ -8,6 +8,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -60,6 +61,7 @@ func TestABriefStreamRemembersFewMessages(t *testing.T) {
 }
 
 func TestOnlyClientsThatAskGetBriefEvents(t *testing.T) {
+	longtest.OrRace(t)
 	w := nodetest.ForTest(t)
 	ann, bo := w.Add("Ann"), w.Add("Bo")
 	id := w.Group("Ducks", ann, bo, w.Add("Cy"))

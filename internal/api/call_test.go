@@ -11,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/calls/player"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -116,6 +117,7 @@ func TestAKeeperJoinsNoCall(t *testing.T) {
 }
 
 func TestACallOutlastsBadRequests(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	w := nodetest.ForTest(t)
 	ann, bo := w.Add("Ann"), w.Add("Bo")

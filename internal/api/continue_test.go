@@ -54,6 +54,7 @@ func (l lossy) Send(to demes.DeviceID, frame []byte) bool {
 }
 
 func TestAChatGoesOnWithoutAStalledHost(t *testing.T) {
+	longtest.OrRace(t)
 	for _, body := range []string{"", `{"without":["BO"]}`} {
 		synctest.Test(t, func(t *testing.T) {
 			w := nodetest.ForTest(t)

@@ -219,6 +219,7 @@ func closedWith(t *testing.T, conn *websocket.Conn) websocket.StatusCode {
 }
 
 func TestSlowReadersAreDropped(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		s, ann := newTestServer(t)
 		chat := ann.Found("Ducks")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/miniapp/updates"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -13,6 +14,7 @@ import (
 // TestClaimsThatAreReadLateCount has a device lose its keys while others claim. In the end it
 // sees the same result as everybody, although its own claim was the first that it could read.
 func TestClaimsThatAreReadLateCount(t *testing.T) {
+	longtest.Only(t)
 	r := newRoomIn(t, mls.X25519, 4)
 	g := r.others(r.host())[0]
 	list, err := r.host().chat.At(r.clock()).Features().Polls.Send("Two tickets", &wire.Poll{Options: []string{"opera"}, Several: true, Places: 2}, "")

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/voting"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -149,6 +150,7 @@ func TestWhatIsOfferedIsAccepted(t *testing.T) {
 }
 
 func TestWhoCanBeLeftBehind(t *testing.T) {
+	longtest.Only(t)
 	r, lost := parted(t, 4)
 	by, other := r.guests[0], r.guests[1]
 	for name, d := range map[string]demes.DeviceID{"a stranger": ledgertest.NewAuthor(99).ID, "this device": by.ID, "who is online": other.ID} {
@@ -197,6 +199,7 @@ func TestWhoWentOnAloneLeaves(t *testing.T) {
 // TestANewcomerKnowsHowTheChatWentOn lets somebody in after the one who continued the
 // chat has left it: the newcomer finds back to the others as every member does.
 func TestANewcomerKnowsHowTheChatWentOn(t *testing.T) {
+	longtest.Only(t)
 	r, lost := parted(t, 6)
 	r.continues(r.guests[0], lost...)
 	line := r.guests[0].chat.facts.State().Head.Line
@@ -220,6 +223,7 @@ func TestANewcomerKnowsHowTheChatWentOn(t *testing.T) {
 // on, and let two newcomers in: they are most where they are, and not in the chat that
 // they all come from.
 func TestWhoLetSomebodyInFindsBack(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 4)
 	away := r.voters()[2]
 	apart := []*guest{away, r.others(r.voters()...)[0]}

@@ -124,6 +124,7 @@ func TestAChatThatIsNotAdvancedVouchesForNothing(t *testing.T) {
 }
 
 func TestARestartReplaysWhatTheStateLacks(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	for range snapshots.SaveInterval / 3 {
 		r.goesOn()

@@ -117,6 +117,7 @@ func TestWhoShouldVote(t *testing.T) {
 // TestAPersonHasOneVote has everybody bring a second device. Of each person one votes,
 // and when that sleeps the other takes its place.
 func TestAPersonHasOneVote(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	for i, g := range slices.Clone(r.guests) {
 		r.brings(g, uint64(50+i))

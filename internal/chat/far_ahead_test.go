@@ -42,6 +42,7 @@ func (g *guest) needsHealing() {
 }
 
 func TestAMessageBeyondTheRatchetIsAskedFor(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 2)
 	author, reader := r.guests[0], r.guests[1]
 	author.burnsKeys(2 * mls.MaxForward)

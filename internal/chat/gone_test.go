@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -43,6 +44,7 @@ func (r *room) writes(by *guest, text string) demes.EventID {
 }
 
 func TestATimerRunsOnAfterLeaving(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 4)
 	leaver := r.guests[3]
 	r.setsTimer(20)
@@ -69,6 +71,7 @@ func TestATimerRunsOnAfterLeaving(t *testing.T) {
 }
 
 func TestATimerHoldsAsItsAuthorSawIt(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range []struct {
 		name             string
 		saw, then, lasts int64 // seconds
@@ -116,6 +119,7 @@ func TestWhoChangesTheTimerWritesUnderTheNewOne(t *testing.T) {
 }
 
 func TestAMessageThatNeverSettlesDisappears(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 5)
 	r.setsTimer(20)
 	author, reader := r.guests[3], r.guests[4]

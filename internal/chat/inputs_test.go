@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/outbox"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -105,6 +106,7 @@ func TestRangesOfTheLog(t *testing.T) {
 // TestTheNextRangeIsOnItsWay fetches a long log. While a device stores one range it has the next
 // already. Whoever asks for the same again has lost what was on its way, or is impatient.
 func TestTheNextRangeIsOnItsWay(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	to, from := r.host(), r.backup()
 	first := to.chat.facts.State().Head.Index + 1

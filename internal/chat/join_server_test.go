@@ -79,6 +79,7 @@ func TestTwoCommitsOfOneEpochBothTakeEffectInTheEnd(t *testing.T) {
 
 // TestACrowdComesInByFewCommits: each commit costs every member some milliseconds.
 func TestACrowdComesInByFewCommits(t *testing.T) {
+	longtest.Only(t)
 	const crowd = 30
 	r := newRoom(t, 3)
 	key, door := r.invited(r.guests[0], crowd), r.guests[1]

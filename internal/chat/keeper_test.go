@@ -324,6 +324,7 @@ func TestAKeeperDeletesWhatNeverSettles(t *testing.T) {
 }
 
 func TestAKeeperKeepsAMonthOfWhatMayHaveATimer(t *testing.T) {
+	longtest.Only(t)
 	for name, timers := range map[string][]int64{"none": nil, "on": {3600}, "turned off": {3600, 0}} {
 		r := newRoom(t, 2)
 		keeper, host := r.keeper(), r.host()

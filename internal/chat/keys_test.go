@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
 )
@@ -196,6 +197,7 @@ func (r *room) sealsAhead(by, committer *guest, text string) (commit, said *deme
 // TestMessagesWhoseKeysComeLate has a message settle before the commit that begins its epoch. Whoever
 // was shown what it says cannot open it again when the keys come (C2). The others can read it then.
 func TestMessagesWhoseKeysComeLate(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range []struct {
 		name            string
 		shown, restarts bool
@@ -608,6 +610,7 @@ func (g *guest) pastEpochs() (n int) {
 // TestPastKeysAreBounded keeps the keys of past epochs for what comes late, and no
 // longer.
 func TestPastKeysAreBounded(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	g, author := r.guests[1], r.backup()
 	if author == g {
@@ -729,6 +732,7 @@ func TestACommitSurvivesItsAuthorsRestart(t *testing.T) {
 // commit that nobody can follow, as it gets from who lies about the group: it asks
 // others in turn.
 func TestAWayBackThatLeadsNowhereIsGivenUp(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 4)
 	g := r.others(r.host())[0]
 	c := g.chat

@@ -4,12 +4,14 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 // The member who welcomes a guest may not have read the amend that turned the mailbox on. The guest's log begins
 // after that amend, and it can ask nobody while it takes the mailbox for off.
 func TestAnyMemberTellsAGuestThatTheMailboxWasTurnedOnBeforeItJoined(t *testing.T) {
+	longtest.Only(t)
 	for name, c := range map[string]struct{ isOff, isBeforeJoin, toGuest, isTaken bool }{
 		"before the join":            {isOff: true, isBeforeJoin: true, toGuest: true, isTaken: true},
 		"after the join":             {isOff: true, toGuest: true},

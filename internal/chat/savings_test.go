@@ -211,6 +211,7 @@ func TestReadingIsReportedNowAndThen(t *testing.T) {
 }
 
 func TestRememberedHashesAreThoseOfTheLog(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	for range 30 {
 		r.goesOn()

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // A message's time begins when it settles, however long ago the entry before it was.
@@ -109,6 +110,7 @@ func TestAnEventGetsItsRealTimeWithoutAClockReport(t *testing.T) {
 
 // The host leads for some seconds more, and an entry that it appends then would settle with that old stamp.
 func TestAMessageRightAfterTheOthersHaveGoneHasItsWholeTime(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 3)
 	r.setsTimer(60)
 	host := r.host()

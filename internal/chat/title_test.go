@@ -6,6 +6,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -95,6 +96,7 @@ func TestAJoinerChecksTheTitle(t *testing.T) {
 // TestATitleDoesNotDisappear has a member come back when messages as old as the new
 // title are gone.
 func TestATitleDoesNotDisappear(t *testing.T) {
+	longtest.Only(t)
 	r := newRoom(t, 4)
 	founder, away := r.guests[0], r.guests[3]
 	id := r.says(founder, "from before the rule")

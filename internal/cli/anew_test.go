@@ -3,9 +3,12 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestTheShellStartsAGroupAnew(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		s.Group("Ducks", s.Add("Bo"), s.ann, s.Add("Cy"))
 		containsAll(t, s.run("member", "remove", "Bo", "--yes"), "start the group anew", "exit 1")

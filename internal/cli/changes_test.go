@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestChangesStandBetweenTheMessages(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		chat := s.ann.Found("Ducks")
 		for _, name := range []string{"Bo", "Cy", "Di"} {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/cli/wording"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // tampering changes the node's answers to the requests whose path has a part.
@@ -103,6 +104,7 @@ func TestSavingAFileOnAFullDiskSaysSo(t *testing.T) {
 }
 
 func TestSavingAFileSaysWhyItFailed(t *testing.T) {
+	longtest.OrRace(t)
 	t.Chdir(t.TempDir())
 	inScene(t, func(t *testing.T, s *scene) {
 		bo := s.Add("Bo")

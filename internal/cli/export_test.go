@@ -103,6 +103,7 @@ func TestAnExportIsCheckedUnderAnyName(t *testing.T) {
 }
 
 func TestEverySpellingVerifiesAnExport(t *testing.T) {
+	longtest.OrRace(t)
 	t.Chdir(t.TempDir())
 	inScene(t, func(t *testing.T, s *scene) {
 		chat := s.Group("Ducks", s.ann, s.Add("Bo"))
@@ -152,6 +153,7 @@ func TestAnAccountIsNotSavedUnderAMistakenName(t *testing.T) {
 }
 
 func TestEverySpellingExportsTheAccount(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		const passphrase = "of the file\n"
 		for _, spelling := range []string{"account export", "chat export --account", "export --account"} {

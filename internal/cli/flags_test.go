@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/internal/cli/cmdline"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestCommandLinesAreReadAsMeant(t *testing.T) {
@@ -55,6 +56,7 @@ func FuzzAsMeant(f *testing.F) {
 }
 
 func TestUsualSpellingsWorkInEveryCommand(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		s.run("new", "Ducks")
 		inAWeek := time.Now().AddDate(0, 0, 7).Format(time.DateOnly)

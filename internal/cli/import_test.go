@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestAChatIsImportedFromTheShell(t *testing.T) {
@@ -47,6 +48,7 @@ func TestAChatIsImportedFromTheShell(t *testing.T) {
 }
 
 func TestTheShellNamesHowManyMessagesItErasesOrHandsOver(t *testing.T) {
+	longtest.OrRace(t)
 	t.Chdir(t.TempDir())
 	inScene(t, func(_ *testing.T, s *scene) {
 		s.Group("Ducks", s.ann, s.Add("Bo"))

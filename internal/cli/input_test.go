@@ -18,6 +18,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/invitecmd"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/text/pasted"
 	"github.com/demes-chat/demes/internal/wire"
@@ -90,6 +91,7 @@ func sampleLink(secret byte) string {
 }
 
 func TestALinkIsReadFromAllOfStandardInput(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		link := sampleLink(1)
 		for form, input := range savedAs("Ann invites you to “Hike”.\n\n" + link[:72] + "\n" + link[72:] + "\n\nSee you\n") {

@@ -5,9 +5,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestKeyLogIsOnlyOnByItsFlagAndThenSaysSo(t *testing.T) {
+	longtest.OrRace(t)
 	t.Setenv("QUIC_GO_DISABLE_GSO", "") // to have it back afterwards
 	file := filepath.Join(t.TempDir(), "keys.log")
 	t.Setenv("SSLKEYLOGFILE", file)

@@ -94,6 +94,7 @@ func TestLifeOfAPassphrase(t *testing.T) {
 }
 
 func TestLockedNodeLeavesWhenAsked(t *testing.T) {
+	longtest.OrRace(t)
 	h := newHome(t)
 	p := h.startTold("correct horse\n", "--port", "0", "--passphrase", "-")
 	h.wants(exitOK, "a passphrase", "", "account")

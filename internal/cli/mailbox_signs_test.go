@@ -32,6 +32,7 @@ func (s *scene) leftAlone(others ...*nodetest.Person) demes.ChatID {
 }
 
 func TestTheStatusSaysWhatIsNotSent(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		s.leftAlone(s.Add("Bo", canMail))
 		relay.SetDown(true)
@@ -67,6 +68,7 @@ func TestTheStatusSaysHowFarAFileIsPosted(t *testing.T) {
 }
 
 func TestTheShellSaysWhetherTheMailboxHasARevocation(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		phone, tablet := s.AddDevice(s.ann, "phone", canMail), s.AddDevice(s.ann, "tablet", canMail)
 		s.leftAlone(s.Add("Bo", canMail), phone, tablet)
@@ -79,6 +81,7 @@ func TestTheShellSaysWhetherTheMailboxHasARevocation(t *testing.T) {
 }
 
 func TestNoTextIsPostedOnceTheMailboxIsCalledOff(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		bo := s.Add("Bo", canMail)
 		chat := s.leftAlone(bo)
@@ -96,6 +99,7 @@ func TestNoTextIsPostedOnceTheMailboxIsCalledOff(t *testing.T) {
 }
 
 func TestAMailboxIsNotCalledOffWhileTheChangeWaits(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		s.metOnce(canMail)
 		s.wantShown("chat mailbox off", "The mailbox is being turned off")
@@ -104,6 +108,7 @@ func TestAMailboxIsNotCalledOffWhileTheChangeWaits(t *testing.T) {
 }
 
 func TestSendSaysThatAMemberHasToAnswerAfterOffAndOn(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		s.leftAlone(s.Add("Bo", canMail))
 		s.run("chat", "mailbox", "off")
@@ -118,6 +123,7 @@ func TestSendSaysThatAMemberHasToAnswerAfterOffAndOn(t *testing.T) {
 }
 
 func TestATextFromWhileTheMailboxWasOffIsShownAsPosted(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		bo := s.Add("Bo", canMail)
 		s.leftAlone(bo)
@@ -142,6 +148,7 @@ func TestATextFromWhileTheMailboxWasOffIsShownAsPosted(t *testing.T) {
 }
 
 func TestTheShellSaysWhetherTheMailboxHasAnEditOrALeave(t *testing.T) {
+	longtest.OrRace(t)
 	const sign = "Not sent to everybody yet. Keep DeMes open"
 	for _, command := range []string{"message edit 1 corrected", "message delete 1", "chat leave -y"} {
 		for _, isDown := range []bool{true, false} {
@@ -161,6 +168,7 @@ func TestTheShellSaysWhetherTheMailboxHasAnEditOrALeave(t *testing.T) {
 }
 
 func TestSendWaitsForTheMailboxIfOnlyAServerIsOnline(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		s.leftAlone(s.Add("Bo", canMail))
 		link := regexp.MustCompile(`demes://\S+`).FindString(s.run("invite", "--keeper"))
@@ -174,6 +182,7 @@ func TestSendWaitsForTheMailboxIfOnlyAServerIsOnline(t *testing.T) {
 }
 
 func TestTheShellSaysWhetherTheMailboxHasARemoval(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		const sign = "Not sent to everybody yet. Keep DeMes open"
 		bo := s.Add("Bo", canMail)
@@ -198,6 +207,7 @@ func TestTheShellSaysWhetherTheMailboxHasARemoval(t *testing.T) {
 }
 
 func TestTheShellSaysThatMessagesAreMissing(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		const sign = "Some messages are missing"
 		bo := s.Add("Bo", canMail)
@@ -232,6 +242,7 @@ func TestTheShellSaysThatMessagesAreMissing(t *testing.T) {
 }
 
 func TestTheShellSaysThatAMailboxIsStillUsed(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		s.leftAlone(s.Add("Bo", canMail), s.Add("Cy", canMail))
 		s.run("chat", "mailbox", "off")

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -118,6 +119,7 @@ func TestTheShellStartsAPrivateChatByMail(t *testing.T) {
 }
 
 func TestNothingIsPromisedForWhoDoesNotReadTheMailbox(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		bo := s.Add("Bo", canMail)
 		s.Group("Ducks", s.ann, bo)
@@ -143,6 +145,7 @@ func TestNothingIsPromisedForWhoDoesNotReadTheMailbox(t *testing.T) {
 }
 
 func TestTheShellShowsARefusalByMailUntilItIsDismissed(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		ctx, bo := s.t.Context(), s.Add("Bo", canMail)
 		chat := bo.Found("Ducks")
@@ -185,6 +188,7 @@ func (s *scene) metOnce(canMail func(*node.Config)) {
 }
 
 func TestTheShellNamesWhoIsBeingRemoved(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		s.metOnce(canMail)
 		s.wantShown("chat continue", "You may not need this")
@@ -219,6 +223,7 @@ func TestTheDoctorAcceptsADeadRelayWhileASpareWorks(t *testing.T) {
 }
 
 func TestTheShellSaysFirstThatALinkHasExpired(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		bo := s.Add("Bo", canMail)
 		link, _, err := bo.Invite(s.t.Context(), bo.Found("Ducks"), 1, time.Minute, false)
@@ -241,6 +246,7 @@ func TestAnInvitePromisesNothingWhileItsRelaysAreDown(t *testing.T) {
 }
 
 func TestATextPromisesNothingWhileAnEarlierFileIsUnposted(t *testing.T) {
+	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		bo := s.Add("Bo", canMail)
 		s.must(bo.ChangeNetworkSettings(s.t.Context(), demes.NetworkChange{Mailboxes: new(true)}))
@@ -261,6 +267,7 @@ func TestATextPromisesNothingWhileAnEarlierFileIsUnposted(t *testing.T) {
 }
 
 func TestStatusSaysThatARestoredDeviceUsesNoMailboxes(t *testing.T) {
+	longtest.OrRace(t)
 	const passphrase, warning = "of the file", "Mailboxes are off on this device"
 	for name, save := range map[string]func(*scene) ([]byte, error){
 		"account file": func(s *scene) ([]byte, error) { return s.ann.ExportAccount(s.t.Context(), passphrase) },

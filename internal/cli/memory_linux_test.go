@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/api/client"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestInMemoryLeavesNoTrace(t *testing.T) {
+	longtest.OrRace(t)
 	if _, err := (client.Profile{Name: "test", Env: os.Getenv}).MemoryFolder(); err != nil {
 		t.Skip("there are no folders in memory here:", err)
 	}

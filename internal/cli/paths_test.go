@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestFilesAreSavedUnderNearNames(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		chat, folder := s.ann.Found("Ducks"), t.TempDir()
 		long := strings.Repeat("議", 150) + ".pdf"

@@ -191,6 +191,7 @@ func TestSignalsEndTheNodeCleanly(t *testing.T) {
 }
 
 func TestKilledNodeStartsAgainAndFindsItsChat(t *testing.T) {
+	longtest.OrRace(t)
 	h := newHome(t)
 	node := h.start("--port", "0", "--name", "Ann")
 	for _, args := range [][]string{{"new", "Ducks"}, {"send", "quack"}} {

@@ -116,6 +116,7 @@ func TestPromptsReadAllOfAPaste(t *testing.T) {
 }
 
 func TestEnterAcceptsAnOfferAndNonsenseIsNoAnswer(t *testing.T) {
+	longtest.OrRace(t)
 	for typed, want := range map[string][2]bool{"\r": {true, true}, "No\r": {false, true}, "ls\r": {}, "\x04": {}} {
 		t.Run(fmt.Sprintf("%q", typed), func(t *testing.T) {
 			t.Parallel()

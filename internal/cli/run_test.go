@@ -21,6 +21,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/invitecmd"
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/platform/keystore"
 	"github.com/demes-chat/demes/internal/store"
 )
@@ -260,6 +261,7 @@ func TestStartErrorsAreTwoPlainLines(t *testing.T) {
 }
 
 func TestTextThatIsNoUTF8OrTooLongIsNotSent(t *testing.T) {
+	longtest.OrRace(t)
 	dir := t.TempDir()
 	runNode(t, "--data", dir, "--no-browser")
 	command1(t, dir, []string{"new", "Ducks"}, "")
@@ -346,6 +348,7 @@ func TestALinkedDeviceIsNotNamedAfterItsProfile(t *testing.T) {
 // TestJoinFromTheStart knocks at another node of this machine that founds its
 // lobby late.
 func TestJoinFromTheStart(t *testing.T) {
+	longtest.OrRace(t)
 	ann, bo := t.TempDir(), t.TempDir()
 	first, _ := runNode(t, "--data", ann, "--no-browser", "--name", "Ann")
 	address := "localhost:" + regexp.MustCompile(`:(\d+)/`).FindStringSubmatch(first)[1]

@@ -47,10 +47,16 @@ func TestWhileMembersAreApart(t *testing.T) {
 	play(t, "away/stalled.script")
 }
 
-func TestAChangeOfMembersSaysWhomItWaitsFor(t *testing.T) { play(t, "away/members.script") }
+func TestAChangeOfMembersSaysWhomItWaitsFor(t *testing.T) {
+	longtest.OrRace(t)
+	play(t, "away/members.script")
+}
 
 // TestChatsThatComeBack shows the chats of an imported account before it is in them.
-func TestChatsThatComeBack(t *testing.T) { play(t, "away/returning.script") }
+func TestChatsThatComeBack(t *testing.T) {
+	longtest.OrRace(t)
+	play(t, "away/returning.script")
+}
 
 // play compares a script of testdata with what happens.
 func play(t *testing.T, name string) {

@@ -74,6 +74,7 @@ func (s *runningNode) says(t *testing.T, text string) {
 }
 
 func TestServeMakesANewProfileAKeeperAndChangesNoOther(t *testing.T) {
+	longtest.OrRace(t)
 	for _, c := range []struct {
 		first, name string
 		keeper      bool
@@ -159,6 +160,7 @@ func TestServeWaitsForAMemberToComeOnline(t *testing.T) {
 }
 
 func TestCommandsFindTheServiceOfAUserWithoutANode(t *testing.T) {
+	longtest.OrRace(t)
 	service, home := t.TempDir(), t.TempDir()
 	status := func(variable string, args ...string) string {
 		term := newTerminal()

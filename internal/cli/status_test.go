@@ -33,6 +33,7 @@ func TestCommandsSayWhatWaitsOrIsMissing(t *testing.T) {
 }
 
 func TestALinkOfALoopbackNodeWorksOnThisComputer(t *testing.T) {
+	longtest.OrRace(t)
 	dir := t.TempDir()
 	runNode(t, "--data", dir)
 	command1(t, dir, []string{"new", "Ducks"}, "")

@@ -92,6 +92,7 @@ func TestTailSaysThatAKeeperCannotRead(t *testing.T) {
 }
 
 func TestTailShowsWhatItMissedBeforeAReset(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		chat := s.ann.Found("Ducks")
 		for _, c := range []struct {
@@ -134,6 +135,7 @@ func TestTailShowsWhatItMissedBeforeAReset(t *testing.T) {
 }
 
 func TestTailShowsANumberThatComesLate(t *testing.T) {
+	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		bo, cy := s.Add("Bo"), s.Add("Cy")
 		s.Group("Ducks", s.ann, bo, cy)

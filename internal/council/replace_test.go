@@ -271,6 +271,7 @@ func forgetful(t testing.TB, seed uint64, careless bool) {
 // TestForgetfulVotersLoseNoEntry brings devices back that have lost their Raft state.
 // They vote again once a new entry has named them, and no entry is lost.
 func TestForgetfulVotersLoseNoEntry(t *testing.T) {
+	longtest.Only(t)
 	for seed := range seeds(60) {
 		forgetful(t, seed, false)
 	}

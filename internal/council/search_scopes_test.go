@@ -45,6 +45,7 @@ func searchAll(t *testing.T, scopes map[string]scope) {
 }
 
 func TestSearchOfOneTerm(t *testing.T) {
+	longtest.Only(t)
 	searchAll(t, map[string]scope{"meetings": {devices: "ABC", voters: "ABC", meetings: []string{"AB"}, terms: 1, faults: 1}})
 }
 

@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestSlowAndNewVotersContinueFromASnapshot(t *testing.T) {
+	longtest.Only(t)
 	w := settled(t, 1, 4, 3)
 	w.run(2000)
 	w.node(3).crash(true)

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"errors"
 	mathrand "math/rand/v2"
+	"os"
 	"strings"
 	"testing"
 
@@ -26,7 +27,11 @@ func sealCheaply(t testing.TB, content string) []byte {
 }
 
 func TestSealedContentComesBack(t *testing.T) {
-	for _, content := range []string{"", "x", strings.Repeat("long ", 10_000)} {
+	contents := []string{"x"} // each derives two keys at the full cost
+	if os.Getenv("DEMES_LONG") != "" {
+		contents = append(contents, "", strings.Repeat("long ", 10_000))
+	}
+	for _, content := range contents {
 		sealed, err := Seal(PurposeAccount, "correct horse", []byte(content), rand.Reader)
 		if err != nil {
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/ledger/vectors"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -42,6 +43,7 @@ func readVectors(t *testing.T, name string) (all []vectors.Vector) {
 }
 
 func TestTheVectorsOfTheSpecificationHold(t *testing.T) {
+	longtest.Only(t)
 	if vectors.Dir() != "" {
 		t.Skip("the vectors are being written")
 	}

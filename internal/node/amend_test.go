@@ -93,6 +93,7 @@ func TestAChangedMessageIsSeenByTheOthersAndToldOf(t *testing.T) {
 }
 
 func TestOnlyWhoMayChangesAMessage(t *testing.T) {
+	longtest.OrRace(t)
 	w := newWorld(t)
 	id, all := w.group("Alice", "Bob", "Carol")
 	alice, bob, carol := all[0], all[1], all[2]

@@ -320,6 +320,7 @@ func (s readStore) Amends(id demes.ChatID, targets []demes.EventID) ([]journal.E
 
 // TestTheHundredthUpdateCostsLikeTheTenth counts what is read from the disk, from one update to the next.
 func TestTheHundredthUpdateCostsLikeTheTenth(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		read := new(atomic.Int64)

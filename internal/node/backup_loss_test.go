@@ -60,6 +60,7 @@ func TestThePartnerDropsALostDeviceUnasked(t *testing.T) {
 }
 
 func TestNotesGoOnAfterARestore(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := t.Context(), nodetest.ForTest(t)
 		ana := w.Add("Ana")

@@ -316,6 +316,7 @@ func TestABackupIsOfOneMomentWhileTheChatGoesOn(t *testing.T) {
 }
 
 func TestABadBackupChangesNothing(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		ctx, w := t.Context(), nodetest.ForTest(t)
 		ann, bo, fresh := w.Add("Ann"), w.Add("Bo"), w.Add("Fresh")
@@ -364,6 +365,7 @@ func (c crash) Read([]byte) (int, error) {
 }
 
 func TestARestoreThatIsCutShortLeavesNothing(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo, fresh := w.Add("Ann"), w.Add("Bo"), w.Add("Fresh")

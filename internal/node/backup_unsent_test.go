@@ -54,6 +54,7 @@ func TestABackupHasWhatWasWrittenWhileNobodyWasOnline(t *testing.T) {
 }
 
 func TestABackupHasTheFirstEventOfADeviceBeforeItIsSigned(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo, cy := w.Add("Ann"), w.Add("Bo"), w.Add("Cy")

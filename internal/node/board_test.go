@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -52,6 +53,7 @@ func hasPicture(of *nodetest.Person, picture string) func(demes.ChatView) bool {
 }
 
 func TestTheBoardOutlastsTimersClearingAndRestartsAndReachesJoiners(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := nodetest.ForTest(t), t.Context()
 		ann, bo := w.Add("Ann"), w.Add("Bo")

@@ -158,6 +158,7 @@ func TestANewMemberIsNotifiedToTheOthers(t *testing.T) {
 }
 
 func TestAnExportHasTheChanges(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		_, id, ana, _, _, want := eventful(t)
 		export := func(part transcript.Part) *transcript.Transcript {

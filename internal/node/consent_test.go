@@ -226,6 +226,7 @@ func TestBlocksAndRequestsReachAllDevicesOfAPerson(t *testing.T) {
 }
 
 func TestAStrangersRequestDoesNotNotify(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		_, all := w.group("Ann", "Bo")
@@ -239,6 +240,7 @@ func TestAStrangersRequestDoesNotNotify(t *testing.T) {
 }
 
 func TestABlockedChatThatSomebodyJoinsIsARequest(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ben", "Ann")

@@ -112,6 +112,7 @@ func TestAChatOfOneIsDeletedWithAllThatBelongsToIt(t *testing.T) {
 
 // The other one is away, and the power fails right after the deletion.
 func TestWhoDeletesAChatStrandsNobody(t *testing.T) {
+	longtest.OrRace(t)
 	for leaver := range 2 {
 		t.Run(fmt.Sprint(leaver), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -140,6 +141,7 @@ func TestWhoDeletesAChatStrandsNobody(t *testing.T) {
 }
 
 func TestADeletedChatIsJoinedAgainOnlyByALink(t *testing.T) {
+	longtest.AndRace(t)
 	for name, leave := range map[string]func(w *world, id demes.ChatID, ann, cy *party){
 		"a member": func(*world, demes.ChatID, *party, *party) {},
 		"removed": func(w *world, id demes.ChatID, ann, cy *party) {
@@ -183,6 +185,7 @@ func TestADeletedChatIsJoinedAgainOnlyByALink(t *testing.T) {
 }
 
 func TestOffersAndOwnDevicesDoNotBringADeletedChatBack(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		shared, all := w.group("Ann", "Bo")

@@ -199,6 +199,7 @@ func TestARenewedDeviceTakesTheOldOnesPlace(t *testing.T) {
 }
 
 func TestASecondDeviceKnowsWhoIsVerified(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("ann", "bob", "cy")

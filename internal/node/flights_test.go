@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/inspect/otlp"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -94,6 +95,7 @@ func (x *exporting) trace(t *testing.T, author *nodetest.Person) map[*nodetest.P
 }
 
 func TestExportedSpansTellTheRealDelaysOnClocksThatAreHoursApart(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		x := newExporting(t, 0, 3*time.Hour, -2*time.Hour, 0, 0, time.Hour)
 		relayed, traces := 0, map[otlp.TraceID]bool{}
@@ -165,6 +167,7 @@ func TestAMessageThatWaitedForOthersIsNotTakenForAWrongClock(t *testing.T) {
 }
 
 func TestADeviceThatKeepsItsTimesToItselfIsInNoExport(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		x := newExporting(t, 0, 0, 0)
 		shy := x.people[1]

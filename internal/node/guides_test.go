@@ -68,6 +68,7 @@ func TestALinkWorksThroughMembersWhoCameLater(t *testing.T) {
 }
 
 func TestAKeeperTellsAGuestWhereTheMembersAre(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFirstLink(t, true)
 		for _, p := range []*nodetest.Person{f.ana, f.ben, f.cy} {
@@ -88,6 +89,7 @@ func TestAKeeperTellsAGuestWhereTheMembersAre(t *testing.T) {
 
 // The keeper of an earlier release refuses everybody.
 func TestTheRefusalOfAKeeperEndsNoJoin(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		link, alice, bob := w.pair()

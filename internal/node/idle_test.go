@@ -60,6 +60,7 @@ func resting(t *testing.T, change *atomic.Pointer[beatChange]) (host *party, oth
 }
 
 func TestAQuietChatRests(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		host, others := resting(t, new(atomic.Pointer[beatChange]))
 		for _, p := range append(others, host) {

@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -133,6 +134,7 @@ func TestAPayloadStaysForWhoIsAwayAndIfOnlyClearedHere(t *testing.T) {
 }
 
 func TestDroppedPayloadsMoveToAnotherLine(t *testing.T) {
+	longtest.OrRace(t)
 	playJanitorScene(t, func(s janitorScene) {
 		s.bo.Cut()
 		s.Until("Bo can go on without Ann", func() bool { return len(s.bo.View(s.chat).CanContinue) > 0 })

@@ -131,6 +131,7 @@ func noError(t *testing.T, errs ...error) {
 }
 
 func TestAJourneyShowsEachHopWhileClocksAreHoursApartAndJump(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		var all []*nodetest.Person
@@ -329,6 +330,7 @@ func TestADeviceKeepsItsTimesToItself(t *testing.T) {
 }
 
 func TestAJourneyTellsNothingThatAUserHasHidden(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := nodetest.ForTest(t), t.Context()
 		var adas, dis, boxs tap

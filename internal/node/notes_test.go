@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // notes opens a party's notes to self.
@@ -68,6 +69,7 @@ func TestNotesThatWereCreatedAndNotStartedAreStarted(t *testing.T) {
 }
 
 func TestDevicesThatMadeNotesApartAgreeOnOne(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bob")
@@ -110,6 +112,7 @@ func TestNobodyIsInvitedToNotes(t *testing.T) {
 }
 
 func TestAChatOfTwoIsNeverCalledAfterItsUser(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		group, all := w.group("Ben", "Cleo")

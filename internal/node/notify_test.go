@@ -145,6 +145,7 @@ func TestANotificationSaysWhatAMessageBringsUnlessThatIsHidden(t *testing.T) {
 }
 
 func TestANotificationFollowsWhatIsUnread(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		id, all := w.group("Ann", "Bo", "Cy")

@@ -59,6 +59,7 @@ func (w *world) alone(id demes.ChatID, p *party) {
 }
 
 func TestWhoLeavesStrandsNobody(t *testing.T) {
+	longtest.OrRace(t)
 	for _, delay := range delays {
 		for leaver := range 2 {
 			t.Run(fmt.Sprintf("%d %s", leaver, delay), func(t *testing.T) {
@@ -78,6 +79,7 @@ func TestWhoLeavesStrandsNobody(t *testing.T) {
 }
 
 func TestClosingRightAfterLeavingStrandsNobody(t *testing.T) {
+	longtest.OrRace(t)
 	for _, delay := range delays {
 		for leaver := range 2 {
 			t.Run(fmt.Sprintf("%d %s", leaver, delay), func(t *testing.T) {
@@ -139,6 +141,7 @@ func TestWhoWasAwayWhenTheOtherLeftGoesOn(t *testing.T) {
 
 // A device that was away when it was removed has to reach somebody who tells it.
 func TestWhoWasRemovedWhileAwayMayConnect(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Carol")

@@ -210,6 +210,7 @@ func TestNobodyHasEverAnswered(t *testing.T) {
 }
 
 func TestTheMembersSayWhetherAnInviteHasExpired(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		alice := w.add("Alice")

@@ -81,6 +81,7 @@ func TestOnlyKnownPeopleAreAddedByName(t *testing.T) {
 }
 
 func TestWhoLeftIsNotBroughtBack(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		_, all := w.group("Alice", "Bob", "Carol")
@@ -153,6 +154,7 @@ func TestOffersThatAreRefused(t *testing.T) {
 // TestALaterChatReachesEveryDeviceOfAPerson creates and joins chats after the second device was
 // added.
 func TestALaterChatReachesEveryDeviceOfAPerson(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bob")

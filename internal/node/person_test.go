@@ -125,6 +125,7 @@ func (p *party) forgetsRoster(id demes.ChatID) {
 }
 
 func TestWhatARevokedDeviceWroteStaysThePersons(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		id, all := w.group("Ann", "Bo")

@@ -229,6 +229,7 @@ func TestAStarFollowsItsPersonAndGoesWithItsMessage(t *testing.T) {
 }
 
 func TestHiddenReadMarksReachOnlyOwnDevices(t *testing.T) {
+	longtest.OrRace(t)
 	for _, host := range []string{"Ann", "Bo"} {
 		synctest.Test(t, func(t *testing.T) {
 			w, ctx := newWorld(t), t.Context()
@@ -305,6 +306,7 @@ func TestLastSeenCanBeHiddenFromOtherPeople(t *testing.T) {
 }
 
 func TestASentDraftGoesOnADeviceThatWasOff(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Bo")

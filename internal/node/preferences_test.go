@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func (p *party) unread(id demes.ChatID) int { return p.chat(id).Desk.Unread }
@@ -120,6 +121,7 @@ func TestNotificationsAreAsTheUserWantsThem(t *testing.T) {
 }
 
 func TestWhatIsMarkedNotifiesAndSoDoesAPhoto(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		w.files = true

@@ -6,11 +6,13 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 func TestAMessageThatSettlesChangesTheUnreadCountOnce(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ann, bo, cy := w.Add("Ann"), w.Add("Bo"), w.Add("Cy")

@@ -4,11 +4,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // While the host waits for its disk, a member says goodbye and connects again. The goodbye
 // belongs to the old connection, so the member can take over.
 func TestAGoodbyeDoesNotOutliveItsConnection(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		id, all := w.group("Ann", "Bo", "Cy")

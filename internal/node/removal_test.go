@@ -48,6 +48,7 @@ func (p *party) isRefused(link string) {
 }
 
 func TestWhoWasRemovedReturnsOnlyByANewLink(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Xavier")
@@ -78,6 +79,7 @@ func TestWhoWasRemovedReturnsOnlyByANewLink(t *testing.T) {
 // TestARemovalOutlivesARestart has Alice remove Xavier while nobody else is online, and close the program.
 // The link that she makes in between is meant to work.
 func TestARemovalOutlivesARestart(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Xavier")
@@ -103,6 +105,7 @@ func TestARemovalOutlivesARestart(t *testing.T) {
 
 // TestAMemberWhoMissedARemovalCannotUndoIt has Xavier ask Bob, in whose state he is still a member.
 func TestAMemberWhoMissedARemovalCannotUndoIt(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Carol", "Xavier")
@@ -140,6 +143,7 @@ func TestAMemberWhoMissedARemovalCannotUndoIt(t *testing.T) {
 }
 
 func TestAMemberWhoMissedARemovalLearnsItFromTheRemovedDevice(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Carol", "Xavier")

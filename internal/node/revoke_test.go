@@ -128,6 +128,7 @@ func (h newsFilter) Frame(from demes.DeviceID, raw []byte) {
 var deaf = wrapped(func(h node.Handler) node.Handler { return newsFilter{h, func(*wire.AccountNews) bool { return false }} })
 
 func TestARevokedDeviceIsOutOfAChatThatTheNewOneNeverKnew(t *testing.T) {
+	longtest.AndRace(t)
 	for _, founder := range []string{"ana", "ben"} {
 		t.Run(founder+" hosts the chat of two", func(t *testing.T) {
 			if founder == "ana" {

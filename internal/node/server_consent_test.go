@@ -15,6 +15,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -81,6 +82,7 @@ func TestALinkWithoutAKeeperNamesNoServer(t *testing.T) {
 }
 
 func TestAStoredPathNamesNoServer(t *testing.T) {
+	longtest.OrRace(t)
 	for name, c := range map[string]struct {
 		url             string
 		isOld, isServer bool

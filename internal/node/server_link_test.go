@@ -11,6 +11,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -41,6 +42,7 @@ func (s *fakeServer) Expect(chat demes.ChatID, tag string) func() {
 }
 
 func TestALinkVouchesOnlyForItsKeepersServer(t *testing.T) {
+	longtest.OrRace(t)
 	for origin, want := range map[string]bool{"": false, "https://other.example": false, "https://one.example": true} {
 		synctest.Test(t, func(t *testing.T) {
 			w := nodetest.ForTest(t)

@@ -31,6 +31,7 @@ func (s *heldStore) Commit(batches []*journal.Batch) error {
 }
 
 func TestStatsShowWhatWaitsForASlowDisk(t *testing.T) {
+	longtest.OrRace(t)
 	w := newWorld(t)
 	disk := &heldStore{release: make(chan struct{})}
 	ann := w.add("Ann", func(c *node.Config) { disk.Store, c.Store = c.Store, disk })

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestTheStatusFollowsAMessageAcrossARestart(t *testing.T) {
@@ -34,6 +35,7 @@ func TestTheStatusFollowsAMessageAcrossARestart(t *testing.T) {
 }
 
 func TestTheRecordOfHostsHidesWhenOneWent(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		id, all := w.group("Ann", "Bo", "Cy")

@@ -14,6 +14,7 @@ import (
 // TestFriendsWhoNeverMetGoOnTogether: Carol joined while Bob was away. Then the only laptop that
 // knew both is lost. Bob continues without it, and the two come together without an invite.
 func TestFriendsWhoNeverMetGoOnTogether(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob")
@@ -147,6 +148,7 @@ func TestAFriendWhoNeverMetMeHereDoesNotHoldMeUp(t *testing.T) {
 // TestWhoIsJustBackIsNotAlone: Bob uses Carol's invite right after his start, before he can know that she
 // came while he was away. He is in the chat already, and nothing is wrong.
 func TestWhoIsJustBackIsNotAlone(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob")
@@ -164,6 +166,7 @@ func TestWhoIsJustBackIsNotAlone(t *testing.T) {
 // TestALonelyMemberIsNotLuredAway: Mallory was removed while he was away, and does not know Bob, who
 // joined meanwhile. When nobody else is online, he continues the chat and sends Bob a link to it.
 func TestALonelyMemberIsNotLuredAway(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Mallory")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -89,6 +90,7 @@ func TestAnExportSaysWhatTheChatSays(t *testing.T) {
 }
 
 func TestThePlaceOfWhoIsGonePassesToTheNext(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := newWorld(t), t.Context()
 		id, all := w.group("Ann", "Bo", "Cy")

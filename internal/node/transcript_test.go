@@ -162,6 +162,7 @@ func TestAChangedExportIsNoticed(t *testing.T) {
 }
 
 func TestMembersWhoAreThereSignAnExport(t *testing.T) {
+	longtest.OrRace(t)
 	w, id, all := minuted(t)
 	signers := func(part transcript.Part) string {
 		part.Signed = true
@@ -197,6 +198,7 @@ func TestMembersWhoAreThereSignAnExport(t *testing.T) {
 
 // The log of a latecomer may begin with a message, and then it has only the head before that.
 func TestALatecomerSignsFromItsFirstMessageOn(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.files = true

@@ -264,6 +264,7 @@ func TestWhatWasReadAheadIsReadOnOtherDevicesAndToldWhenItSettles(t *testing.T) 
 }
 
 func TestSignsAndBoardAreTrueWithoutAMajority(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		s, ctx := newSparseChat(t, 3, true), t.Context()
 		ann, bo, cy := s.users[0], s.users[1], s.users[2]
@@ -346,6 +347,7 @@ func TestMembersInDifferentEpochsReadEachOtherWithoutAHost(t *testing.T) {
 }
 
 func TestASettingThatWaitsIsNotUndoneByTheNext(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newSparseChat(t, 3, false)
 		ann := s.users[0]

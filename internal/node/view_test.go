@@ -14,6 +14,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/profile"
 	"github.com/demes-chat/demes/internal/node/view"
@@ -109,6 +110,7 @@ func (r *feedReader) notified() (texts []string) {
 }
 
 func TestADeskSaysWhichMessagesNotify(t *testing.T) {
+	longtest.OrRace(t)
 	mentions, none, later := demes.NotifyMentions, demes.NotifyNone, time.UnixMilli(1_800_000_000_000)
 	for _, test := range []struct {
 		name string

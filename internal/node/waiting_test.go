@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/storekey"
 )
@@ -79,6 +79,7 @@ func absentInviter(t *testing.T) (w *nodetest.World, ana *nodetest.Person, chat 
 }
 
 func TestAJoinWaitsAcrossRestarts(t *testing.T) {
+	longtest.OrRace(t)
 	for name, role := range map[string]func(*node.Config){"a person": func(*node.Config) {}, "a keeper": func(c *node.Config) { c.Keeper = true }} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -106,6 +107,7 @@ func TestAJoinWaitsAcrossRestarts(t *testing.T) {
 
 // The members add the guest while it is off. It reads what they wrote since, which only its stored key package allows.
 func TestAnAdmittedJoinFinishesAfterARestart(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		ana, ben, cy := w.Add("Ana"), w.Add("Ben"), w.Add("Cy")
@@ -174,6 +176,7 @@ func TestAGuestWhoCancelsAfterBeingAcceptedIsNotListed(t *testing.T) {
 }
 
 func TestAWaitingJoinEnds(t *testing.T) {
+	longtest.OrRace(t)
 	for name, end := range map[string]func(t *testing.T, dee guest, ana *nodetest.Person, chat demes.ChatID){
 		"when it is cancelled": func(t *testing.T, dee guest, ana *nodetest.Person, chat demes.ChatID) {
 			if err := dee.CancelJoin(t.Context(), dee.join); err != nil {
@@ -255,6 +258,7 @@ func TestAKnockWaitsAcrossARestart(t *testing.T) {
 }
 
 func TestAGuestIsToldThatTheNetworksCannotConnect(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := nodetest.ForTest(t)
 		w.ReportCuts()

@@ -10,11 +10,13 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestWhatAnybodyWritesRightAfterARemovalIsNotForTheRemoved has a second member write as soon as the removal is
 // accepted, and for the next seconds. Among four people it takes those to replace a voter, because Dave is away.
 func TestWhatAnybodyWritesRightAfterARemovalIsNotForTheRemoved(t *testing.T) {
+	longtest.OrRace(t)
 	for _, names := range [][]string{{"Ann", "Ben", "Cat"}, {"Ann", "Ben", "Cat", "Dave"}} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t)
@@ -60,6 +62,7 @@ func wantSaved(t *testing.T, p *party, id demes.ChatID, part transcript.Part, wa
 }
 
 func TestWhoCameBackExportsEachPart(t *testing.T) {
+	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Ann", "Ben")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p/lifeline"
 	"github.com/demes-chat/demes/internal/wire"
@@ -92,6 +93,7 @@ func TestABrokenLifelineAloneEndsNoLink(t *testing.T) {
 }
 
 func TestALifelineIsRenewedAfterAReset(t *testing.T) {
+	longtest.OrRace(t)
 	a, b, r := newDevice(t, false), newDevice(t, false), &router{}
 	if a.id.Compare(b.id) > 0 {
 		a, b = b, a

@@ -5,11 +5,13 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 func TestALinkEndsWhileNeitherSideNeedsIt(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	all := newDevices(t, 3)
 	sleeper, far, keeper := all[0], all[1], all[2]

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p/address"
 	"github.com/demes-chat/demes/internal/p2p/dht/krpc"
@@ -54,6 +55,7 @@ func TestAMemberIsSearchedWhereverItWasAndAFormerOneNever(t *testing.T) {
 // TestTheDHTSeesTheSocketOfTheMembers has a node with an invite ask the DHT: the question comes
 // from the port where members are awaited.
 func TestTheDHTSeesTheSocketOfTheMembers(t *testing.T) {
+	longtest.OrRace(t)
 	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)

@@ -138,6 +138,7 @@ func TestMembersRelayAndThenGoDirect(t *testing.T) {
 }
 
 func TestStrangersGetNoRelay(t *testing.T) {
+	longtest.OrRace(t)
 	relay, a := newDevice(t, true), newDevice(t, false)
 	connect(t, relay, a)
 	await(t, "a has a place at the relay", func() bool { return relayAddress(a) != "" })

@@ -259,7 +259,13 @@ func TestCitedAnchorsExist(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		for _, m := range cite.FindAllStringSubmatch(string(text), -1) {
+		var citing strings.Builder // the pattern is slow, so it gets only the lines that can match
+		for line := range strings.Lines(string(text)) {
+			if strings.Contains(line, ".md#") {
+				citing.WriteString(line)
+			}
+		}
+		for _, m := range cite.FindAllStringSubmatch(citing.String(), -1) {
 			if heads[m[1]] == nil {
 				heads[m[1]] = anchors(t, m[1])
 			}

@@ -26,6 +26,7 @@ func (p *parted) nonVoter() *Node {
 }
 
 func TestVisitorsDoNotDisplaceTheRegulars(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 4, lan.Planted)
 	ann, bo := p.voters[0], p.voters[1]
 	p.daily(7, greet, ann, bo)
@@ -76,6 +77,7 @@ func (p *parted) continuesAsOffered(n *Node) {
 }
 
 func TestAnOverdueChangeOffersToContinueToOneMemberFirst(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 4, lan.Planted)
 	ann, di := p.founder, p.nonVoter()
 	p.daily(4, greet, ann, di)

@@ -81,6 +81,7 @@ func afterDemotion(t *testing.T, bugs planted.Bugs) (p *parted, di *Node, asAdmi
 }
 
 func TestNobodyFollowsAContinuationWhileTheVotersCome(t *testing.T) {
+	longtest.Only(t)
 	p, di, asAdmin := afterDemotion(t, lan.Planted)
 	p.relay.postAs(di, di.falseLine(asAdmin))
 	apart := p.viewOf(p.founder).Apart
@@ -100,6 +101,7 @@ func continueAfterPause(t *testing.T, bugs planted.Bugs) (p *parted, di *Node, s
 }
 
 func TestADemotionIsUndoneOnlyWithTheUsersConsent(t *testing.T) {
+	longtest.Only(t)
 	p, di, shown := continueAfterPause(t, lan.Planted)
 	want := []string{p.founder.Name + " made " + di.Name + " an ordinary member"}
 	if got := undoneIn(shown.Apart); !slices.Equal(got, want) || shown.Generation != 0 {
@@ -177,6 +179,7 @@ func TestWhoHasContinuedByMistakeComesBackWithEveryMessage(t *testing.T) {
 }
 
 func TestOneClickIsEnoughByMailWhenTheVotersAreGone(t *testing.T) {
+	longtest.Only(t)
 	cryptotest.SetGlobalRandom(t, 1)
 	p := partedChat(t, 1, 4, lan.Planted)
 	di := p.nonVoter()

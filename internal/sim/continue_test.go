@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // goOn has a node's user go on without those that are down, and waits until what
@@ -78,6 +79,7 @@ func TestWhoeverIsLeftGoesOn(t *testing.T) {
 
 // TestTwoWhoGoOnAloneMeet has two people continue the same chat, each alone.
 func TestTwoWhoGoOnAloneMeet(t *testing.T) {
+	longtest.Only(t)
 	for _, people := range []int{2, 3, 5} {
 		t.Run(fmt.Sprint(people), func(t *testing.T) {
 			w := live(t, 7, people, lan)
@@ -124,6 +126,7 @@ func leftWithANewcomer(t *testing.T) (w *World, behind, newcomer *Node) {
 
 // TestTheNewcomerIsOfferedToContinueFirst: if both continued, one of the two new lines would be given up at once.
 func TestTheNewcomerIsOfferedToContinueFirst(t *testing.T) {
+	longtest.Only(t)
 	w, behind, newcomer := leftWithANewcomer(t)
 	isOffered := func(n *Node) bool { return len(n.chat.View().CanContinue) > 0 }
 	awaits(t, w, 25_000, "the newcomer is offered to continue", func() bool { return isOffered(newcomer) })
@@ -143,6 +146,7 @@ func TestAnIdleNewcomerOnlyDelaysTheOfferToContinue(t *testing.T) {
 
 // A voter has missed that the host got a vote, and knows none of its followers. It takes no log until its user confirms.
 func TestAVoterGetsTheMessagesOfAHostThatItDoesNotTrustYet(t *testing.T) {
+	longtest.Only(t)
 	w := linked(t, 1, 4, lan.Planted)
 	w.Run(30_000)
 	old := w.Host()
@@ -174,6 +178,7 @@ func TestAVoterGetsTheMessagesOfAHostThatItDoesNotTrustYet(t *testing.T) {
 
 // The member cannot sign its leave, because it meets nobody whom it knows. It will never follow the newcomer either.
 func TestNobodyWaitsForAMemberWhoHasLeftUnheard(t *testing.T) {
+	longtest.Only(t)
 	w, behind, newcomer := leftWithANewcomer(t)
 	behind.input(func() { _ = behind.chat.Leave(behind.clock()) })
 	together(t, w)

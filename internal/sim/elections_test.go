@@ -5,9 +5,11 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestEverybodyKnowsWhoTookOverAndWhy(t *testing.T) {
+	longtest.Only(t)
 	for cause, provoke := range map[demes.HostCause]func(host *Node){
 		demes.CauseLost:      (*Node).Crash,
 		demes.CauseResting:   func(n *Node) { fallAsleep(n) },

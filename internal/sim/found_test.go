@@ -118,6 +118,7 @@ func admitGuest(t *testing.T, w *World) *Node {
 
 // The one who returns knows only one member on the host's side, and that one had no vote.
 func TestSettledMessagesReachWhoDoesNotKnowTheHost(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 521, 2, lan)
 	w.Run(10_000)
 	founder := w.Nodes[0]
@@ -158,6 +159,7 @@ func TestSettledMessagesReachWhoDoesNotKnowTheHost(t *testing.T) {
 // The carriers do not know the guest, so they take the answer without showing the guest's question. The reader knows
 // the guest, and takes the answer only after the question.
 func TestAnAnswerToAGuestTravelsThroughCarriersWhoDoNotKnowTheGuest(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 522, 7, lan)
 	w.Run(20_000)
 	author, reader := w.Nodes[0], w.Nodes[1]

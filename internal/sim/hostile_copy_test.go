@@ -229,6 +229,7 @@ func TestAForkMakesNobodyMute(t *testing.T) {
 // TestAForkSilencesItsAuthor has a member show one branch of its log, the longer
 // one, to one of the others, who writes on top of it, and another to the rest.
 func TestAForkSilencesItsAuthor(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(6) {
 		w, v := besieged(t, 120+seed, 5)
 		victim := others(w, w.Host())[0]

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -74,6 +75,7 @@ func (a *awaited) passWeeks(weeks int, nodes ...*Node) (answers, repeated int) {
 }
 
 func TestAnEnclosureWaitsUntilItsReaderConfirms(t *testing.T) {
+	longtest.Only(t)
 	a := awaitedText(t)
 	if answers, _ := a.passWeeks(8, a.voters...); answers < 4 || answers > 9 {
 		t.Errorf("%d answers in eight weeks, want at most one a week and no gap", answers)
@@ -89,6 +91,7 @@ func TestAnEnclosureWaitsUntilItsReaderConfirms(t *testing.T) {
 }
 
 func TestAnswersEndAtARemoval(t *testing.T) {
+	longtest.Only(t)
 	a := awaitedText(t)
 	before, _ := a.passWeeks(3, a.voters...)
 	a.visit(a.founder, func() { _ = a.founder.Remove(a.reader) })
@@ -98,6 +101,7 @@ func TestAnswersEndAtARemoval(t *testing.T) {
 }
 
 func TestAnswersAndTheBacklogEndAfterHalfAYear(t *testing.T) {
+	longtest.Only(t)
 	a := awaitedText(t)
 	a.visit(a.founder, func() { _ = a.founder.Say("for the backlog") })
 	a.passWeeks(22, a.voters...)

@@ -229,6 +229,7 @@ func TestARemovedVoterIsReplacedByMail(t *testing.T) {
 }
 
 func TestAVoterFarBehindAcknowledgesByMail(t *testing.T) {
+	longtest.Only(t)
 	w, r := withMailbox(t, 1, 3, lan.Planted)
 	host := w.Host()
 	ann, behind := others(w, host)[0], others(w, host)[1]
@@ -359,6 +360,7 @@ func TestAVoterFollowsALeaderWhoseVotesAreLost(t *testing.T) {
 }
 
 func TestTextsDoNotHoldUpTheReplacementOfAVoter(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 4, lan.Planted)
 	founder := p.Nodes[0]
 	out := p.voters[slices.IndexFunc(p.voters, func(n *Node) bool { return n != founder })]

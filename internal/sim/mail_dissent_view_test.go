@@ -3,9 +3,12 @@ package sim
 import (
 	"slices"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestTheViewNamesDissentersUntilTheOrdersAreHealed(t *testing.T) {
+	longtest.Only(t)
 	p, honest := tellTwoOrders(t, 4)
 	namesAnother := func(n *Node) bool {
 		return slices.ContainsFunc(honest, func(other *Node) bool {

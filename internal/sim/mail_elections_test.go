@@ -88,6 +88,7 @@ func (p *parted) campaignUnheard(n *Node) {
 
 // The nominated term is won over links, and its host shrinks the council until nominator and nominee are a majority.
 func TestALateNominationGivesATermNoSecondLeader(t *testing.T) {
+	longtest.Only(t)
 	cryptotest.SetGlobalRandom(t, 1)
 	w, r := withMailbox(t, 1, 5, lan.Planted)
 	p, rest := &parted{World: w, t: t, relay: r}, others(w, w.Host())

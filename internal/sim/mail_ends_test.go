@@ -33,6 +33,7 @@ func (p *parted) lastWeekWith(matches func(stored) bool, weeks int, nodes ...*No
 func isAnyNote(stored) bool { return true }
 
 func TestAnUnansweredRequestEndsAfterHalfAYear(t *testing.T) {
+	longtest.Only(t)
 	t.Run("for a content", func(t *testing.T) {
 		a := awaitedText(t)
 		if last := a.lastWeekWith(isAnyNote, 32, a.reader); last < 24 || last > 28 {
@@ -83,6 +84,7 @@ func (a *awaited) enclosesText(l stored) bool {
 }
 
 func TestARenewedAnswerLacksWhatIsErased(t *testing.T) {
+	longtest.Only(t)
 	t.Run("deleted", func(t *testing.T) {
 		a := awaitedText(t)
 		before := a.lastWeekWith(a.enclosesText, 3, a.voters...)

@@ -77,6 +77,7 @@ func TestAFileReachesThoseWhoNeverMeetItsAuthor(t *testing.T) {
 }
 
 func TestAFileIsRepeatedUntilTheLastReaderConfirms(t *testing.T) {
+	longtest.Only(t)
 	f := withMailedFile(t)
 	f.wantFile(f.prompt)
 	f.lastWeekWith(f.isPart, 3, f.founder, f.prompt) // the first copy expires
@@ -91,6 +92,7 @@ func TestAFileIsRepeatedUntilTheLastReaderConfirms(t *testing.T) {
 }
 
 func TestAReaderGetsAnOldFileFromAnyHolder(t *testing.T) {
+	longtest.Only(t)
 	f := withMailedFile(t)
 	f.wantFile(f.prompt)
 	f.lastWeekWith(f.isPart, 3, f.prompt) // the author does not return
@@ -106,6 +108,7 @@ func TestAReaderGetsAnOldFileFromAnyHolder(t *testing.T) {
 }
 
 func TestAFileIsPostedAgainIfTheRelayLosesIt(t *testing.T) {
+	longtest.Only(t)
 	f := withMailedFile(t)
 	f.relay.forget()
 	f.visit(f.founder)
@@ -113,6 +116,7 @@ func TestAFileIsPostedAgainIfTheRelayLosesIt(t *testing.T) {
 }
 
 func TestAFileEndsForAReaderWhoNeverReturns(t *testing.T) {
+	longtest.Only(t)
 	t.Run("unasked", func(t *testing.T) {
 		f := withMailedFile(t)
 		f.wantFile(f.prompt)
@@ -121,7 +125,6 @@ func TestAFileEndsForAReaderWhoNeverReturns(t *testing.T) {
 		}
 	})
 	t.Run("after a request", func(t *testing.T) {
-		longtest.Only(t)
 		f := withMailedFile(t)
 		f.wantFile(f.prompt)
 		f.lastWeekWith(f.isPart, 8, f.founder, f.prompt)

@@ -87,6 +87,7 @@ func TestAGuestJoinsWithoutMeetingAnybody(t *testing.T) {
 }
 
 func TestAWelcomeIsRenewedUntilTheGuestIsIn(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 3, lan.Planted)
 	p.visit(p.founder, func() { _ = p.founder.Say("before the guest") })
 	i := p.invitedBy(p.founder, wire.WeekMs)
@@ -155,6 +156,7 @@ func (p *parted) cancelLink(n *Node, link *wire.Link) {
 }
 
 func TestADeadLinkIsRefusedByMail(t *testing.T) {
+	longtest.Only(t)
 	for name, kill := range map[string]func(i *invited){
 		"cancelled": func(i *invited) {
 			i.visit(i.founder, func() { i.cancelLink(i.founder, i.guest.link) })
@@ -192,6 +194,7 @@ func TestADeadLinkIsRefusedByMail(t *testing.T) {
 }
 
 func TestAGuestWhomAMemberHasSeenInTimeOutlastsItsLink(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 3, lan.Planted)
 	i := p.invitedBy(p.founder, day)
 	p.rounds(1, i.guest.Node, p.founder)

@@ -59,6 +59,7 @@ func withLiar(t *testing.T, people int) (p *parted, s *ledger.State, liar *Node)
 }
 
 func TestAVoterWhoIsBeingRemovedSettlesNothing(t *testing.T) {
+	longtest.Only(t)
 	p, s, liar := withLiar(t, 4)
 	p.visit(p.founder, func() { removes(t, p.founder, liar) })
 	p.relay.postAs(liar, asLeader(liar.falseOrder(s, s.Term+1, liar.ID)))
@@ -94,6 +95,7 @@ func TestOneVoterSettlesNothingAloneAndTakesNoCouncil(t *testing.T) {
 }
 
 func TestAFormerVoterSettlesNothing(t *testing.T) {
+	longtest.Only(t)
 	cryptotest.SetGlobalRandom(t, 1)
 	w, r := withMailbox(t, 1, 5, lan.Planted)
 	p, rest := &parted{World: w, t: t, relay: r}, others(w, w.Host())
@@ -115,6 +117,7 @@ func TestAFormerVoterSettlesNothing(t *testing.T) {
 }
 
 func TestAFalseOrderJustBeforeTheLeadersChangesNothing(t *testing.T) {
+	longtest.Only(t)
 	p, s, liar := withLiar(t, 4)
 	two := except(p.voters, liar)
 	p.visit(p.founder, func() { p.founder.inviteAnybody() })
@@ -157,6 +160,7 @@ func tellTwoOrders(t *testing.T, people int) (p *parted, honest []*Node) {
 }
 
 func TestTwoOrdersAreShownAndHealedByMail(t *testing.T) {
+	longtest.Only(t)
 	for _, people := range []int{4, 5} {
 		t.Run(fmt.Sprint(people), func(t *testing.T) {
 			p, honest := tellTwoOrders(t, people)

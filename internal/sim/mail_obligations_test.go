@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -22,6 +23,7 @@ func (p *parted) wantNoneOwed(n *Node, kind inventory.Kind) {
 }
 
 func TestTheAnswerToAResendEnds(t *testing.T) {
+	longtest.Only(t)
 	const serviceWeeks = session.ServiceTimeout / wire.WeekMs
 	isAnswer := func(l stored) bool { return len(l.body.GetResent()) > 0 }
 	for name, c := range map[string]struct {

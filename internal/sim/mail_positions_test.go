@@ -48,6 +48,7 @@ func TestAVisitThatPostsNothingStoresItsPosition(t *testing.T) {
 }
 
 func TestAReaderThatIsKilledAtAnyMomentGetsTheTextAndConfirmsIt(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 2, lan.Planted)
 	ann, bo := p.Nodes[0], p.Nodes[1]
 	for ms := int64(0); ms <= 1_200; ms += 40 {
@@ -99,6 +100,7 @@ func TestAPositionDoesNotPassALetterThatWaits(t *testing.T) {
 }
 
 func TestThePositionOfInvitesPassesARequestOnceItIsClosed(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 3, lan.Planted)
 	i := p.invitedBy(p.founder, wire.WeekMs)
 	isRequest := func(l stored) bool { return l.from == i.guest.Node && l.body == nil }
@@ -115,6 +117,7 @@ func TestThePositionOfInvitesPassesARequestOnceItIsClosed(t *testing.T) {
 }
 
 func TestAGuestMayAskBeforeAMemberKnowsItsInvite(t *testing.T) {
+	longtest.Only(t)
 	p := partedChat(t, 1, 3, lan.Planted)
 	p.invitedBy(p.founder, wire.WeekMs) // so that the others read the boxes of invites
 	rest := p.voters[1:]

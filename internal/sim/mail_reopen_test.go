@@ -7,6 +7,7 @@ import (
 	"testing/cryptotest"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 const otherRelay = "wss://other.example"
@@ -50,6 +51,7 @@ func (p *parted) awaitReopened(members []*Node) {
 }
 
 func TestReopeningByMailAvoidsTheSecretOfARemovedMember(t *testing.T) {
+	longtest.Only(t)
 	for _, people := range []int{3, 4, 8} {
 		t.Run(fmt.Sprint(people), func(t *testing.T) {
 			p, members := removedWhileOff(t, people)
@@ -65,6 +67,7 @@ func TestReopeningByMailAvoidsTheSecretOfARemovedMember(t *testing.T) {
 }
 
 func TestReopeningHidesTheBacklogFromARemovedMember(t *testing.T) {
+	longtest.Only(t)
 	byMail := func(p *parted) {
 		allGo(p.t, p.World)
 		p.visit(p.founder, func() { p.founder.setRelays(otherRelay) })

@@ -8,6 +8,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/chunks"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -49,6 +50,7 @@ func playGuestsAndFiles(t *testing.T, seed uint64) []string {
 }
 
 func TestASeedRepeatsItsGuestsAndFiles(t *testing.T) {
+	longtest.Only(t)
 	first, second := playGuestsAndFiles(t, 1), playGuestsAndFiles(t, 1)
 	for i := range min(len(first), len(second)) {
 		if first[i] != second[i] {

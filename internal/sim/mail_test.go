@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/planted"
 )
 
@@ -55,6 +56,7 @@ func TestTheMailboxStopsAnOldCopy(t *testing.T) {
 }
 
 func TestANumberThatWasSignedTwiceIsNoticedByMail(t *testing.T) {
+	longtest.Only(t)
 	for _, ofHost := range []bool{false, true} {
 		w, old, other := runOldCopy(t, 1, lan.Planted, ofHost, true)
 		if isStopped(old) {
@@ -98,6 +100,7 @@ func postAfterRemoval(t *testing.T, seed uint64, bugs planted.Bugs) error {
 }
 
 func TestARemovedDeviceCannotOpenLaterLetters(t *testing.T) {
+	longtest.Only(t)
 	if err := postAfterRemoval(t, 1, lan.Planted); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -60,6 +61,7 @@ func (o *owing) wantRead() {
 }
 
 func TestMembersWhoComeTogetherRepeatABacklogOnce(t *testing.T) {
+	longtest.Only(t)
 	for _, seed := range []uint64{1, 2, 3} { // in some, the delays of the relay alone put one member first
 		o := withUnreadTexts(t, seed, backlogTexts)
 		o.skip(8 * day)
@@ -74,6 +76,7 @@ func TestMembersWhoComeTogetherRepeatABacklogOnce(t *testing.T) {
 }
 
 func TestOfTwoWhoHaveBegunARepetitionTheLowerIDGoesOn(t *testing.T) {
+	longtest.Only(t)
 	o := withUnreadTexts(t, 1, 2*backlogTexts)
 	o.skip(8 * day)
 	two := slices.SortedFunc(slices.Values(o.voters[:2]), func(a, b *Node) int { return a.ID.Compare(b.ID) })
@@ -103,6 +106,7 @@ func TestOfTwoWhoHaveBegunARepetitionTheLowerIDGoesOn(t *testing.T) {
 }
 
 func TestAMemberFinishesARepetitionThatAnotherHasLeft(t *testing.T) {
+	longtest.Only(t)
 	o := withUnreadTexts(t, 1, backlogTexts)
 	o.skip(8 * day)
 	before := len(o.relay.letters)
@@ -118,6 +122,7 @@ func TestAMemberFinishesARepetitionThatAnotherHasLeft(t *testing.T) {
 
 // The reader confirms the texts after the returner has gone, and its receipt expires before the return.
 func TestAReturnerReliesOnAMemberWhoHasWrittenWithinAWeek(t *testing.T) {
+	longtest.Only(t)
 	const texts = 3
 	for silence, want := range map[int64]int{day: 0, 8 * day: texts} {
 		o := withUnreadTexts(t, 1, texts)
@@ -135,6 +140,7 @@ func TestAReturnerReliesOnAMemberWhoHasWrittenWithinAWeek(t *testing.T) {
 }
 
 func TestAReturnerPresumesNoReceiptForWhatAMemberHasRepeated(t *testing.T) {
+	longtest.Only(t)
 	const texts = 3 // too many to go along with a new one
 	o := withUnreadTexts(t, 1, texts)
 	member, returner := o.founder, o.voters[1]

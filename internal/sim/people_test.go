@@ -31,6 +31,7 @@ func in(n *Node) bool { return n.chat != nil && n.chat.Facts().Phase() == demes.
 // TestOneOfTwoGetsANewLaptop: the other one need not do anything: the new device says
 // that the old one is gone.
 func TestOneOfTwoGetsANewLaptop(t *testing.T) {
+	longtest.Only(t)
 	for lost := range 2 {
 		t.Run(fmt.Sprint(lost), func(t *testing.T) {
 			w := live(t, 31, 2, lan)
@@ -128,6 +129,7 @@ func TestWhoLeavesAtNightMutesNobody(t *testing.T) {
 
 // TestTheFounderLeaves, and somebody else may do what the founder could.
 func TestTheFounderLeaves(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 34, 4, lan)
 	w.Run(10_000)
 	founder := w.Nodes[0]

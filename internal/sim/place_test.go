@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // place sets the one-way delay between two nodes.
@@ -73,6 +74,7 @@ func TestHandoverToAMemberThatAnotherNames(t *testing.T) {
 }
 
 func TestHostThatLeavesHandsOverFirst(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(5) {
 		for _, n := range []int{2, 3, 5} {
 			w := live(t, seed, n, lan)
@@ -117,6 +119,7 @@ func TestMemberWhoLeavesIsRemovedAndTheRestGoOn(t *testing.T) {
 // TestTheCouncilStaysAtThree has the voters of a chat of five go one after the other:
 // they are replaced, and what votes is never less than three.
 func TestTheCouncilStaysAtThree(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 12, 5, lan)
 	becomes := func(n int) {
 		t.Helper()
@@ -174,6 +177,7 @@ func TestMinorityGoesOnProvisionallyAndMerges(t *testing.T) {
 }
 
 func TestMarkedChangeMovesTheHostWithoutWaitingForSixWindows(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 14, 4, Net{DelayMin: 30, DelayMax: 31, Fsync: 2})
 	settleQuiet(t, w)
 	w.Run(70_000) // the minute between two voluntary moves is over

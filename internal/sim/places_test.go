@@ -86,6 +86,7 @@ func readAlteredOrder(t *testing.T, bugs planted.Bugs, alter func(int, *wire.Set
 }
 
 func TestAKeeperCannotAlterSlotsOrTerms(t *testing.T) {
+	longtest.Only(t)
 	for _, a := range some(alterations) {
 		t.Run(a.name, func(t *testing.T) {
 			if err := readAlteredOrder(t, lan.Planted, a.alter); err != nil {

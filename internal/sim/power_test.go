@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"testing"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // TestSettledMessagesSurviveAPowerCutOfAll cuts the power of all devices as soon as one of
@@ -60,6 +62,7 @@ func cutAllPower(t *testing.T, seed uint64, net Net) error {
 // TestAHostVotesAgainAfterAPowerCut cuts the host's power when its disk has not synced what
 // it told the others. They must not take it for an old copy, which never votes again.
 func TestAHostVotesAgainAfterAPowerCut(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 3, 8, lan) // five vote, and three are told by the host
 	host := w.Host()
 	author := others(w, host)[0]

@@ -9,6 +9,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -48,6 +49,7 @@ func (w *World) listen(ms int64) noise {
 // TestAnHourOfSilence counts beats and frames. Links between awake devices have calm beats, and all others
 // carry nothing. Then the chat has to work as before.
 func TestAnHourOfSilence(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range some([]struct {
 		members, offline, asleep int
 		keeper                   bool
@@ -132,6 +134,7 @@ func TestAMessageDoesNotWakeTheLinksOfASleeper(t *testing.T) {
 
 // TestASilentHostIsReplacedOnceSomebodyWrites freezes the host of a chat that has been quiet for long.
 func TestASilentHostIsReplacedOnceSomebodyWrites(t *testing.T) {
+	longtest.Only(t)
 	for _, c := range some([]struct {
 		name          string
 		members       int

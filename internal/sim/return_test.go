@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // continuedAlone has the first of three people continue alone, and brings the others back. They
@@ -100,6 +101,7 @@ func TestTheLastWordsOfWhoLeftAreNotLost(t *testing.T) {
 // TestNewcomersCanOutnumberThoseWhoWereAway has two people join while one person is alone. The two
 // who come back know only her, so they are asked.
 func TestNewcomersCanOutnumberThoseWhoWereAway(t *testing.T) {
+	longtest.Only(t)
 	w, a, b, c := continuedAlone(t)
 	b.Crash()
 	c.Crash()
@@ -133,6 +135,7 @@ func TestNewcomersCanOutnumberThoseWhoWereAway(t *testing.T) {
 // TestWhoKnowsOnlyPeopleWhoLeftIsInvited has one of two people return after the other one has
 // continued the chat, let somebody in, and left.
 func TestWhoKnowsOnlyPeopleWhoLeftIsInvited(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 57, 2, lan)
 	w.Run(10_000)
 	settleQuiet(t, w)

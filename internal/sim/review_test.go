@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // ticks lets the world go on for ms and returns how often a deadline came in it.
@@ -38,6 +39,7 @@ func TestWhoIsRemovedIsTold(t *testing.T) {
 // TestRemovedMemberIsNotWaitedFor removes a member to whom a frame was lost just
 // before: nobody means to compare vectors with it any more.
 func TestRemovedMemberIsNotWaitedFor(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 2, 5, lan)
 	settleQuiet(t, w)
 	w.Run(20_000)
@@ -86,6 +88,7 @@ func TestSubscribersFollowEveryHost(t *testing.T) {
 // TestLeaveIsCarriedOutByAHostThatWasRestarted has a member leave a group in
 // which nothing else happens.
 func TestLeaveIsCarriedOutByAHostThatWasRestarted(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 6, 4, lan)
 	settleQuiet(t, w)
 	for _, n := range w.Nodes {
@@ -149,6 +152,7 @@ func TestCouncilTakesInWhoCaughtUpLate(t *testing.T) {
 
 // TestClockThatJumpsDoesNotTakeTheLogAlong has the host's clock jump by a year.
 func TestClockThatJumpsDoesNotTakeTheLogAlong(t *testing.T) {
+	longtest.Only(t)
 	for _, size := range []int{2, 3, 5} {
 		w := live(t, 8, size, lan)
 		settleQuiet(t, w)

@@ -22,7 +22,7 @@ import (
 const seeds = 100
 
 // quickSeeds is how many of fewSeeds run without DEMES_LONG.
-const quickSeeds = 3
+const quickSeeds = 1
 
 // fewSeeds are the chosen worlds.
 var fewSeeds = []uint64{

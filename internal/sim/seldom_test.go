@@ -24,6 +24,7 @@ func allGo(t *testing.T, w *World) {
 
 // TestAMajorityThatGathersLateElectsAHost: the others have been without a host for longer than an election may take.
 func TestAMajorityThatGathersLateElectsAHost(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(3) {
 		w := live(t, seed, 5, Net{DelayMin: 80, DelayMax: 120, Jitter: 10, Fsync: 10})
 		awaits(t, w, 60_000, "five voters", func() bool { return len(w.Nodes[0].chat.Facts().State().Council) == 5 })
@@ -40,6 +41,7 @@ func TestAMajorityThatGathersLateElectsAHost(t *testing.T) {
 // TestWhoMissedACouncilIsToldTheTruth: her message has settled while she was away, and those who vote by her log
 // do not vote any more.
 func TestWhoMissedACouncilIsToldTheTruth(t *testing.T) {
+	longtest.Only(t)
 	w := linked(t, 1, 4, lan.Planted)
 	voters := slices.DeleteFunc(others(w, w.Host()), func(n *Node) bool { return !n.chat.Facts().HasVote() })
 	away, met := voters[0], voters[1]

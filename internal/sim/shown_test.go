@@ -123,6 +123,7 @@ func TestEnteringAgainKeepsWhatBuildsOnTheLost(t *testing.T) {
 // TestMovingDropsUnreadEventsOfStrangers has a member leave a line in which she holds a message that she cannot
 // decrypt. Its author was admitted only in that line.
 func TestMovingDropsUnreadEventsOfStrangers(t *testing.T) {
+	longtest.Only(t)
 	w := linked(t, 1, 5, lan.Planted)
 	a, author := w.Nodes[0], w.addLate(1)[0]
 	goesOnAlone(t, w, author.index)

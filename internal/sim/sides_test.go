@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/recovery"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -171,6 +172,7 @@ func (w *World) leaveAlone(n *Node) {
 }
 
 func TestAStateThatCouldDoHarmNeedsConsent(t *testing.T) {
+	longtest.Only(t)
 	w, b := lateDoor(t, demes.SettingsView{})
 	founder, victim, door := w.Nodes[0], w.Nodes[1], b.Node
 	w.leaveAlone(victim)
@@ -191,6 +193,7 @@ func TestAStateThatCouldDoHarmNeedsConsent(t *testing.T) {
 }
 
 func TestAStateWithoutARemovalNeedsConsent(t *testing.T) {
+	longtest.Only(t)
 	w, b := lateDoor(t, demes.SettingsView{})
 	victim, x := w.Nodes[1], w.Nodes[3]
 	removes(t, w.Nodes[0], x)

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council/centrality"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -138,6 +139,7 @@ func TestMeasuringCostsASilentChatLittle(t *testing.T) {
 
 // TestAGapThatNobodyFillsTimesOut has a member receive an event whose predecessor no running device has.
 func TestAGapThatNobodyFillsTimesOut(t *testing.T) {
+	longtest.Only(t)
 	w := atRest(t, 1, 4, lan.Planted)
 	rest := others(w, w.Host())
 	author, sender, receiver := rest[0], rest[1], rest[2]
@@ -155,6 +157,7 @@ func TestAGapThatNobodyFillsTimesOut(t *testing.T) {
 
 // TestAContentThatNobodyHasIsRequestedHourly has a message settle that nobody can decrypt, and whose author is lost.
 func TestAContentThatNobodyHasIsRequestedHourly(t *testing.T) {
+	longtest.Only(t)
 	w := atRest(t, 1, 3, lan.Planted)
 	author := others(w, w.Host())[0]
 	readers := others(w, author)

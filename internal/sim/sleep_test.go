@@ -431,6 +431,7 @@ func TestASleeperIsToldOfANewSuccessionWithTheNextMessage(t *testing.T) {
 // TestAPhoneWithoutKeysHostsUntilItHasRestartedThem: nobody has keys, and the only fit member is leaving. It cannot
 // announce that without keys, so the phone would yield to it, and it would hand back at once.
 func TestAPhoneWithoutKeysHostsUntilItHasRestartedThem(t *testing.T) {
+	longtest.Only(t)
 	w := calm(t, New(1, 3, lan))
 	leaver, phones := w.Nodes[2], w.Nodes[:2]
 	for _, n := range phones {

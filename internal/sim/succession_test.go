@@ -42,6 +42,7 @@ func TestHostGoesDownAndTheBackupTakesOver(t *testing.T) {
 }
 
 func TestHostAndNextGoDownAndTheThirdGoesOn(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(10) {
 		w := live(t, seed, 5, lan)
 		settleQuiet(t, w)
@@ -60,6 +61,7 @@ func TestHostAndNextGoDownAndTheThirdGoesOn(t *testing.T) {
 }
 
 func TestMessageToTheHostThatHasJustDiedIsSettledOnce(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(20) {
 		w := live(t, seed, 3, lan)
 		settleQuiet(t, w)
@@ -139,6 +141,7 @@ func TestADeadHostIsNoticedInSilence(t *testing.T) {
 // TestAnybodyCanBeMadeHost has members become host one after the other, whether they are on
 // the council or not.
 func TestAnybodyCanBeMadeHost(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(10) {
 		w := live(t, seed, 4, lan)
 		settleQuiet(t, w)
@@ -214,6 +217,7 @@ func TestFallbackWhenNoMajorityExists(t *testing.T) {
 }
 
 func TestEverybodyOfflineAndBack(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(10) {
 		w := live(t, seed, 3, lan)
 		for i := range 9 {
@@ -235,6 +239,7 @@ func TestEverybodyOfflineAndBack(t *testing.T) {
 }
 
 func TestJoinALiveChatWhileTheInviterIsAway(t *testing.T) {
+	longtest.Only(t)
 	for seed := range worlds(10) {
 		w := New(seed, 4, lan)
 		if err := w.Found(); err != nil {

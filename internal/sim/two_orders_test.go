@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes/internal/chat/session"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -101,6 +102,7 @@ func TestAHostThatTellsTwoOrdersIsLeftBehind(t *testing.T) {
 // TestAHostThatLeavesSomebodyOutIsReplaced: what an author says reaches everybody
 // within a minute, though the host behaves as if it had never come.
 func TestAHostThatLeavesSomebodyOutIsReplaced(t *testing.T) {
+	longtest.Only(t)
 	for _, people := range some([]int{3, 5, 8}) {
 		t.Run(fmt.Sprint(people), func(t *testing.T) {
 			w := live(t, 52, people, lan)

@@ -127,6 +127,7 @@ func TestMembersUpdateOneByOne(t *testing.T) {
 }
 
 func TestAnOldDeviceThatIsInUseIsNeverLeftBehind(t *testing.T) {
+	longtest.Only(t)
 	w := live(t, 1, 3, lan)
 	old := w.Nodes[2]
 	update(t, w.Nodes[:2]...)
@@ -222,6 +223,7 @@ func TestARemovalWaitsForNoOldDevice(t *testing.T) {
 // TestADeviceThatNamesNoVersionIsSentNothingOfNewerRules plays release 2, which would skip a rules record and
 // compute another state.
 func TestADeviceThatNamesNoVersionIsSentNothingOfNewerRules(t *testing.T) {
+	longtest.Only(t)
 	w, sleeper := leftBehind(t, 1, 3)
 	update(t, w.Up()...)
 	w.tamper = func(from *Node, f session.Outgoing) bool {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/chat/heartbeat"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -31,6 +32,7 @@ func quietWorld(t *testing.T, seed uint64, members int) *World {
 }
 
 func TestOneWatcherIsEnoughToReplaceAFrozenHost(t *testing.T) {
+	longtest.Only(t)
 	for name, c := range map[string]struct {
 		members      int
 		hosts, votes bool
@@ -92,6 +94,7 @@ func TestWatchingWakesNoSleeperAndEndsWithItsLease(t *testing.T) {
 
 // A connection that closes is the most that a broken lifeline can cause.
 func TestAWatchersFlappingLinkMovesNoHost(t *testing.T) {
+	longtest.Only(t)
 	w := quietWorld(t, 1, 3)
 	host := w.Host()
 	watcher, term := others(w, host)[0], host.chat.View().Term

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/storekey"
 )
@@ -124,6 +125,7 @@ func childCommit(dir string) error {
 }
 
 func TestAcknowledgedBatchesSurviveKill(t *testing.T) {
+	longtest.AndRace(t)
 	rounds := trials(25)
 	seed := anySeed()
 	random := rand.New(rand.NewPCG(seed, 0))

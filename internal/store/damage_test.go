@@ -140,6 +140,7 @@ func TestChangedRowsAreReported(t *testing.T) {
 // TestDamagedSecretsAreLeftOut: the chat comes back without the keys of the
 // space, with all the rest.
 func TestDamagedSecretsAreLeftOut(t *testing.T) {
+	longtest.OrRace(t)
 	whole := richProfile(t)
 	for change, want := range map[string][]string{
 		`SELECT 1`: {"mls", "old"},

@@ -306,6 +306,7 @@ func TestEraseEmptiesTheLogOnlyWhenSomethingIsToGo(t *testing.T) {
 }
 
 func TestEraseWaitsForReadersALittleAndTriesAgain(t *testing.T) {
+	longtest.OrRace(t)
 	dir := t.TempDir()
 	s := openStore(t, dir)
 	forget := &journal.Batch{Chat: chatID, Forget: []demes.EventID{canaryEvent(1)}}

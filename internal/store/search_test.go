@@ -110,6 +110,7 @@ func TestWordsLeaveTheIndexPhysically(t *testing.T) {
 // TestADeletedWordIsNoKeyOfTheIndex deletes the words that begin a page of the index. FTS5 copies a prefix of each
 // into another table, and that is the whole word if its neighbour differs only in the last letter.
 func TestADeletedWordIsNoKeyOfTheIndex(t *testing.T) {
+	longtest.OrRace(t)
 	dir := t.TempDir()
 	s := openStore(t, dir)
 	events := map[string]demes.EventID{}

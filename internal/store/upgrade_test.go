@@ -189,6 +189,7 @@ func TestLongMigrationShowsProgress(t *testing.T) {
 }
 
 func TestMissingRedoLogIsNoticed(t *testing.T) {
+	longtest.OrRace(t)
 	old, _ := killedProfile(t, compat.Last())
 	dir := unpack(t, old)
 	if err := os.Remove(filepath.Join(dir, "demes.redo")); err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/store/redo"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -154,6 +155,7 @@ func TestErasedIsNotInTheRedoLog(t *testing.T) {
 // TestATransferThatFailedHidesNothing lets one change of a transfer to the database fail.
 // The disk keeps it all the same, with the key of a run that never began.
 func TestATransferThatFailedHidesNothing(t *testing.T) {
+	longtest.OrRace(t)
 	disk := faulty()
 	for failAt := 1; ; failAt++ {
 		disk.reset(0, nil, false)

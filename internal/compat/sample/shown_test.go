@@ -161,15 +161,18 @@ func exportFormats(r compat.Release) []string {
 
 func TestExportsOfChatsVerify(t *testing.T) {
 	for _, r := range compat.All()[1:] { // the first release had none
-		s := read(t, r, "friends")
-		var want []demes.MessageView
-		must(0, json.Unmarshal(s.Profile("Ann").Messages[s.Chats["Ducks"]], &want))(t)
-		for _, format := range exportFormats(r) {
-			m := must(transcript.Check(s.Exports[format]))(t)
-			if len(m.Messages) != len(want) || m.Messages[0].Text != want[0].Text || len(m.Signers) == 0 {
-				t.Errorf("%s of %s has %d messages and %d signers, want %d and some", format, r, len(m.Messages), len(m.Signers), len(want))
+		t.Run(r.String(), func(t *testing.T) {
+			skipEarlierUnlessLong(t, r)
+			s := read(t, r, "friends")
+			var want []demes.MessageView
+			must(0, json.Unmarshal(s.Profile("Ann").Messages[s.Chats["Ducks"]], &want))(t)
+			for _, format := range exportFormats(r) {
+				m := must(transcript.Check(s.Exports[format]))(t)
+				if len(m.Messages) != len(want) || m.Messages[0].Text != want[0].Text || len(m.Signers) == 0 {
+					t.Errorf("%s of %s has %d messages and %d signers, want %d and some", format, r, len(m.Messages), len(m.Signers), len(want))
+				}
 			}
-		}
+		})
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/files/blob"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/platform/keystore"
@@ -55,6 +56,14 @@ type world struct {
 	people  []*person
 }
 
+// skipEarlierUnlessLong leaves every release but the last to the long run.
+func skipEarlierUnlessLong(t *testing.T, r compat.Release) {
+	t.Helper()
+	if r != compat.Last() {
+		longtest.Only(t)
+	}
+}
+
 // inEachRelease runs a test on a scene of every release.
 func inEachRelease(t *testing.T, scene string, test func(*world)) {
 	for _, r := range compat.All() {
@@ -63,6 +72,7 @@ func inEachRelease(t *testing.T, scene string, test func(*world)) {
 }
 
 func in(t *testing.T, r compat.Release, scene string, test func(*world)) {
+	skipEarlierUnlessLong(t, r)
 	t.Parallel()
 	s := read(t, r, scene)
 	synctest.Test(t, func(t *testing.T) {

@@ -35,6 +35,7 @@ func todaysRoutes(t *testing.T) *Routes {
 }
 
 func TestGoNamesOfEveryReleaseStay(t *testing.T) {
+	longtest.Only(t)
 	today := must(GoAPI(root))(t)
 	for _, r := range compat.All() {
 		old := must(ReadFacts(filepath.Join(root, Dir(r), GoFile)))(t)

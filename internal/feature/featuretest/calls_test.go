@@ -171,6 +171,7 @@ func TestAKeeperForwardsWithoutKeysAndARemovalChangesThem(t *testing.T) {
 }
 
 func TestACallNeedsNoMajority(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	w := nodetest.ForTest(t)
 	all := []*nodetest.Person{w.Add("Ann"), w.Add("Bo"), w.Add("Cy"), w.Add("Di"), w.Add("Ed")}
@@ -196,6 +197,7 @@ func TestACallNeedsNoMajority(t *testing.T) {
 }
 
 func TestTheLinesOfCallsOfTwo(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	w := nodetest.ForTest(t)
 	ann, bo := w.Add("Ann"), w.Add("Bo")
@@ -244,6 +246,7 @@ func TestTheLinesOfCallsOfTwo(t *testing.T) {
 }
 
 func TestTwoWhoStartTogetherHaveNoMissedCall(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	w := nodetest.ForTest(t)
 	ann, bo := w.Add("Ann"), w.Add("Bo")

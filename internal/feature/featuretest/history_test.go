@@ -39,6 +39,7 @@ func (w *importWorld) hasGaps(p *nodetest.Person, want ...uint64) {
 }
 
 func TestALinkKeepsWhatTheHistorySettingGaveIt(t *testing.T) {
+	longtest.OrRace(t)
 	alone(t, func(w *importWorld) {
 		w.ann.Say(w.chat, "Welcome")
 		unchosen := w.defaultLink(w.ann)

@@ -53,6 +53,7 @@ func (w *importWorld) sees(p *nodetest.Person, want ...string) {
 }
 
 func TestEveryGuestGetsTheImportsAndWhatTheFounderWroteAlone(t *testing.T) {
+	longtest.OrRace(t)
 	alone(t, func(w *importWorld) {
 		welcome, regret := w.ann.Say(w.chat, "Welcom"), w.ann.Say(w.chat, "Regret")
 		w.imports(w.ann, export("quack"), demes.NewImport{Share: true})
@@ -85,6 +86,7 @@ func TestEveryGuestGetsTheImportsAndWhatTheFounderWroteAlone(t *testing.T) {
 }
 
 func TestALaterGuestPassesThePastOn(t *testing.T) {
+	longtest.OrRace(t)
 	alone(t, func(w *importWorld) {
 		w.ann.Say(w.chat, "Welcome")
 		link := w.ann.Link(w.chat)
@@ -102,6 +104,7 @@ func TestALaterGuestPassesThePastOn(t *testing.T) {
 }
 
 func TestAnInviterCanKeepThePastFromGuests(t *testing.T) {
+	longtest.OrRace(t)
 	alone(t, func(w *importWorld) {
 		w.ann.Say(w.chat, "Welcome")
 		if _, _, err := w.ann.InviteWithoutPast(ctx, w.chat, 0, 0); !errors.Is(err, &demes.Error{Code: demes.CodeWrongPhase}) {
@@ -126,6 +129,7 @@ func TestAnInviterCanKeepThePastFromGuests(t *testing.T) {
 }
 
 func TestAGuestsCopyOfThePastExpiresWithTheOthers(t *testing.T) {
+	longtest.OrRace(t)
 	alone(t, func(w *importWorld) {
 		w.must(w.ann.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(60))}))
 		time.Sleep(time.Second)

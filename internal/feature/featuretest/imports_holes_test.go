@@ -16,6 +16,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/geotag"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -171,6 +172,7 @@ func (w *importWorld) wantEachOnce(p *nodetest.Person, chat demes.ChatID, wentIn
 }
 
 func TestEveryTextAndFileComesOutOnce(t *testing.T) {
+	longtest.AndRace(t)
 	seeds := uint64(4)
 	if os.Getenv("DEMES_LONG") != "" {
 		seeds = 200

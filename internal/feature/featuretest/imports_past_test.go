@@ -72,6 +72,7 @@ func (w *importWorld) hasIndexes(p *nodetest.Person, want int) {
 }
 
 func TestAllImportsOfAChatAreOneList(t *testing.T) {
+	longtest.OrRace(t)
 	inImportWorld(t, func(w *importWorld) {
 		w.imports(w.ann, diary(2023, 3), demes.NewImport{})
 		earlier := w.imports(w.ann, diary(2022, 1_100), demes.NewImport{})
@@ -192,6 +193,7 @@ func TestTheGalleryGoesOnWithImports(t *testing.T) {
 }
 
 func TestAnIndexIsErasedWithItsImport(t *testing.T) {
+	longtest.OrRace(t)
 	inImportWorld(t, func(w *importWorld) {
 		for name, remove := range map[string]func(id string) error{
 			"for everybody": func(id string) error { return w.ann.DeleteImport(ctx, w.chat, id, false) },

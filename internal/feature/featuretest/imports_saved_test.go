@@ -15,6 +15,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -121,6 +122,7 @@ func TestEveryFormOfASavedChatIsImported(t *testing.T) {
 }
 
 func TestPagesInEveryLanguageAreImported(t *testing.T) {
+	longtest.OrRace(t)
 	inImportWorld(t, func(w *importWorld) {
 		w.Settle(w.chat, w.bo.Say(w.chat, "{1} <b>"), w.ann, w.bo)
 		for _, language := range transcript.Languages() {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/imports"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/live"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
@@ -183,6 +184,7 @@ type ending func()
 func (do ending) Read([]byte) (int, error) { do(); return 0, io.EOF }
 
 func TestImportsGoWithTheirChatOrTheirMessage(t *testing.T) {
+	longtest.OrRace(t)
 	inImportWorld(t, func(w *importWorld) {
 		w.must(w.ann.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(60))}))
 		time.Sleep(5 * time.Second)

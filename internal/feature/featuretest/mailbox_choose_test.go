@@ -10,10 +10,12 @@ import (
 	"github.com/demes-chat/demes/internal/feature/mailbox"
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 )
 
 func TestAChatKeepsSuggestedRelaysThatAreDownForAMoment(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.person("Ann"), w.person("Bo")
 		w.chat = w.Group("Ducks", ann, bo)

@@ -93,6 +93,7 @@ func TestContinueBringsAlongWhoLacksTheEndOfTheOldLine(t *testing.T) {
 }
 
 func TestContinueByMailAfterMostVotersAreLost(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, ben, cy, dan := w.person("Ann"), w.person("Ben"), w.person("Cy"), w.person("Dan")
 		w.together(ann, ben, cy, dan)

@@ -42,6 +42,7 @@ func (w *mailWorld) settledFamily() (ann, bo, cy *nodetest.Person) {
 }
 
 func TestThreeWhoHaveMetAdmitAndRemoveByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.settledFamily()
 		eve := w.offline("Eve")
@@ -81,6 +82,7 @@ func (w *mailWorld) deviceOf(name string, by *nodetest.Person) demes.DeviceID {
 }
 
 func TestALateYesSaysThatItWaitsForAMember(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.person("Ann"), w.undecided("Bo")
 		w.together(ann, bo)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal/journaltest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -83,6 +84,7 @@ func TestADeviceIsLinkedByMailAndEntersTheChats(t *testing.T) {
 }
 
 func TestADeviceLinkByMailIsForOneDeviceAndOneDay(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, first, second := w.founder("Ann"), w.offline("First"), w.offline("Second")
 		link := w.lastingLink(ann)
@@ -111,6 +113,7 @@ func TestADeviceLinkByMailIsForOneDeviceAndOneDay(t *testing.T) {
 }
 
 func TestADeclinedDeviceIsToldByMail(t *testing.T) {
+	longtest.OrRace(t)
 	for name, decline := range map[string]func(*nodetest.Person) error{
 		"by a new link":      func(p *nodetest.Person) error { _, _, err := p.AddDevice(ctx); return err },
 		"by ending the move": func(p *nodetest.Person) error { return p.CancelMove() },
@@ -156,6 +159,7 @@ func (unreachable) Join(context.Context, wire.Target, []byte) ([]byte, demes.Dev
 func (unreachable) Close() error { return nil }
 
 func TestAnEnrolmentByMailContinuesAfterAnInterruption(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann := w.founder("Ann")
 		var code string

@@ -52,6 +52,7 @@ func (w *mailWorld) hasChats(p *nodetest.Person, want int) func() {
 func (w *mailWorld) posts() int { return w.relays[0].Stats().Posts }
 
 func TestAPrivateMessageArrivesByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.family()
 		isMailed := func(want bool) func() {
@@ -137,6 +138,7 @@ func TestAnInvitationThatWaitsIsPostedOnce(t *testing.T) {
 }
 
 func TestABlockedPersonCannotStartAChatByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, _, cy := w.family()
 		w.visit(ann, func() { w.must(ann.SetBlocked(ctx, w.accountOf(cy), true)) })
@@ -200,6 +202,7 @@ func TestADraftAndSettingsFollowTheirPersonByMail(t *testing.T) {
 }
 
 func TestPreferencesThatWentOverALinkAreNotMailed(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		laptop, phone, _ := w.twoDevices()
 		laptop.Start()

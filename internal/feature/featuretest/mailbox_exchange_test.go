@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -29,6 +30,7 @@ func TestAChatSaysWhetherItsMailboxIsRead(t *testing.T) {
 }
 
 func TestAChatIsUpdatingUntilTheRelayHasAnswered(t *testing.T) {
+	longtest.OrRace(t)
 	atOneRelay(t, func(w *mailWorld, ana, _ *nodetest.Person) {
 		w.relays[0].SetFaults(relaytest.Faults{Delay: time.Second})
 		ana.Start()
@@ -38,6 +40,7 @@ func TestAChatIsUpdatingUntilTheRelayHasAnswered(t *testing.T) {
 }
 
 func TestAMessageThatOnlySomeHaveIsUnpostedUntilARelayHasIt(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ana, ben, cy := w.person("Ana"), w.person("Ben"), w.person("Cy")
 		w.chat = w.Group("Ducks", ana, ben, cy)

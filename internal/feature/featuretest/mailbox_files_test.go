@@ -146,6 +146,7 @@ func TestSmallFilesArriveByMailAndArePostedOnce(t *testing.T) {
 }
 
 func TestMembersWhoAreTogetherPostNoFiles(t *testing.T) {
+	longtest.OrRace(t)
 	inPair(t, func(w *mailWorld, ana, ben *nodetest.Person) {
 		ana.Start()
 		ben.Start()
@@ -267,6 +268,7 @@ func TestFilesKeepToTheDailyBudgetAndTextsGoFirst(t *testing.T) {
 }
 
 func TestAMailedFileKeepsToTheStorageLimit(t *testing.T) {
+	longtest.OrRace(t)
 	inPair(t, func(w *mailWorld, ana, ben *nodetest.Person) {
 		w.visit(ben, func() { w.must(ben.SetStorage(ctx, 500_000)) })
 		w.visit(ana, w.shares(ana, "a", noise(100_000)))
@@ -275,6 +277,7 @@ func TestAMailedFileKeepsToTheStorageLimit(t *testing.T) {
 }
 
 func TestABlockedPersonsFileIsNotStored(t *testing.T) {
+	longtest.OrRace(t)
 	inPair(t, func(w *mailWorld, ana, ben *nodetest.Person) {
 		w.visit(ben, func() {
 			for _, m := range ben.View(w.chat).Members {

@@ -133,6 +133,7 @@ func without(all, some []nip01.Event) []nip01.Event {
 }
 
 func TestAnInviteAndItsFirstUseSettleInOneRound(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.joinByMail(ann, bo)
@@ -175,6 +176,7 @@ func TestAGuestWhoseWelcomeHasExpiredGetsInWithKeys(t *testing.T) {
 }
 
 func TestAMemberWithoutAHostRefusesALinkThatIsUsedUp(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo, cy, di := w.founder("Ann"), w.offline("Bo"), w.offline("Cy"), w.offline("Di")
 		w.joinByMail(ann, bo)

@@ -42,6 +42,7 @@ func TestTwoWhoAreNeverOnlineTogetherReachOneHead(t *testing.T) {
 }
 
 func TestTwoWhoCannotConnectSeeEachOthersMessages(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.person("Ann"), w.person("Bo")
 		w.together(ann, bo)

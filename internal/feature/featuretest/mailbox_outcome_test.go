@@ -41,6 +41,7 @@ func (w *mailWorld) refusedByMail(inviter, guest *nodetest.Person) (join string)
 }
 
 func TestARefusalByMailStaysUntilItIsDismissed(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann, bo := w.founder("Ann"), w.offline("Bo")
 		join := w.refusedByMail(ann, bo)

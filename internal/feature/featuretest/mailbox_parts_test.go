@@ -47,6 +47,7 @@ func TestTheLargestFileArrivesAcrossShortVisits(t *testing.T) {
 }
 
 func TestOnlyALostPartIsPostedAgain(t *testing.T) {
+	longtest.OrRace(t)
 	atOneRelay(t, func(w *mailWorld, ana, ben *nodetest.Person) {
 		relay, content := w.relays[0], noise(demes.MaxMailedFile+50_000)
 		w.visit(ana, w.shares(ana, "a", content), pause(3*time.Second), w.says(ana, "here it is"))

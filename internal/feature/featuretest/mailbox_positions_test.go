@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -27,6 +28,7 @@ func (w *mailWorld) idleVisit(p *nodetest.Person) (sent, posts int) {
 }
 
 func TestAVisitWithNothingNewReadsOnlyItsOwnLastLetter(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		ann := w.founder("Ann")
 		var link string

@@ -44,6 +44,7 @@ func (w *mailWorld) staysSilent(people ...*nodetest.Person) {
 }
 
 func TestOneVisitAfterThreeWeeksBringsWhatWasPromised(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		people := w.apart("Ann", "Ben", "Cy")
 		ann, ben, cy := people[0], people[1], people[2]

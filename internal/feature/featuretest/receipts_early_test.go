@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -58,6 +59,7 @@ func wantRun(t *testing.T, runs []demes.ReceiptRun, want demes.ReceiptRun) {
 }
 
 func TestReceiptsNeedNoHost(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		author, reader, away := w.withoutHost()
 		settled := w.idOf(w.last(author))
@@ -84,6 +86,7 @@ func TestReceiptsNeedNoHost(t *testing.T) {
 }
 
 func TestEarlyReceiptsObeyHidingAndBlocks(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		author, reader, _ := w.withoutHost()
 		w.must(reader.SetPrivacy(ctx, demes.PrivacyChange{HideRead: new(true)}))
@@ -99,6 +102,7 @@ func TestEarlyReceiptsObeyHidingAndBlocks(t *testing.T) {
 }
 
 func TestEarlyReceiptsTravelByMail(t *testing.T) {
+	longtest.OrRace(t)
 	inMailWorld(t, func(w *mailWorld) {
 		author, reader, away := w.withoutHost()
 		away[0].Start()

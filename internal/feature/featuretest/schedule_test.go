@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/preferences"
 	"github.com/demes-chat/demes/internal/feature/schedule"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
@@ -150,6 +151,7 @@ func TestTheScheduleAtTheEdgeOfItsLimits(t *testing.T) {
 }
 
 func TestADeviceThatWasOffHearsOfACancellationBeforeItSends(t *testing.T) {
+	longtest.OrRace(t)
 	inScheduleWorld(t, func(w *scheduleWorld) {
 		phone := w.AddDevice(w.ann, "Phone")
 		w.Ready(phone.Enter(w.ann.Link(w.chat)), w.ann, phone)

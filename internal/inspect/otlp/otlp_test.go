@@ -20,6 +20,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // The format of requests is checked by OpenTelemetry's own receiver, in test/export_test.go.
@@ -96,6 +98,7 @@ func TestCloseSendsTheLastSpansWithHeadersAndCompression(t *testing.T) {
 }
 
 func TestACollectorThatHangsCostsBoundedMemoryAndTime(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	asked, over := make(chan bool, 100), make(chan bool)
 	defer close(over)
@@ -110,6 +113,7 @@ func TestACollectorThatHangsCostsBoundedMemoryAndTime(t *testing.T) {
 }
 
 func TestTransientFailuresAreTriedAgain(t *testing.T) {
+	longtest.OrRace(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		first http.HandlerFunc

@@ -10,6 +10,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/storekey"
 )
 
@@ -25,6 +26,7 @@ func init() {
 // testModel commits drawn batches to the store and to a MemoryStore and
 // compares everything the two answer, across restarts.
 func testModel(s *storeTest) {
+	longtest.AndRace(s.T)
 	rapid.Check(s.T, func(t *rapid.T) {
 		m := &modelTest{T: t, model: NewMemoryStore()}
 		m.store = &storeTest{T: s.T, open: s.open, dir: s.TempDir()}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // checkLifetimes checks that no running device has erased a message, or plans to, before its timer can have run out.
@@ -41,6 +43,7 @@ func (d *device) checkLastsUntil(m *message, earliest time.Time) error {
 }
 
 func TestATimerThatWasSetAloneErasesNothingEarly(t *testing.T) {
+	longtest.Only(t)
 	scene(t, func(w *world, _, _, ben, _ *device) {
 		for _, d := range w.devices() {
 			d.stop()

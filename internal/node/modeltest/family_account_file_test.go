@@ -19,6 +19,7 @@ func (f *familyWorld) requireNoFile(owner *person, words string) {
 }
 
 func TestTheWordsAloneBringTheChatsBack(t *testing.T) {
+	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, _, cy, di *phone) {
 		words := f.storeAccountFile(di)
 		f.finish(f.beginMessage(ben))

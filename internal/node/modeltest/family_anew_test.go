@@ -67,6 +67,7 @@ func (f *familyWorld) requireLike(fresh, old demes.ChatView) {
 
 // Ben is the founder, and has the only vote. Cy is no admin.
 func TestAGroupStartsAnewWithoutItsLostFounder(t *testing.T) {
+	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
 		f.furnish(ben)
 		ben.isLost = true
@@ -144,7 +145,7 @@ func TestAGroupStartsAnewWithoutAPreparedChat(t *testing.T) {
 }
 
 func TestTheLeftOutBringNoChatsOnceTheHomeChatHasMoved(t *testing.T) {
-	longtest.OrRace(t)
+	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, _, cy, di *phone) {
 		ben.isLost = true
 		c := f.startAnew(cy, func() *phone { return ben })

@@ -78,6 +78,7 @@ func (f *familyWorld) loseAdmins(ben, ana, cy *phone) {
 }
 
 func TestAMemberReplacesALostServer(t *testing.T) {
+	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
 		f.loseAdmins(ben, ana, cy)
 		f.replaceServer(di)
@@ -223,6 +224,7 @@ func (f *familyWorld) requireRefusal(p *phone, link string) {
 }
 
 func TestAMemberCannotMoveAChatToAnotherOrigin(t *testing.T) {
+	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, _ *phone) {
 		f.restartServerEmpty()
 		_, link := f.startOtherServer("other.example")

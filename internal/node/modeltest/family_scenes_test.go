@@ -46,6 +46,7 @@ func (f *familyWorld) requireInvited(author *phone, c *conversation, comeBack bo
 }
 
 func TestAFirstMessageIsReadAndAnsweredAtOneVisit(t *testing.T) {
+	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, di *phone) {
 		if len(cy.lastChats) != 1 || len(di.lastChats) != 1 {
 			f.fatalf("a prepared chat is listed")

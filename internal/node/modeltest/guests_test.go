@@ -78,6 +78,7 @@ func guestScene(t *testing.T, story func(w *world, ana, ben, cy *device)) {
 }
 
 func TestALateGuestShowsTheSameStateAndGivesNoReceiptForWhatItLacks(t *testing.T) {
+	longtest.Only(t)
 	guestScene(t, func(w *world, ana, ben, cy *device) {
 		w.play(cy, "vote", "vote", "vote", "react", "update app")
 		w.play(ana, "vote", "vote", "vote", "react", "pin", "say")

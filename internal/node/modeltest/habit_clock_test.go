@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // withDates runs a story of two people who never meet. Only the story judges it.
@@ -30,6 +31,7 @@ func (w *habitWorld) requireAllRead() {
 }
 
 func TestACorrectedDateCutsNobodyOffFromMail(t *testing.T) {
+	longtest.Only(t)
 	for name, c := range map[string]struct {
 		who       int
 		skew      time.Duration
@@ -69,6 +71,7 @@ func TestACorrectedDateCutsNobodyOffFromMail(t *testing.T) {
 }
 
 func TestMailFlowsWhileADateIsAheadOfTheRelays(t *testing.T) {
+	longtest.Only(t)
 	withDates(t, relaytest.Faults{}, func(w *habitWorld, people []*resident) {
 		people[1].skew.Store((40 * day).Milliseconds())
 		w.writeDaily(2, 1, people...)
@@ -84,6 +87,7 @@ func TestMailFlowsWhileADateIsAheadOfTheRelays(t *testing.T) {
 }
 
 func TestARelayWithAWrongDateStopsNoMail(t *testing.T) {
+	longtest.Only(t)
 	for _, off := range []time.Duration{-400 * day, 400 * day} {
 		t.Run(off.String(), func(t *testing.T) {
 			withDates(t, relaytest.Faults{Clock: off}, func(w *habitWorld, people []*resident) {

@@ -79,6 +79,7 @@ func (f *family) wantCard(screen lockScreen, from *resident, count int, text str
 }
 
 func TestAPushNamesChatAuthorAndCountAndHasThePreview(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		cy := f.previewAndClose(f.cy)
 		f.say(f.ana, "Dinner is *ready*")
@@ -104,6 +105,7 @@ func TestAPushNamesChatAuthorAndCountAndHasThePreview(t *testing.T) {
 }
 
 func TestEachCardOfALivelyChatHasItsPreview(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		cy := f.previewAndClose(f.cy)
 		f.ana.stop()
@@ -120,6 +122,7 @@ func TestEachCardOfALivelyChatHasItsPreview(t *testing.T) {
 }
 
 func TestSpoilersAndDisappearingMessagesHaveNoPreview(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		cy := f.previewAndClose(f.cy)
 		f.say(f.ana, "It was ||the gardener||")
@@ -157,6 +160,7 @@ func TestAPreviewKeyIsReplacedWithdrawnAndExpires(t *testing.T) {
 }
 
 func TestABrowserTakesPreviewsOnlyFromThoseWhoMayPost(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		want := func(chat demes.ChatID, why string, authors ...*resident) map[string]uint64 {
 			t.Helper()
@@ -192,6 +196,7 @@ func TestABrowserTakesPreviewsOnlyFromThoseWhoMayPost(t *testing.T) {
 }
 
 func TestATestReportsThePushServicesAnswer(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		cy := f.previewAndClose(f.cy)
 		f.come(f.cy)
@@ -219,6 +224,7 @@ func TestATestReportsThePushServicesAnswer(t *testing.T) {
 }
 
 func TestAPushSaysWhichStepWaits(t *testing.T) {
+	longtest.Only(t)
 	for want, change := range map[waking.Step]func(*family){
 		waking.StepAwaited: func(f *family) { f.remove(f.ana, f.cy) },
 		waking.StepJoin:    func(f *family) { f.askToJoin(f.ana, f.makeLink(f.ana), daily) },
@@ -244,6 +250,7 @@ func TestAPushSaysWhichStepWaits(t *testing.T) {
 }
 
 func TestPostingAPushNoteFetchesNoEarlierOne(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		f.previewAndClose(f.cy)
 		var fetched []int64

@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestGuestsOfALinkThatNamesOnlyALostDeviceAreToldToAskForANewOne(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		group := f.found(f.ben)
 		f.must(f.ben.ServerRequests().Add(ctx, group, ""))

@@ -82,6 +82,7 @@ func TestServerPushesToClosedBrowsersAtItsRate(t *testing.T) {
 }
 
 func TestServerPushesOnceForARequestAndNothingForMutesAndBlocks(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		request := f.agreeAndMessage(f.ben, f.cy)
 		f.requireUse(request, f.ben, f.cy)
@@ -107,6 +108,7 @@ func TestServerPushesOnceForARequestAndNothingForMutesAndBlocks(t *testing.T) {
 }
 
 func TestServerPushesEndBothWaysWithARemoval(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		ana, cy := f.subscribeAndClose(f.ana), f.subscribeAndClose(f.cy)
 		f.remove(f.ben, f.cy)
@@ -128,6 +130,7 @@ func TestServerPushesEndBothWaysWithARemoval(t *testing.T) {
 }
 
 func TestServerPushesToTheVoterForAGuestWhoIsAlone(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		cancelled, link := f.makeLink(f.ben), f.makeLink(f.ben)
 		f.must(f.ben.CancelInvite(ctx, f.chat, f.ben.InviteID(cancelled)))

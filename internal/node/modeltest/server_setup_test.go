@@ -101,6 +101,7 @@ func TestASetupLinkWorksOnceAndExpires(t *testing.T) {
 }
 
 func TestNewChatsGetTheServerOnlyWithConsent(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		unasked := f.chatID(f.cy.Message(ctx, "Unasked", []demes.AccountID{f.ben.owner.account}))
 		private := f.agreeAndMessage(f.cy, f.ana)
@@ -123,6 +124,7 @@ func TestNewChatsGetTheServerOnlyWithConsent(t *testing.T) {
 }
 
 func TestANewChatGetsAServerThatWasDownAfterARestart(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		f.server.stop()
 		f.pass(time.Minute)
@@ -135,6 +137,7 @@ func TestANewChatGetsAServerThatWasDownAfterARestart(t *testing.T) {
 }
 
 func TestAReplacedServerGetsAllChatsBack(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		private := f.agreeAndMessage(f.cy, f.ana)
 		f.requireUse(private, f.cy, f.ana)
@@ -147,6 +150,7 @@ func TestAReplacedServerGetsAllChatsBack(t *testing.T) {
 }
 
 func TestABrowserThatIsOnlineCanBeAdded(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		group := f.found(f.ben)
 		f.must(f.ben.AddPeople(ctx, group, []demes.AccountID{f.cy.owner.account}, true))
@@ -176,6 +180,7 @@ func TestOnePersonBringsALimitedNumberOfChats(t *testing.T) {
 
 // Ana is linked to the server through the home chat, so her first Have arrives before the server knows of her.
 func TestAGuestGetsTheOfferOfAServerThatLagsBehind(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		private := f.agreeAndMessage(f.cy, f.ana)
 		f.cy.endpoint.Load().SetFaults([]wire.Fault{{Peer: f.server.id, DelayMs: 3000}})
@@ -184,6 +189,7 @@ func TestAGuestGetsTheOfferOfAServerThatLagsBehind(t *testing.T) {
 }
 
 func TestANewChatGetsAServerWhoseMailboxFailsAtFirst(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		down := &pipeListener{closed: make(chan struct{})}
 		f.must(down.Close())

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -31,6 +32,7 @@ func (f *family) isTaken(r *resident, request func(*wire.Link) *wire.JoinAsk) bo
 func bringing(link *wire.Link) *wire.JoinAsk { return &wire.JoinAsk{Serve: &wire.ServeAsk{Link: link}} }
 
 func TestOnlyAServersPeopleBringChats(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		if !f.isTaken(f.cy, bringing) {
 			f.fatalf("a member of the home chat cannot bring a chat")
@@ -69,6 +71,7 @@ func TestOnlyAServersPeopleBringChats(t *testing.T) {
 }
 
 func TestABroughtChatCannotTakeAnothersMailbox(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		for _, chat := range []demes.ChatID{f.chat, f.agreeAndMessage(f.ben, f.ana)} {
 			tag := f.keeperLink(f.ben, chat).GetServerTag()

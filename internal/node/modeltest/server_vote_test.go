@@ -89,6 +89,7 @@ func (f *family) spendDays(days int, present ...*resident) {
 }
 
 func TestANewLaptopTakesNoVoteFromAPhone(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		laptop := f.addLaptop(f.ben)
 		f.requireVoters(f.ben, "beside the new laptop", f.ben)
@@ -98,6 +99,7 @@ func TestANewLaptopTakesNoVoteFromAPhone(t *testing.T) {
 }
 
 func TestNewLaptopsFormNoCouncilWithAPhone(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		laptops := []*resident{f.addLaptop(f.ana), f.addLaptop(f.cy)}
 		f.requireVoters(f.ben, "beside two new laptops", f.ben)
@@ -128,6 +130,7 @@ func TestOnlyComputersThatComeAsOftenShareAPhonesVote(t *testing.T) {
 }
 
 func TestAnAdminMovesTheOnlyVoteToAPhone(t *testing.T) {
+	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		laptop := f.addLaptop(f.ben)
 		f.moveVote(laptop)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -142,6 +143,7 @@ func TestARemovedBrowserIsNoLongerPaired(t *testing.T) {
 }
 
 func TestABrowserLimitsDevicesAndPictures(t *testing.T) {
+	longtest.Only(t)
 	w := withBrowsers(demes.MaxInCallWithBrowser, 1)
 	phone, last := w.devices[demes.MaxInCallWithBrowser], w.devices[demes.MaxInCallWithBrowser-1]
 	phone.leave()

@@ -16,6 +16,7 @@ import (
 	_ "time/tzdata" // Windows has no zones of its own
 
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 type folder map[string]string
@@ -145,6 +146,7 @@ func TestPagesReadLikeTheChat(t *testing.T) {
 }
 
 func TestALongMonthIsSplit(t *testing.T) {
+	longtest.Only(t)
 	for text, count := range map[string]int{"short": 2001, strings.Repeat("_a_ ", 40_000): 3} {
 		var messages []*transcript.StatedMessage
 		for range count {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 // The tests with a relay that leaves notes out are in server/relay.
@@ -41,6 +42,7 @@ func TestACursorNamesTheNotesOfWholeLettersInItsOverlap(t *testing.T) {
 }
 
 func TestACursorNamesOnlyTheNewestNotes(t *testing.T) {
+	longtest.OrRace(t)
 	inWorld(t, 1, func(w *world) {
 		w.relays[0].SetFaults(leavesOutNotes)
 		var notes []nip01.Event

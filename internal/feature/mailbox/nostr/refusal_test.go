@@ -7,6 +7,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestARelayThatRefusesANoteIsReadAndRetried(t *testing.T) {
@@ -46,6 +47,7 @@ func TestARelayGetsWhatItRefusedOnceAndAnotherAccepted(t *testing.T) {
 }
 
 func TestPausesBetweenRefusalsGrow(t *testing.T) {
+	longtest.OrRace(t)
 	for name, faults := range map[string]relaytest.Faults{
 		"of notes":       {Refuse: "blocked: no"},
 		"of unpaid ones": {Payment: true},

@@ -6,9 +6,11 @@ import (
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/nip01"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestABurstIsReadFromARelayThatCutsItsAnswers(t *testing.T) {
+	longtest.OrRace(t)
 	for name, faults := range map[string]relaytest.Faults{
 		"to one note":           {Page: 1},
 		"to seven":              {Page: 7},
@@ -27,6 +29,7 @@ func TestABurstIsReadFromARelayThatCutsItsAnswers(t *testing.T) {
 }
 
 func TestACrowdedSecondIsRead(t *testing.T) {
+	longtest.OrRace(t)
 	for name, c := range map[string]struct{ page, secrets, each int }{
 		"with a longer page": {0, 1, pageSize + 5},
 		"author by author":   {4, 7, 4},

@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
+	"github.com/demes-chat/demes/internal/longtest"
 )
 
 func TestAfterABurstTwentyNotesGoInAMinute(t *testing.T) {
+	longtest.OrRace(t)
 	inWorld(t, 1, func(w *world) {
 		b := w.open()
 		within(w, 0, func() { mustPost(w, b, letters(burst-1, 10)...) }) // and the test note
@@ -158,6 +160,7 @@ func TestSmallLettersGoBeforeTheRestOfLargeOnes(t *testing.T) {
 }
 
 func TestBulkLeavesTheRateThatAConversationNeeds(t *testing.T) {
+	longtest.OrRace(t)
 	inWorld(t, 1, func(w *world) {
 		b := w.openAndRead()
 		var posts sync.WaitGroup
