@@ -138,7 +138,7 @@ func TestAnAdmittedJoinFinishesAfterARestart(t *testing.T) {
 }
 
 func TestAGuestWhoCancelsAfterBeingAcceptedIsNotListed(t *testing.T) {
-	for name, triesAgain := range map[string]bool{"for good": false, "and tries again": true} {
+	for name, c := range map[string]struct{ knowsIt, triesAgain bool }{"for good": {true, false}, "and tries again": {true, true}, "before the answer": {}} {
 		t.Run(name, func(t *testing.T) {
 			longtest.OrRace(t)
 			synctest.Test(t, func(t *testing.T) {
@@ -151,16 +151,22 @@ func TestAGuestWhoCancelsAfterBeingAcceptedIsNotListed(t *testing.T) {
 				cy.Kill()
 				time.Sleep(30 * time.Second)
 				dee := follow(t, w, w.Add("Dee"), link)
-				dee.reaches(demes.JoinWaiting)
+				if c.knowsIt {
+					dee.reaches(demes.JoinWaiting)
+				} else if v := dee.after(1500 * time.Millisecond); v.State != demes.JoinConnecting {
+					t.Fatalf("Ana no longer holds her answer: %+v", v)
+				}
 				if err := dee.CancelJoin(t.Context(), dee.join); err != nil {
 					t.Fatal(err)
 				}
-				dee.restart()
+				if c.knowsIt {
+					dee.restart()
+				}
 				if waiting := dee.WaitingJoins(t.Context()); len(waiting) > 0 {
 					t.Errorf("Dee still lists %+v", waiting)
 				}
 				want := 0
-				if triesAgain {
+				if c.triesAgain {
 					dee, want = follow(t, w, dee.Person, link), 1
 				}
 				ben.Start()

@@ -270,7 +270,7 @@ func summary(v demes.ImportView, withLines bool) string {
 	}
 	unused := *cmp.Or(v.Unused, &demes.UnusedFiles{})
 	if unused.Count > 0 {
-		line("Unused", "files that no message names: %d (%s)", unused.Count, humanparse.SizeText(unused.Size))
+		line("Unused", "files that belong to no message: %d (%s)", unused.Count, humanparse.SizeText(unused.Size))
 		for _, f := range namedFiles(demes.OverLimit(unused), withLines) {
 			line("", "%s (%s)", console.Plain(f.Name), humanparse.SizeText(f.Size))
 		}

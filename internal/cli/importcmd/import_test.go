@@ -27,7 +27,7 @@ func TestOnlyFilesThatCanFitAreAdvisedToBeAddedLater(t *testing.T) {
 
 func TestFilesThatNoMessageNamesAreListed(t *testing.T) {
 	text := summary(demes.ImportView{Unused: &demes.UnusedFiles{Count: 1, Size: 2000, Files: []demes.ImportedFile{{Name: "b.jpg", Size: 2000}}}}, false)
-	if !strings.Contains(text, "files that no message names: 1") || !strings.Contains(text, "b.jpg") {
+	if !strings.Contains(text, "files that belong to no message: 1") || !strings.Contains(text, "b.jpg") {
 		t.Errorf("it says:\n%s", text)
 	}
 }

@@ -2,6 +2,7 @@ package join
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 
@@ -14,36 +15,47 @@ import (
 
 var errCancelled = demes.Problem(demes.CodeUnknownJoin, "The join was cancelled", "Try to join again.")
 
-// mayBeAdmitted reports whether the members may add this device although its stopped join asks no more.
+// mayBeAdmitted reports whether the members may add this device even if it asks no more. That stays true.
 func (j *join) mayBeAdmitted() bool {
-	v := j.state()
-	isUsersOwn := !j.offered && !j.wasMember && !j.joins.cfg.Keeper
-	return isUsersOwn && !j.ended() && (v.State == demes.JoinWaiting || v.Mailed)
+	if v := j.state(); v.State == demes.JoinWaiting || v.Mailed {
+		j.wasAccepted.Store(true)
+	}
+	return j.wasAccepted.Load()
 }
 
-// goOnCancelled persists a stopped join as cancelled, and resumes it as a start would.
-func (s *Joins) goOnCancelled(j *join) error {
-	s.starting.Lock()
-	defer s.starting.Unlock()
-	s.mu.Lock()
-	s.drop(j)
-	s.mu.Unlock()
-	j.fail(errCancelled)
+// isAbandoned reports whether the join is cancelled, and must send no further request. A member may still be holding
+// its answer to an earlier one.
+func (j *join) isAbandoned() bool { return j.cancelled.Load() && !j.mayBeAdmitted() }
+
+// hide cancels a running join that the user has started. It reports false if the join has ended.
+func (j *join) hide() (bool, error) {
+	j.entering.Lock()
+	defer j.entering.Unlock()
+	if j.ended() {
+		return false, nil
+	}
+	j.saving.Lock()
+	defer j.saving.Unlock()
+	var raw []byte // nil deletes the record
+	if r := (record{}); j.mayBeAdmitted() && json.Unmarshal(j.stored, &r) == nil {
+		r.Cancelled = true
+		raw, _ = json.Marshal(r) // it was decoded
+	}
+	if err := j.joins.cfg.Store.SetValue(valuePrefix.With(j.id), raw); err != nil {
+		return false, err
+	}
+	j.stored = raw
 	j.cancelled.Store(true)
-	if err := j.save(); err != nil {
-		s.erase(j.id)
-		return nil
-	}
-	resumed, err := s.load(j.id)
-	if resumed == nil {
-		return err
-	}
-	return s.start(resumed, resumed.run)
+	last := j.state()
+	j.failure(errCancelled)(&last)
+	j.joins.cfg.Publish(demes.LiveEvent{Type: "join", Chat: last.Chat, Detail: last})
+	j.retryNow()
+	return true, nil
 }
 
 // revive makes a cancelled duplicate of j the user's join again, because the members may have admitted its keys.
 func (s *Joins) revive(j *join) {
-	for _, other := range s.list(func(other *join) bool { return other.cancelled.Load() && !other.ended() && j.isSameAs(other) }) {
+	for _, other := range s.list(func(other *join) bool { return other.cancelled.Load() && other.mayBeAdmitted() && !other.ended() && j.isSameAs(other) }) {
 		other.cancelled.Store(false)
 	}
 }

@@ -90,6 +90,9 @@ func (j *join) exchangeByMail(ctx context.Context, route wire.MailRoute, request
 	if !j.joins.cfg.Browser && !timing.Sleep(ctx, MailDelay) {
 		return nil
 	}
+	if j.isAbandoned() {
+		return nil
+	}
 	onProgress := func(posted bool, waiting *wire.JoinAnswer) {
 		if posted {
 			j.mailedRevocations.Store(int64(len(request.GetRevocations())))

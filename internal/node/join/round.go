@@ -47,6 +47,9 @@ func (j *join) round(ctx context.Context, wake <-chan struct{}) (best answer) {
 	for next < len(j.targets) || running > 0 {
 		select {
 		case <-pause.C:
+			if j.isAbandoned() {
+				next = len(j.targets)
+			}
 			if next < len(j.targets) {
 				target := j.targets[next]
 				next, running = next+1, running+1

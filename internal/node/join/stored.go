@@ -52,6 +52,11 @@ type record struct {
 
 // save persists the state of the join attempt, if it has changed since the last save.
 func (j *join) save() error {
+	j.saving.Lock()
+	defer j.saving.Unlock()
+	if j.isAbandoned() {
+		return nil
+	}
 	me, v := j.joins.cfg.Profile, j.state()
 	r := record{
 		Account: me.Account.String(), Device: me.Device.String(), Keys: j.secrets, Name: j.name, Address: j.address,
@@ -137,7 +142,9 @@ func (s *Joins) load(id string) (*join, error) {
 	}
 	if j == nil {
 		s.erase(id)
+		return nil, err
 	}
+	j.stored = raw
 	return j, err
 }
 
@@ -148,6 +155,7 @@ func (s *Joins) restore(id string, r record) (*join, error) {
 	j.unattended.Store(true)
 	j.mailedInTime.Store(r.Mailed)
 	j.cancelled.Store(r.Cancelled)
+	j.wasAccepted.Store(r.Cancelled)
 	own := &wire.JoinAnswer{}
 	if err := errors.Join(wire.Unmarshal(r.Known, known), wire.Unmarshal(r.Own, own)); err != nil {
 		return nil, err

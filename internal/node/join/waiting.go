@@ -41,6 +41,11 @@ func (s *Joins) CancelJoin(_ context.Context, id string) error {
 		return err
 	case j.returns:
 		return demes.Problem(demes.CodeWrongPhase, "This chat is still coming back", "Leave the chat to stop that.")
+	case !j.offered && !j.wasMember && !s.cfg.Keeper:
+		isHidden, err := j.hide()
+		if isHidden || err != nil {
+			return err
+		}
 	case !j.ended(): // delete it first, or the next start would resume it
 		if err := s.cfg.Store.SetValue(valuePrefix.With(j.id), nil); err != nil {
 			return err
@@ -51,9 +56,6 @@ func (s *Joins) CancelJoin(_ context.Context, id string) error {
 	}
 	if j.state().State == demes.JoinJoined {
 		return demes.Problem(demes.CodeWrongPhase, "You have joined this chat already", "Leave the chat if you do not want to be in it.")
-	}
-	if j.mayBeAdmitted() {
-		return s.goOnCancelled(j)
 	}
 	s.withdraw(j)
 	for _, earlier := range s.list(j.isSamePrivateOffer) {
@@ -156,6 +158,9 @@ func (j *join) runRounds(ctx context.Context) error {
 		mail.Go(func() { j.requestByMail(ctx) })
 	}
 	for !j.ended() && !j.finishIfMember(ctx) {
+		if j.isAbandoned() {
+			return errCancelled
+		}
 		j.saveOrLog()
 		j.targets = j.currentTargets()
 		best := j.round(ctx, j.wake)

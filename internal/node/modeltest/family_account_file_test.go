@@ -116,6 +116,7 @@ func TestAnOldAccountFileUndoesNothing(t *testing.T) {
 		di.isLost = true
 		f.visit(second, func() {
 			f.must(errors.Join(second.SetBlocked(ctx, ana.owner.account, true), second.LeaveChat(ctx, group.chat), second.RevokeDevice(ctx, di.id)))
+			f.pass(phoneVisit) // until the relay has all of that
 		})
 		f.followPushes()
 		p, begun := f.returnByWords(di, words)

@@ -170,7 +170,7 @@ func readingsOf(parts []string, yield func(reading) bool) bool {
 		}
 		for _, stem := range stems(part, articles) {
 			start := ends[i] - len(stem)
-			if !yield(reading{whole[start:], i, ends[i:], start}) {
+			if !yield(reading{withWordEnd(whole[start:]), i, ends[i:], start}) {
 				return false
 			}
 		}

@@ -35,7 +35,7 @@ export function Unused({ found }: { found: Import }) {
   const { count, size, files } = found.unused
   return (
     <div className="import-part">
-      <Fold title={t('Files left out, because no message names them: {n} ({size})', { n: count, size: sizeText(size) })}><FileNames files={files} /></Fold>
+      <Fold title={t('Files left out, because they belong to no message: {n} ({size})', { n: count, size: sizeText(size) })}><FileNames files={files} /></Fold>
     </div>
   )
 }

@@ -28,11 +28,9 @@ const REASONS = {
 /** Says what else an export has, and shows what is left out. */
 function Details({ found }: { found: Import }) {
   const { files, known = 0, left_out: leftOut = [] } = found
-  const missing = found.missing - (found.over_limit?.count ?? 0)
   return (
     <ul className="import-counts">
       {files > 0 && <li className="hint">{placeHint()}</li>}
-      {missing > 0 && <li className="hint">{t('{n} files are missing in the export.', { n: missing })}</li>}
       {known > 0 && <li className="hint">{t('Imported earlier: {n}', { n: known })}</li>}
       <li className="hint">{t('Reactions and quotes are not imported.')}</li>
       {leftOut.map(({ reason, count, lines }) => (
@@ -100,6 +98,7 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
   const share = mayShare && (chosenShare ?? (continuesShared || people(chat, chat.me).length === 1))
   const lacksDates = found.dates !== undefined && dates === undefined
   const addsNothing = found.existing === true && !share
+  const missing = found.missing - (found.over_limit?.count ?? 0)
   const submit = (event: FormEvent) => {
     event.preventDefault()
     onImport({ dates, members, share })
@@ -109,6 +108,7 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
       <ul className="import-counts">
         <li><strong>{t(isAddition ? '{n} new messages from {messenger}' : '{n} messages from {messenger}', { n: found.messages, messenger: messengerOf(found) })}</strong></li>
         {found.files > 0 && <li>{t('{n} pictures, voice messages or other files', { n: found.files })}</li>}
+        {missing > 0 && <li>{t('{n} files are missing in the export.', { n: missing })}</li>}
         {found.dates === undefined && <li>{period(found)}</li>}
       </ul>
       {found.existing === true && <p><strong>{t('All of this is imported already.')}</strong></p>}

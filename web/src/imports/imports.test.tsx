@@ -76,6 +76,6 @@ it('cancels an upload without an error', async () => {
 
 it('names the files that no message names', async () => {
   drop(async () => ({ ...past, unused: { count: 1, size: 2000, files: [{ name: 'lake.jpg', size: 2000, type: '' }] } }))
-  fireEvent.click(await screen.findByRole('button', { name: /no message names them: 1/u }))
+  fireEvent.click(await screen.findByRole('button', { name: /belong to no message: 1/u }))
   expect(screen.getByText('lake.jpg')).toBeDefined()
 })

@@ -15,6 +15,7 @@ import (
 	"time"
 	_ "time/tzdata" // Windows has no zones of its own
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
 	"github.com/demes-chat/demes/internal/longtest"
 )
@@ -74,6 +75,13 @@ func familyPages(t *testing.T) folder {
 	return pagesOf(t, "de",
 		imported("2023-12-25T02:30:00Z", "**Christmas** ~~all~~ https://example.org/?a=1&b=\"2 javascript:alert(1) </article><script>\xff"),
 		imported("2023-12-25T02:31:00Z", "geo:52.52,13.4"), imported("2024-07-05T04:43:00Z", "fireworks"))
+}
+
+func TestAPollWithoutItsVotesShowsNoResult(t *testing.T) {
+	poll := demes.MessageView{Text: "When?", StateMissing: true, Poll: &demes.PollView{Options: []demes.PollOptionView{{Text: "Sat"}, {Text: "Sun"}}}}
+	if v := transcript.StatedFrom(transcript.KindAside, poll); len(v.Choices) > 0 || v.Text != "When?\n- Sat\n- Sun" {
+		t.Errorf("it is stated as %+v", v)
+	}
 }
 
 func TestOnlyATextThatNeedsItRaisesTheFormat(t *testing.T) {

@@ -236,7 +236,7 @@ func (m *Transcript) Gaps() []string {
 		}
 	}
 	add(count.Imported, "Not proven: messages imported from another messenger")
-	add(count.Aside, "Not proven: messages outside this device's part of the chat's order")
+	add(count.Aside, "Not proven: messages from before this device last joined, or that it has set aside")
 	add(count.Unsettled, "Not proven: messages that have no place in the chat's order yet")
 	add(count.Changed, "Not proven: messages shown again with their latest changes")
 	add(len(m.stated.quotes), "Not proven: quotes of such messages")
@@ -299,7 +299,12 @@ func StatedFrom(kind Kind, v demes.MessageView) *StatedMessage {
 		}
 		out.Reactions = append(out.Reactions, one)
 	}
-	if v.Poll != nil {
+	switch {
+	case v.Poll != nil && v.StateMissing: // a part of the votes would be a wrong result
+		for _, option := range v.Poll.Options {
+			out.Text += "\n- " + option.Text
+		}
+	case v.Poll != nil:
 		out.setPoll(v.Poll)
 	}
 	return out

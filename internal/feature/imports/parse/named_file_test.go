@@ -25,6 +25,13 @@ func TestARecordThatNamesAFileIsAMessage(t *testing.T) {
 	}
 }
 
+func TestAMarkAfterTheColonEndsAName(t *testing.T) {
+	const text = "[2024/3/20 15:01:00] 安娜: 到了\n\u200e[2024/3/20 15:02:10] 本:\u200e<附件：00000003-PHOTO.jpg>\n\u200e[2024/3/20 15:03:10] 本:\u200e图像已省略\n"
+	if got, want := shown(t, text, false), "安娜|到了\n本||missing\n本||missing"; got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
 func TestATypedNameOfAFileAttachesNothing(t *testing.T) {
 	for _, typed := range []string{"look at passport.png", "my plan (see passport.png)"} {
 		got := shown(t, zipOf("_chat.txt", "13/01/2024, 09:00 - Ann: "+typed+"\n", "passport.png", png), false)

@@ -18,6 +18,9 @@ var quotedTitle = regexp.MustCompile(`(?:\S \S+ ["“”„«»]|「)[^"“”�
 func cutName(text string) (name, rest string, found bool) {
 	first, _, _ := strings.Cut(text, "\n")
 	at := strings.Index(first+" ", ": ")
+	if marked := strings.Index(first, ":"+leftToRight); marked > 0 && (at < 0 || marked < at) { // as an iPhone in Chinese has it
+		at = marked
+	}
 	if at < 1 {
 		return "", "", false
 	}
