@@ -51,6 +51,16 @@ func (cs *chats) startChats(how *Gradual) {
 	}()
 }
 
+// awaitFirstTurns blocks until the chats that have started at once have cached their members and relays, which calls
+// about all chats rely on.
+func (cs *chats) awaitFirstTurns() {
+	ctx, cancel := context.WithTimeout(context.Background(), firstTurnTimeout)
+	defer cancel()
+	for _, r := range cs.listed() {
+		awaitClosed(ctx, r.running.done, firstTurnTimeout)
+	}
+}
+
 // startInTurn starts the first chat, then the newest, and the requests last. When ctx ends, it starts the rest at once.
 func (cs *chats) startInTurn(ctx context.Context, all []*runner, how *Gradual) {
 	if first := cs.lookup(how.First); first != nil && first.mayStartEarly() {
@@ -110,15 +120,15 @@ func (cs *chats) finishStart() {
 	}
 }
 
-// reportProgress tells the starter how far a deferred chat has got. The chat's goroutine calls it after each turn.
+// reportProgress tells the starter how far a chat has got. The chat's goroutine calls it after each turn.
 func (r *runner) reportProgress() {
+	defer r.running.set()
 	if !r.isDeferred || r.caughtUp.isSet {
 		return
 	}
 	if !r.running.isSet && r.broken == nil && r.feed.Last().ID == "" { // other goroutines read that view
 		r.guard(func() bool { r.feed.Build(r.chat); return true })
 	}
-	r.running.set()
 	if r.broken != nil || r.chat.Mailbox().State() != demes.MailUpdating {
 		r.caughtUp.set()
 	}

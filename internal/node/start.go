@@ -31,6 +31,9 @@ func New(cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("open transport: %w", err)
 	}
 	n.start(stored)
+	if cfg.Gradual == nil {
+		n.awaitFirstTurns()
+	}
 	if cfg.OpenLobby {
 		if err := n.openLobby(); err != nil {
 			return nil, errors.Join(err, n.Close(context.Background()))

@@ -186,3 +186,15 @@ func TestAnEnrolmentByMailContinuesAfterAnInterruption(t *testing.T) {
 		}
 	})
 }
+
+func TestANodeKnowsItsMailboxAsSoonAsItHasStarted(t *testing.T) {
+	inMailWorld(t, func(w *mailWorld) {
+		ann := w.founder("Ann")
+		for range 10 {
+			ann.Start()
+			_, _, err := ann.AddDeviceByMail(ctx)
+			w.must(err)
+			ann.Stop()
+		}
+	})
+}
