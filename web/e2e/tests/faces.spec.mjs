@@ -77,7 +77,7 @@ async function pictures({ alice, bob, step }) {
 async function card({ alice, bob, step }) {
   step('faces: a face, a name, a mention and the list open the same card')
   const opened = alice.getByRole('dialog', { name: 'bob' })
-  await say(alice, 'Hi @bob')
+  await say(alice, 'Hi @bob!') // while a name is suggested, Enter takes that
   await button(alice, 'Members').click()
   for (const opener of [button(row(alice, 'Hello'), 'About bob'), button(row(alice, 'Hello'), 'bob'), button(log(alice), '@bob'), memberIn(alice, 'bob')]) {
     await opener.press('Enter')

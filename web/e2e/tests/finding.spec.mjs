@@ -94,6 +94,7 @@ async function inMenu({ page, step }) {
   await reach('End', 'Manage chat')
   await reach('Enter', 'Save as a file')
   await reach('ArrowDown', 'Import a chat')
+  await reach('ArrowDown', 'Start this group anew')
   await reach('ArrowDown', 'Clear history')
   await look(page, 'menu')
   await reach('ArrowLeft', 'Manage chat')
