@@ -27,6 +27,12 @@ func (e *joinChats) IsMember(ctx context.Context, id demes.ChatID) bool {
 	return e.isMemberAnd(ctx, id, func(*chat.Chat) bool { return true })
 }
 
+// IsListed reports whether a chat is in the user's list, also one that they have left.
+func (e *joinChats) IsListed(id demes.ChatID) bool {
+	r := e.runner(id)
+	return r != nil && !r.feed.Hidden()
+}
+
 // IsAlone reports whether this device is a member of an active chat but cut off from all other members, who may
 // have continued without it.
 func (e *joinChats) IsAlone(ctx context.Context, id demes.ChatID) bool {

@@ -105,18 +105,24 @@ func TestAJoinWaitsAcrossRestarts(t *testing.T) {
 	}
 }
 
+// absentVoters returns a chat of three in which only Ana is online, and a link to it.
+func absentVoters(t *testing.T) (w *nodetest.World, ana, ben *nodetest.Person, chat demes.ChatID, link string) {
+	w = nodetest.ForTest(t)
+	ana, ben, cy := w.Add("Ana"), w.Add("Ben"), w.Add("Cy")
+	chat = w.Group("Ducks", ana, ben, cy)
+	link = ana.Link(chat)
+	w.Settle(chat, ana.Say(chat, "before"), ana, ben, cy)
+	ben.Kill()
+	cy.Kill()
+	time.Sleep(30 * time.Second)
+	return w, ana, ben, chat, link
+}
+
 // The members add the guest while it is off. It reads what they wrote since, which only its stored key package allows.
 func TestAnAdmittedJoinFinishesAfterARestart(t *testing.T) {
 	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
-		w := nodetest.ForTest(t)
-		ana, ben, cy := w.Add("Ana"), w.Add("Ben"), w.Add("Cy")
-		chat := w.Group("Ducks", ana, ben, cy)
-		link := ana.Link(chat)
-		w.Settle(chat, ana.Say(chat, "before"), ana, ben, cy)
-		ben.Kill()
-		cy.Kill()
-		time.Sleep(30 * time.Second)
+		w, ana, ben, chat, link := absentVoters(t)
 		dee := follow(t, w, w.Add("Dee"), link)
 		dee.reaches(demes.JoinWaiting)
 		dee.restart()
@@ -142,14 +148,7 @@ func TestAGuestWhoCancelsAfterBeingAcceptedIsNotListed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			longtest.OrRace(t)
 			synctest.Test(t, func(t *testing.T) {
-				w := nodetest.ForTest(t)
-				ana, ben, cy := w.Add("Ana"), w.Add("Ben"), w.Add("Cy")
-				chat := w.Group("Ducks", ana, ben, cy)
-				link := ana.Link(chat)
-				w.Settle(chat, ana.Say(chat, "before"), ana, ben, cy)
-				ben.Kill()
-				cy.Kill()
-				time.Sleep(30 * time.Second)
+				w, ana, ben, chat, link := absentVoters(t)
 				dee := follow(t, w, w.Add("Dee"), link)
 				if c.knowsIt {
 					dee.reaches(demes.JoinWaiting)
@@ -179,6 +178,37 @@ func TestAGuestWhoCancelsAfterBeingAcceptedIsNotListed(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestWhoCancelsAReturnKeepsTheMessagesFromBefore(t *testing.T) {
+	longtest.OrRace(t)
+	synctest.Test(t, func(t *testing.T) {
+		w, ana, ben, chat, link := absentVoters(t)
+		ben.Start()
+		dee := follow(t, w, w.Add("Dee"), link)
+		dee.reaches(demes.JoinJoined)
+		kept := ana.Say(chat, "kept")
+		w.Settle(chat, kept, ana, ben, dee.Person)
+		if err := dee.LeaveChat(t.Context(), chat); err != nil {
+			t.Fatal(err)
+		}
+		w.Until("Dee is out", func() bool { return len(ana.View(chat).Members) == 3 })
+		link = ana.Link(chat)
+		time.Sleep(time.Minute)
+		ben.Kill()
+		time.Sleep(30 * time.Second)
+		dee = follow(t, w, dee.Person, link)
+		dee.reaches(demes.JoinWaiting)
+		if err := dee.CancelJoin(t.Context(), dee.join); err != nil {
+			t.Fatal(err)
+		}
+		ben.Start()
+		time.Sleep(5 * time.Minute)
+		m, err := dee.FindMessage(t.Context(), chat, kept)
+		if members := ana.View(chat).Members; len(members) != 3 || m.Text != "kept" {
+			t.Errorf("Ana lists %d members, and Dee reads %q: %v", len(members), m.Text, err)
+		}
+	})
 }
 
 func TestAWaitingJoinEnds(t *testing.T) {

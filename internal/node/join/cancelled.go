@@ -3,7 +3,6 @@ package join
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -62,14 +61,18 @@ func (s *Joins) revive(j *join) {
 	}
 }
 
-// leaveIfCancelled deletes the chat that a cancelled join has just entered. It stays if the user wants it after all: by
-// another join, or on another device, whose membership leaving would end too.
-func (j *join) leaveIfCancelled(ctx context.Context, base *wire.Base) {
-	isForChat := func(other *join) bool { return other.state().Chat == j.chat.String() && !other.cancelled.Load() }
-	if !j.cancelled.Load() || j.hasOtherDevice(base) || slices.ContainsFunc(j.joins.pending(), isForChat) {
-		return
+// exitFor returns how to get out of the chat that a welcome is about to enter, or nil to stay. A cancelled join stays if
+// the user wants the chat after all: by another join, or on another device, whose membership leaving would end too.
+func (j *join) exitFor(ctx context.Context, base *wire.Base) func(context.Context, demes.ChatID) error {
+	chats := j.joins.cfg.Chats
+	isWanted := func(other *join) bool { return other.state().Chat == j.chat.String() && !other.cancelled.Load() }
+	switch {
+	case !j.cancelled.Load(), chats.IsMember(ctx, j.chat):
+		return nil
+	case j.hasOtherDevice(base), slices.ContainsFunc(j.joins.pending(), isWanted):
+		return nil
+	case chats.IsListed(j.chat): // it has the messages of an earlier membership
+		return chats.Leave
 	}
-	if err := j.joins.cfg.Chats.Delete(ctx, j.chat); err != nil && !errors.Is(err, demes.ShuttingDown()) {
-		j.joins.cfg.Log.Warn("the chat of a cancelled join is not deleted", "err", err)
-	}
+	return chats.Delete
 }

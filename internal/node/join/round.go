@@ -155,7 +155,7 @@ func (j *join) handleWelcome(ctx context.Context, target wire.Target, from demes
 	if j.ended() {
 		return said
 	}
-	wasMember := j.cancelled.Load() && j.joins.cfg.Chats.IsMember(ctx, j.chat)
+	exit := j.exitFor(context.WithoutCancel(ctx), a.GetBase())
 	// Entering must complete even if the round's other requests are cancelled.
 	if err := j.enter(context.WithoutCancel(ctx), from, a.GetBase()); errors.Is(err, ErrEarly) || errors.Is(err, demes.ShuttingDown()) {
 		return answer{verdict: admitted}
@@ -177,8 +177,10 @@ func (j *join) handleWelcome(ctx context.Context, target wire.Target, from demes
 		j.fail(cmp.Or(j.joins.cfg.Chats.Leave(context.WithoutCancel(ctx), j.chat), j.refusalError(answer{out: true})))
 		return said
 	}
-	if !wasMember {
-		j.leaveIfCancelled(context.WithoutCancel(ctx), a.GetBase())
+	if exit != nil {
+		if err := exit(context.WithoutCancel(ctx), j.chat); err != nil {
+			j.joins.cfg.Log.Warn("a cancelled join has not left its chat", "err", err)
+		}
 	}
 	j.markJoined()
 	return said
