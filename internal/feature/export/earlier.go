@@ -15,7 +15,6 @@ import (
 // withEarlier adds the messages that the chat shows before an extent. One chain of proofs cannot cross a gap in the log,
 // such as a device has after it has left and returned.
 func (x *extent) withEarlier(ctx context.Context, others []unproven) ([]unproven, error) {
-	all := slices.Clone(others)
 	var pages [][]unproven
 	for before := x.firstPosition; before != 1; {
 		entries, err := x.cfg.Store.Messages(x.id, 0, before, wire.MaxBatch)
@@ -37,10 +36,10 @@ func (x *extent) withEarlier(ctx context.Context, others []unproven) ([]unproven
 	}
 	earlier := slices.DeleteFunc(slices.Concat(pages...), func(v unproven) bool { return isListed[v.ID] })
 	if len(earlier) == 0 {
-		return all, nil
+		return others, nil
 	}
 	// The stable sort leaves a set-aside message before the one that follows its position.
-	all = append(all, earlier...)
+	all := slices.Concat(others, earlier)
 	slices.SortStableFunc(all, func(a, b unproven) int { return cmp.Compare(a.after, b.after) })
 	if x.firstPosition == 0 { // the transcript has no position, and its changes are later than all of these
 		for i := range all {

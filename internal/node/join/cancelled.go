@@ -54,10 +54,10 @@ func (j *join) hide() (bool, error) {
 
 // revive makes a cancelled duplicate of j the user's join again, because the members may have admitted its keys.
 func (s *Joins) revive(j *join) {
-	for _, other := range s.list(func(other *join) bool {
-		return other.cancelled.Load() && other.mayBeAdmitted() && !other.ended() && j.isSameAs(other)
-	}) {
-		other.cancelled.Store(false)
+	for _, other := range s.pending() {
+		if j.isSameAs(other) && other.mayBeAdmitted() {
+			other.cancelled.Store(false)
+		}
 	}
 }
 

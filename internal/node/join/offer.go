@@ -84,5 +84,6 @@ func (s *Joins) IsJoining(id demes.ChatID) bool {
 // isActiveFor reports whether j is a join by link or a return for the chat, and has neither ended nor timed out.
 func (j *join) isActiveFor(id demes.ChatID) bool {
 	forChat := (j.link != nil || j.returns) && j.chat == id
-	return forChat && !j.cancelled.Load() && !j.ended() && !j.state().Unanswered
+	isOver := j.cancelled.Load() || j.ended()
+	return forChat && !isOver && !j.state().Unanswered
 }

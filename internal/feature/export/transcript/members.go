@@ -13,8 +13,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// systemFiles are what file managers leave in a folder. No page can refer to one.
-var systemFiles = []string{".DS_Store", "Thumbs.db", "desktop.ini", ".directory"}
+// SystemFiles are what file managers leave in a folder. No page can refer to one.
+var SystemFiles = []string{".DS_Store", "Thumbs.db", "desktop.ini", ".directory"}
 
 // member is a file or folder of a ZIP, or of the folder into which somebody has unpacked that.
 type member struct {
@@ -95,13 +95,13 @@ func membersOf(all []*member) (map[string]*member, error) {
 	return members, nil
 }
 
-// isSystemFile reports whether a path is one of systemFiles, or where macOS stores the attributes of a file.
+// isSystemFile reports whether a path is one of SystemFiles, or where macOS stores the attributes of a file.
 func isSystemFile(name string, exists map[string]bool) bool {
 	folder, base := path.Split(name)
 	owner, isAttributes := strings.CutPrefix(base, "._")
 	isInMacFolder := strings.Contains("/"+folder, "/__MACOSX/")
 	isMacSidecar := isAttributes && (isInMacFolder || exists[folder+owner])
-	return slices.Contains(systemFiles, base) || isMacSidecar
+	return slices.Contains(SystemFiles, base) || isMacSidecar
 }
 
 // checkDeclaredSizes bounds the work for a ZIP bomb before anything is unpacked. Package zip fails a read that exceeds

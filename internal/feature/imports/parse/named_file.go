@@ -83,7 +83,8 @@ func (n naming) mayBeTyped() bool {
 // withNamedFile returns the message of a record that names a file, if e has missed that. Otherwise it returns e.
 func (w *whatsApp) withNamedFile(e entry, r record) entry {
 	isText := e.leftOut == "" && !e.Missing
-	if e.attached != "" || r.stamp == "" || isText && !endsInBracket(r.rest) {
+	isPlainText := isText && !endsInBracket(r.rest)
+	if e.attached != "" || r.stamp == "" || isPlainText {
 		return e
 	}
 	n := findNaming(r.rest, w.dialect.has)

@@ -2,19 +2,24 @@ package parse
 
 import (
 	"cmp"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/export/transcript"
 )
 
-var (
-	// accessory matches the keys of files that file managers add, and of Telegram's previews.
-	accessory = regexp.MustCompile(`(?:^|/)(?:\.ds_store|thumbs\.db|desktop\.ini|\.directory|\._[^/]*)$|_thumb\.jpg$`)
-	// chatFolder matches where Telegram's export of an account has the files of one chat.
-	chatFolder = regexp.MustCompile(`^chats/[^/]+/`)
-)
+// chatFolder matches where Telegram's export of an account has the files of one chat.
+var chatFolder = regexp.MustCompile(`^chats/[^/]+/`)
+
+// isAccessory reports whether a fileKey is that of a file that a file manager has added, or of a preview of Telegram.
+func isAccessory(key string) bool {
+	base := path.Base(key)
+	isSystemFile := slices.ContainsFunc(transcript.SystemFiles, func(name string) bool { return strings.EqualFold(name, base) })
+	return isSystemFile || strings.HasPrefix(base, "._") || strings.HasSuffix(base, "_thumb.jpg")
+}
 
 // unusedFiles returns the files beside the chat that no message names, or nil. A saved chat lists its files itself.
 func (e *Export) unusedFiles() *demes.UnusedFiles {
@@ -30,7 +35,7 @@ func (e *Export) unusedFiles() *demes.UnusedFiles {
 	var files []*member
 	for key, f := range e.files {
 		isOfOtherChat := isOfAccount && !ownFolders[chatFolder.FindString(key)]
-		if !e.used[f] && !isOfOtherChat && !accessory.MatchString(key) {
+		if !e.used[f] && !isOfOtherChat && !isAccessory(key) {
 			files = append(files, f)
 		}
 	}
