@@ -112,6 +112,9 @@ func (p *person) shows(old *sample.Profile) {
 			correctMarks(t, chat, old)
 		}
 	}
+	p.w.until(p.name+" has tried its relays", func() bool { // until then, a file may count as not posted
+		return !slices.ContainsFunc(must(p.Chats(t.Context()))(t), func(v demes.ChatView) bool { return v.Mail == demes.MailUpdating })
+	})
 	p.compare("chats", chats, must(p.Chats(t.Context()))(t))
 	for chat, messages := range old.Messages {
 		id := must(demes.ParseChatID(chat))(t)
