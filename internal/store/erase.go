@@ -1,9 +1,6 @@
 package store
 
-import (
-	"errors"
-	"time"
-)
+import "time"
 
 // eraseTimeout bounds how long Erase blocks the writer waiting for readers. A timeout loses nothing: the next call
 // truncates the log.
@@ -17,7 +14,7 @@ func (s *Store) Checkpoint() error {
 	if s.writer == nil {
 		return errClosed()
 	}
-	return userError("checkpoint", s.writer.checkpoint(truncateLog))
+	return userError("checkpoint", s.writer.truncate(busyTimeout))
 }
 
 // Erase makes deleted keys and messages unrecoverable by checkpointing and truncating SQLite's write-ahead log. It
@@ -34,11 +31,7 @@ func (s *Store) Erase() error {
 	if !s.writer.stale {
 		return nil
 	}
-	err := s.writer.db.BusyTimeout(eraseTimeout)
-	if err == nil {
-		err = s.writer.checkpoint(truncateLog)
-	}
-	return userError("erase", errors.Join(err, s.writer.db.BusyTimeout(busyTimeout)))
+	return userError("erase", s.writer.truncate(eraseTimeout))
 }
 
 // execSensitive runs a statement that deletes or overwrites confidential data. If a row changes, it flags the

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
@@ -305,7 +306,7 @@ func TestEraseEmptiesTheLogOnlyWhenSomethingIsToGo(t *testing.T) {
 	}
 }
 
-func TestEraseWaitsForReadersALittleAndTriesAgain(t *testing.T) {
+func TestEraseFailsUnderAnotherConnectionsReadAndTriesAgain(t *testing.T) {
 	longtest.OrRace(t)
 	dir := t.TempDir()
 	s := openStore(t, dir)
@@ -329,6 +330,34 @@ func TestEraseWaitsForReadersALittleAndTriesAgain(t *testing.T) {
 	if info, err := os.Stat(filepath.Join(dir, "demes.db-wal")); err != nil || info.Size() != 0 {
 		t.Errorf("the log holds %d bytes, %v, want none", info.Size(), err)
 	}
+}
+
+// Virtual time stops while a goroutine waits for a sync.Mutex, and callers hold theirs during Erase.
+func TestEraseGoesOnAfterAReadWithoutTheClock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := openStore(t, t.TempDir())
+		commit(t, s, &journal.Batch{Chat: chatID, Contents: []journal.Content{{Event: canaryEvent(1), Plain: []byte("x")}}})
+		if err := s.Settle(); err != nil {
+			t.Fatal(err)
+		}
+		endRead := s.BeginRead()
+		commit(t, s, &journal.Batch{Chat: chatID, Forget: []demes.EventID{canaryEvent(1)}})
+		if err := s.Erase(); err == nil {
+			t.Error("erased while a reader still sees what was deleted")
+		}
+
+		erased := make(chan error, 1)
+		go func() { erased <- s.Erase() }()
+		synctest.Wait()
+		endRead()
+		synctest.Wait()
+		if len(erased) == 0 {
+			t.Error("Erase still waits although the read has ended")
+		}
+		if err := <-erased; err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // TestNoWordOfAnyoneOnDisk looks without the key, at every file of the profile

@@ -1,6 +1,6 @@
 package store
 
-// mutex is a lock that may be held while SQLite sleeps waiting for another connection. It is a channel because the
+// mutex is a lock that may be held during a wait for another connection. It is a channel because the
 // virtual time of testing/synctest stops while a goroutine waits for a sync.Mutex.
 type mutex chan struct{}
 

@@ -1,6 +1,9 @@
 package store
 
-import "errors"
+import (
+	"errors"
+	"time"
+)
 
 // maxReaders bounds the read connections. Each costs about 1 MiB; two let a long catch-up run concurrently with
 // the user's scrolling.
@@ -55,6 +58,25 @@ func (p *pool) release(c *conn) {
 	p.idle = append(p.idle, c)
 	p.mu.Unlock()
 	p.tokens <- struct{}{}
+}
+
+// pause waits until no connection is in use, or for the timeout. It holds the free ones back until resume is called.
+func (p *pool) pause(timeout time.Duration) (resume func()) {
+	held := 0
+	resume = func() {
+		for range held {
+			p.tokens <- struct{}{}
+		}
+	}
+	expired := time.After(timeout)
+	for ; held < maxReaders; held++ {
+		select {
+		case <-p.tokens:
+		case <-expired:
+			return resume
+		}
+	}
+	return resume
 }
 
 // close waits until all connections are released, and closes them.

@@ -56,7 +56,7 @@ import (
 // Store is an open profile. It is safe for concurrent use.
 type Store struct {
 	lock     *os.File // held until Close
-	readers  *pool
+	readers  *pool    // shared with the writer
 	log      *slog.Logger
 	restored bool
 	copyID   string
@@ -167,7 +167,7 @@ func open(dir string, o options) (_ *Store, err error) {
 	s := &Store{
 		mu: newMutex(), lastUsed: time.Now(),
 		lock: p.lock, writer: writer, checkpoints: &writer.checkpoints, replied: writer.replied,
-		readers: newPool(source), log: o.log, restored: restored, copyID: p.copyID, maxWait: o.wait, closing: make(chan struct{}),
+		readers: writer.readers, log: o.log, restored: restored, copyID: p.copyID, maxWait: o.wait, closing: make(chan struct{}),
 	}
 	if err := s.write("migrate search index", true, (*conn).migrateIndex); err != nil {
 		s.log.Warn("cannot migrate the search index; the next start retries", "err", err) // a profile opens on a full disk

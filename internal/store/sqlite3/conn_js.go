@@ -7,18 +7,14 @@ import (
 	"time"
 )
 
-// busyInterval is the pause between two attempts of a checkpoint that readers hold up.
-const busyInterval = time.Millisecond
-
 var installVFS = sync.OnceFunc(start)
 
 // Conn is a connection. Its methods are those of ncruces/go-sqlite3. It is not safe for concurrent use.
 type Conn struct {
-	handle      pointer
-	out         pointer // for a result
-	database    *database
-	busyTimeout time.Duration
-	walHook     func(*Conn, string, int) error
+	handle   pointer
+	out      pointer // for a result
+	database *database
+	walHook  func(*Conn, string, int) error
 }
 
 // Open opens an existing database. Each of its files is accessed through the result of wrap.
@@ -87,12 +83,8 @@ func (c *Conn) Config(option int32, on bool) (bool, error) {
 	return on, c.errorOf(Code(cDBConfig(c.handle, option, toInt(on), 0)))
 }
 
-// BusyTimeout sets how long WALCheckpoint waits for readers. No other call can find the database busy, since calls
-// never overlap and the store has one writer.
-func (c *Conn) BusyTimeout(timeout time.Duration) error {
-	c.busyTimeout = timeout
-	return nil
-}
+// BusyTimeout does nothing: calls never overlap, the store has one writer, and it waits for its readers itself.
+func (c *Conn) BusyTimeout(time.Duration) error { return nil }
 
 // WALHook sets a function that gets the number of frames in the write-ahead log after each commit.
 func (c *Conn) WALHook(hook func(*Conn, string, int) error) { c.walHook = hook }
@@ -109,25 +101,20 @@ func (c *Conn) LastInsertRowID() int64 { return cLastInsertRowid(c.handle) }
 // GetAutocommit reports whether no transaction is open.
 func (c *Conn) GetAutocommit() bool { return cGetAutocommit(c.handle) != 0 }
 
-// WALCheckpoint copies the write-ahead log into the database. It waits for readers in Go, since nothing may block
-// inside SQLite.
+// WALCheckpoint copies the write-ahead log into the database. It fails with BUSY if a reader holds it up.
 func (c *Conn) WALCheckpoint(schema string, mode CheckpointMode) (frames, copied int, _ error) {
 	s, _, err := c.Prepare(fmt.Sprintf("PRAGMA %s.wal_checkpoint(%s)", schema, mode))
 	if err != nil {
 		return 0, 0, err
 	}
 	defer s.Close()
-	for deadline := time.Now().Add(c.busyTimeout); ; time.Sleep(busyInterval) {
-		isBusy := false
-		if s.Step() {
-			isBusy, frames, copied = s.ColumnInt(0) != 0, s.ColumnInt(1), s.ColumnInt(2)
-		}
-		err := s.Reset()
-		if err != nil || !isBusy {
-			return frames, copied, err
-		}
-		if time.Now().After(deadline) {
-			return frames, copied, BUSY
-		}
+	isBusy := false
+	if s.Step() {
+		isBusy, frames, copied = s.ColumnInt(0) != 0, s.ColumnInt(1), s.ColumnInt(2)
 	}
+	err = s.Reset()
+	if err == nil && isBusy {
+		err = BUSY
+	}
+	return frames, copied, err
 }
