@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/feature/export/transcript"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -232,5 +233,38 @@ func TestAMessageWhoseEditsCannotBeReadIsNotShownWithoutThem(t *testing.T) {
 		if v, err := ann.FindMessage(t.Context(), id, event); err != nil || v.Text != "new text" {
 			t.Errorf("after the store has healed, the message is %q, %v", v.Text, err)
 		}
+	})
+}
+
+// keyless is the store of a device that has not been able to decrypt one message.
+type keyless struct {
+	node.Store
+	lacks demes.EventID
+}
+
+func (k keyless) Settled(id demes.ChatID, from uint64, limit int) ([]journal.Entry, error) {
+	entries, err := k.Store.Settled(id, from, limit)
+	for i, entry := range entries {
+		if entry.Event != nil && entry.Event.ID == k.lacks {
+			sealed := *entry.Event
+			sealed.Plain = nil
+			entries[i].Event = &sealed
+		}
+	}
+	return entries, err
+}
+
+// A late guest can have the keys of an edit, and lack those of its message. The chat then shows the edit.
+func TestASavedChatHasAMessageOfWhichOnlyTheEditIsReadable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ann, id := diary(t)
+		event := ann.writes(id, "old text")
+		ann.ok(ann.EditMessage(t.Context(), id, event, "new text"))
+		time.Sleep(5 * time.Second)
+		ann.close()
+		ann.config.Store = keyless{ann.store, event}
+		ann.open()
+		wantSaved(t, ann, id, transcript.Part{}, "new text")
+		wantSaved(t, ann, id, transcript.Part{Hide: []uint64{1}}, "")
 	})
 }

@@ -16,7 +16,7 @@ type selection struct {
 	messages  map[demes.EventID]bool   // the visible messages; true: edited
 	amends    map[demes.EventID]uint64 // the current edits and reactions, with their log indexes
 	unsettled int                      // number of further current edits and reactions that are not committed
-	changed   []unproven               // the messages that those belong to
+	changed   []unproven               // the messages that those belong to, and those of which only an edit is readable
 	hidden    []demes.EventID          // the messages that the user has blacked out
 }
 
@@ -49,6 +49,7 @@ func (x *selection) add(c *chat.Chat, entries []journal.Entry, hiddenPositions [
 			continue
 		}
 		if _, err := wire.OpenContent(e, e.Plain); err != nil {
+			x.addEditOfUnreadable(c, entry)
 			continue
 		}
 		standing, edited := c.Views().InForce(entry)
@@ -64,6 +65,13 @@ func (x *selection) add(c *chat.Chat, entries []journal.Entry, hiddenPositions [
 		if x.unsettled > before && entry.Position != 0 {
 			x.changed = append(x.changed, unproven{c.Views().Message(entry), transcript.KindChanged, entry.Position})
 		}
+	}
+}
+
+// addEditOfUnreadable states a message without proof if the chat shows its edit in place of the unreadable original.
+func (x *selection) addEditOfUnreadable(c *chat.Chat, entry journal.Entry) {
+	if v := c.Views().Message(entry); v.EditedAt != nil && entry.Position != 0 {
+		x.changed = append(x.changed, unproven{v, transcript.KindChanged, entry.Position})
 	}
 }
 

@@ -33,7 +33,7 @@ const (
 	KindImported  Kind = "imported"
 	KindAside     Kind = "aside"     // of the prologue, or otherwise outside the exporter's log
 	KindUnsettled Kind = "unsettled" // pending, or in the outbox
-	KindChanged   Kind = "changed"   // a settled message with its unsettled amends
+	KindChanged   Kind = "changed"   // a settled message with the amends that its entry cannot prove
 )
 
 // StatedMessage is a message without proof.
