@@ -1,6 +1,6 @@
 /** Starts the page, as that of an installed node or as the browser app. */
 import { createRoot } from 'react-dom/client'
-import { addManifest, isKeptForHomeScreen } from './installed/homeScreen'
+import { addIcons, addManifest, isKeptForHomeScreen } from './installed/homeScreen'
 import { startPage } from './shell/start'
 import { applyTheme } from './state/theme'
 import { followViewport } from './shell/viewport'
@@ -15,7 +15,10 @@ import './styles/index.css'
 const fragment = location.hash
 const keepsFragment = isKeptForHomeScreen() || isWebapp()
 if (fragment !== '' && !keepsFragment) history.replaceState(null, '', location.pathname)
-addManifest(location.hash !== '')
+if (!isWebapp()) {
+  addManifest(location.hash !== '')
+  addIcons()
+}
 
 unlockSoundOnGesture()
 applyTheme(storedTheme.get())

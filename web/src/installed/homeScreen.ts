@@ -19,5 +19,16 @@ export const isKeptForHomeScreen = () => location.hash.startsWith('#pair=') && n
  */
 export function addManifest(hasLink: boolean): void {
   const href = hasLink && needsHomeScreen() ? '/pairing.webmanifest' : '/manifest.webmanifest'
-  document.head.append(Object.assign(document.createElement('link'), { rel: 'manifest', href }))
+  addLink('manifest', href)
+}
+
+/** Gives the page its icons. Until then, an empty one in index.html keeps the browser from fetching any. */
+export function addIcons(): void {
+  document.querySelector('link[rel=icon]')?.remove()
+  addLink('icon', '/icon.svg')
+  addLink('apple-touch-icon', '/apple-touch-icon.png')
+}
+
+function addLink(rel: string, href: string): void {
+  document.head.append(Object.assign(document.createElement('link'), { rel, href }))
 }

@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react'
 import type { Root } from 'react-dom/client'
 import { deferredTransport } from '../api/deferred'
-import { needsHomeScreen } from '../installed/homeScreen'
+import { addIcons, addManifest, needsHomeScreen } from '../installed/homeScreen'
 import { ScreenKeeper } from '../lastScreen/keeper'
 import { type LastScreen, showLastScreen } from '../lastScreen/screen'
 import { type ScreenStorage, screenStorage } from '../lastScreen/storage'
@@ -92,6 +92,9 @@ class Webapp {
     if (lack !== null) return this.#show(<Refusal why={lack} invitation={findInvitation(location.hash)} />)
     const [isUpdating, isReturning, invitation] = await Promise.all([applyUpdate(), hasProfile(), invitationInAddress()])
     if (isUpdating) return
+    // Not earlier: Chromium fetches these at a time of its own, and a fetch restarts the old worker and stalls the update.
+    addManifest(location.hash !== '')
+    addIcons()
     const usable = await this.#refuseIfUnusable(invitation)
     if (!isReturning && needsHomeScreen()) await this.#guideToHomeScreen(usable)
     const obstacle = isReturning ? null : await storageObstacle(this.#site.bytes)

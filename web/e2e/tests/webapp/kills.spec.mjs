@@ -77,6 +77,16 @@ const registration = (page) => page.evaluate(async () => {
 
 const versionOf = (page) => page.evaluate(() => JSON.parse(document.querySelector('meta[name=demes-webapp]').content).version)
 
+/** Runs in the page: records which icons and manifest it has when it asks the new version to take over. */
+function recordLinksAtActivation() {
+  const { postMessage } = ServiceWorker.prototype
+  ServiceWorker.prototype.postMessage = function (message, ports) {
+    const links = [...document.querySelectorAll('link[rel*=icon], link[rel=manifest]')]
+    if (message === 'activate') sessionStorage.links = links.map(({ href }) => href).join(' ')
+    postMessage.call(this, message, ports)
+  }
+}
+
 async function offline({ page, site, step }) {
   step('webapp: it starts without a network')
   await eventually('the site is cached', async () => (await registration(page)).active)
@@ -109,9 +119,12 @@ async function updates({ page, site, watch, step }) {
 
   step('webapp: the only tab starts the new version, all of it from the cache')
   site.stop()
+  await page.addInitScript(recordLinksAtActivation)
   await page.evaluate(() => location.reload())
   await eventually('the page is the new one', () => versionOf(page).then((version) => version === 'second', () => false))
   await row(page, 'written offline').waitFor()
+  assert.equal(await page.evaluate(() => sessionStorage.links), 'data:,', 'a fetch by the browser could have stalled the update')
+  assert.equal(await page.locator('link[href="/icon.svg"], link[rel=apple-touch-icon], link[rel=manifest]').count(), 3)
   assert.deepEqual(await registration(page), { installing: false, waiting: false, active: true, caches: 1 })
 }
 
