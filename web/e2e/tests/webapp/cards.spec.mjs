@@ -40,6 +40,16 @@ async function pushOf(pushes, author, reader, text) {
   return { body, ms: pushes.received().at(-1).at - began }
 }
 
+/** Runs in the page: reports whether it has stored whose previews may show. It does that after its node has the key. */
+async function expectsPreviews() {
+  // oxlint-disable-next-line unicorn/consistent-function-scoping -- the page gets only this function
+  const resultOf = (request) => new Promise((resolve) => request.addEventListener('success', () => resolve(request.result)))
+  const database = await resultOf(indexedDB.open('demes cards'))
+  const chats = await resultOf(database.transaction('chats').objectStore('chats').getAll())
+  database.close()
+  return chats.some(({ authors }) => Object.keys(authors).length > 0)
+}
+
 async function openNotificationSettings(page) {
   await button(page, 'All chats').click()
   await page.locator('.me-button').click()
@@ -69,8 +79,11 @@ test('a closed phone shows who wrote and what, and neither the server nor the pu
   await look(ben, 'question about previews')
   await button(question, 'Show the text').click()
   await question.waitFor({ state: 'detached' })
-  await say(ben, 'I am off')
-  await row(ana, 'I am off').waitFor()
+  await eventually('Ben’s phone has its key', () => ben.evaluate(expectsPreviews))
+  for (const text of ['Goodbye', 'I am off']) { // the key takes two hops to Ana
+    await say(ben, text)
+    await row(ana, text).waitFor()
+  }
   await close(ben)
 
   step('cards: the closed phone shows sender and text, in one card')
