@@ -13,6 +13,10 @@ const maxMissing = 2
 // readBackDelays are how long to wait for a posted event to come back on a subscription, before each query for it.
 var readBackDelays = []time.Duration{2 * time.Second, 3 * time.Second}
 
+// overtakenDelay precedes those if the event may have overtaken its subscription, which then never brings it. The wait
+// holds up all other letters.
+const overtakenDelay = 100 * time.Millisecond
+
 var errNotStored = &relayError{state: Refused, detail: "The server takes messages, but does not return them.", pause: softRefusalDelay}
 
 // An echo is a posted event that the relay is expected to return.
@@ -44,13 +48,16 @@ func (c *conn) matchEcho(e *nip01.Event) {
 // The event normally comes back on the subscription that is open anyway. Where there is none, as on a sleeping
 // device, it is fetched only if no other relay has returned these bytes.
 func (s *sender) publishAndReadBack(c *conn, p *post, event *nip01.Event, end int) error {
-	returned := c.expect(event)
+	returned, delays := c.expect(event), readBackDelays
+	if s.relay.isSubscribing(c, p.keys) {
+		delays = append([]time.Duration{overtakenDelay}, delays...)
+	}
 	if err := s.relay.publish(c, p.keys, *event); err != nil {
 		return err
 	}
 	author := event.Author
 	filter := nip01.Filter{Authors: []string{author}, Since: event.CreatedAt, Until: event.CreatedAt, Limit: c.limits.page}
-	for _, delay := range readBackDelays {
+	for _, delay := range delays {
 		if s.awaitEcho(c, p, end, returned, delay) {
 			return nil
 		}
@@ -100,6 +107,19 @@ func (p *post) isReadBack(end int) bool {
 func (r *relay) listensTo(k *keys) bool {
 	for rd := range r.readers {
 		if rd.active && rd.box.keys[k.signer.Author] != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// isSubscribing reports whether a box that was opened for posting the events of k has yet to get its subscription on c.
+func (r *relay) isSubscribing(c *conn, k *keys) bool {
+	r.client.mu.Lock()
+	defer r.client.mu.Unlock()
+	for rd := range r.readers {
+		postsThem := rd.box.skipsStored && rd.box.keys[k.signer.Author] != nil
+		if postsThem && rd.active && rd.conn != c {
 			return true
 		}
 	}

@@ -93,3 +93,21 @@ func TestReadingBackCostsGoodRelaysNothing(t *testing.T) {
 		})
 	}
 }
+
+// A new subscription brings only the newest stored event of all its authors.
+func TestAPostThatOvertakesItsSubscriptionDoesNotWaitForTheEcho(t *testing.T) {
+	inWorld(t, 1, func(w *world) {
+		client, other := w.openAndRead().client, Secret{9}
+		w.relays[0].SetFaults(relaytest.Faults{Delay: 20 * time.Millisecond})
+		for _, letter := range letters(20, 100) {
+			w.relays[0].Store(notesOf(secret, letter, time.Now())...)
+			b := client.OpenForPosting(w.urls, other)
+			within(w, time.Second, func() {
+				if err := b.Post(w.Context(), other, letter); err != nil {
+					w.Fatal(err)
+				}
+			})
+			b.Close()
+		}
+	})
+}
