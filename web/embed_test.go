@@ -68,6 +68,8 @@ func TestPageLoadsOnlyEmbeddedFiles(t *testing.T) {
 	if err != nil {
 		t.Fatalf("read index.html: %v", err)
 	}
+	// A script replaces the empty icon.
+	page = bytes.Replace(page, []byte(`href="data:,"`), []byte(`href="/icon.svg" href="/apple-touch-icon.png"`), 1)
 	for _, link := range regexp.MustCompile(`(?:src|href)="([^"]*)"`).FindAllSubmatch(page, -1) {
 		path := strings.TrimPrefix(string(link[1]), "/")
 		if _, err := fs.Stat(Dist(), path); err != nil {
