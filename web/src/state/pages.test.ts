@@ -1,7 +1,7 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import type { Api } from '../api/client'
 import type { Change } from '../api/types'
-import { change, chat, node, settled } from '../testing/samples'
+import { change, chat, live, node, settled } from '../testing/samples'
 import { Pages } from './pages'
 import { Store } from './store'
 
@@ -50,6 +50,19 @@ it.each(['older', 'newer'] as const)('drops %s messages that arrive after the us
   await late
   const all = positions()
   expect((all.at(-1) ?? 0) - (all[0] ?? 0)).toBe(all.length - 1)
+})
+
+it('shows a message that arrives during a jump from the past to the end', async () => {
+  const store = new Store()
+  const [old, known, sent] = [settled('bob', 1, 1), settled('bob', 2, LONG), settled('alice', 1, LONG + 1)]
+  const messages = vi.fn().mockResolvedValueOnce({ messages: [old] }).mockResolvedValueOnce({ messages: [known] }).mockResolvedValue({ messages: [known, sent] })
+  const pages = new Pages(store, () => ({ messages, changes: () => Promise.resolve({ changes: [] }) }) as unknown as Api)
+  store.dispatch({ type: 'opened', node, chats: [chat({ position: LONG })], asOf: 0, at: 0 })
+  await pages.load('c1', 'around', 1)
+  const jump = pages.load('c1', 'latest')
+  store.dispatch(live({ type: 'message', message: sent }))
+  await jump
+  expect(store.get().rooms['c1']).toMatchObject({ messages: [known, sent], last: sent })
 })
 
 it('keeps the changes of the latest request, whichever answer comes last', async () => {

@@ -53,6 +53,7 @@ export class Pages {
       return
     }
     this.#loading.add(id + where)
+    let hasLeftPast = false
     try {
       const range = rangeOf(room, where, around)
       const scrolling = where === 'older' || where === 'newer'
@@ -61,11 +62,14 @@ export class Pages {
       if (now === undefined || (scrolling && rangeOf(now, where, around).after !== range.after)) return // the user has jumped elsewhere
       const full = page.messages.length >= range.limit && (where !== 'older' || range.after > 0)
       this.#store.dispatch({ type: 'page', chat: id, page, where, full, at: Date.now() })
+      hasLeftPast = now.hasNewer && this.#store.get().rooms[id]?.hasNewer === false
     } finally {
       this.#loading.delete(id + where)
     }
     // Somebody asked again meanwhile, and this answer may be older than that.
-    if (where === 'latest' && this.#again.delete(id)) await this.load(id, where)
+    const isAskedAgain = where === 'latest' && this.#again.delete(id)
+    // A window in the past ignores live messages, and this answer may be older than those.
+    if (isAskedAgain || hasLeftPast) await this.load(id, 'latest')
   }
 
   /** Loads the first messages that the node has, unless the window begins with them. */
