@@ -1,4 +1,5 @@
 /** Registers the page's service worker, and gets out from under another program's. */
+import { reloadPage } from '../ui/reload'
 import { SERVICE_WORKER, trusted } from '../ui/workers'
 import { hasIcon, isRemote } from '../state/desktop'
 import type { Store } from '../state/store'
@@ -48,5 +49,5 @@ export async function leaveWorker(fragment: string): Promise<void> {
   const workers = await navigator.serviceWorker.getRegistrations()
   await Promise.all(workers.map((worker) => worker.unregister()))
   history.replaceState(null, '', location.pathname + fragment)
-  location.reload()
+  reloadPage()
 }

@@ -13,6 +13,7 @@ import { App } from './App'
 import { Colours } from './Colours'
 import { SessionContext } from '../state/context'
 import { followHistory, onNewAddress } from './history'
+import { reloadPage } from '../ui/reload'
 
 /** The icon replaces its old window meanwhile. Chromium keeps one for good that reloads while it is being closed. */
 const REPLACED_MS = 30_000
@@ -44,7 +45,7 @@ export function showMessenger(root: Root, session: Session, dialog?: ReactNode):
 function followAddress(session: Session): void {
   onNewAddress(() => {
     const { hash } = location
-    if (isKeptForHomeScreen()) return location.reload()
+    if (isKeptForHomeScreen()) return reloadPage()
     if (!/^#(token|code|pair|chat|join)=/.test(hash)) return
     history.replaceState(history.state, '', location.pathname)
     void session.open(hash)
@@ -57,7 +58,7 @@ function followVersion(store: Store): void {
   store.subscribe(() => {
     const [before, running] = [version, store.get().node?.version]
     version = running ?? before
-    if (before !== undefined && version !== before) setTimeout(() => location.reload(), hasIcon(store.get()) ? REPLACED_MS : 0)
+    if (before !== undefined && version !== before) setTimeout(reloadPage, hasIcon(store.get()) ? REPLACED_MS : 0)
   })
 }
 

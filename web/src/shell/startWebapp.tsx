@@ -12,6 +12,7 @@ import { changeNetwork } from '../state/mailbox'
 import { Session } from '../state/session'
 import { storedChat } from '../state/storage'
 import { Store } from '../state/store'
+import { reloadPage } from '../ui/reload'
 import { clearAddress, invitationInAddress, setupLinkInAddress } from '../webapp/address'
 import { type Introduction, Invited, NameForm, Visitor, type Wish } from '../webapp/Entrance'
 import { InsideApp, isInsideApp } from '../webapp/InsideApp'
@@ -40,7 +41,7 @@ const TAKE_OVER = 'take over'
 /** Takes the node back from another tab. The page reloads for that, since the other tab may have run a newer version. */
 function takeBack(): void {
   sessionStorage.setItem(TAKE_OVER, 'yes')
-  location.reload()
+  reloadPage()
 }
 
 /** A phone may end a hidden page without notice, or suspend it and close its worker, files and sockets. */
@@ -233,7 +234,7 @@ class Webapp {
     const invitation = findInvitation(location.hash)
     const isMove = hasMoveLink(location.hash)
     if (invitation === null && !isMove && !hasSetupLink(location.hash)) return
-    if (this.#session === null || this.#isOver) return location.reload()
+    if (this.#session === null || this.#isOver) return reloadPage()
     if (isMove) return followMoveLink(this.#session)
     if (invitation === null) openedSetup.set({ link: location.hash, title: null })
     else offerInvitation(this.#session, invitation.link || location.href) // the node says what is wrong with it

@@ -5,6 +5,7 @@ import { harmlessLine, harmlessName } from '../text/harmless'
 import { Button } from '../ui/Button'
 import { CopyButton } from '../ui/Copy'
 import { Logo } from '../ui/Logo'
+import { reloadPage } from '../ui/reload'
 import { shared } from '../ui/shared'
 import { t, type Text } from '../words/words'
 import type { Invitation } from './invite'
@@ -127,7 +128,7 @@ export function Stopped({ error }: { error: unknown }) {
   const [title, sentence] = FAILURES[error instanceof NodeError ? error.code : ''] ?? STOPPED
   return (
     <Screen title={title} sentence={sentence}>
-      <Button look="primary" onClick={() => location.reload()}>{t('Reload')}</Button>
+      <Button look="primary" onClick={reloadPage}>{t('Reload')}</Button>
       <details className="hint"><summary>{t('Details')}</summary><code dir="ltr">{error instanceof Error ? error.message : String(error)}</code></details>
     </Screen>
   )

@@ -8,6 +8,7 @@ import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { Field } from '../ui/Field'
 import { ProblemText } from '../ui/ProblemText'
+import { reloadPage } from '../ui/reload'
 import { useLastValue } from '../ui/useLastValue'
 import { hasMoveLink } from '../webapp/moveLink'
 import { isWebapp } from '../webapp/site'
@@ -76,7 +77,7 @@ function useRestore() {
       // Each answer decides whether to ask again.
       // oxlint-disable-next-line no-await-in-loop
       const answer = await session.api.restoreAccount(from).finally(() => setCode(null))
-      if (answer.done) return location.reload()
+      if (answer.done) return reloadPage()
       setCode(answer.code ?? null)
       setMailed(answer.mailed === true)
       // oxlint-disable-next-line no-await-in-loop
@@ -87,7 +88,7 @@ function useRestore() {
   const restoreFile = (file: File, passphrase: string) => request.run(async () => {
     setSent(0)
     await session.api.restoreFile(file, passphrase, setSent)
-    location.reload()
+    reloadPage()
   })
   return { ...request, code, mailed, restore, sent, restoreFile }
 }
