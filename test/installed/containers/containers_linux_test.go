@@ -23,13 +23,13 @@ func TestContainers(t *testing.T) {
 	scenes := map[string]func(t *testing.T) ([]networks.Step, error){
 		"TheChatGoesOnWhenTheHostIsKilled": func(t *testing.T) ([]networks.Step, error) { return d.ThreeContainers(shortDir(t)) },
 		"OneCommandGivesAKeeper": func(t *testing.T) ([]networks.Step, error) {
-			return d.RentedKeeper(shortDir(t), documented(t, "--network host", "demes"))
+			return d.RentedKeeper(shortDir(t), documented(t, "server.md", "--network host", "demes"))
 		},
 		"TheSameCommandWorksAtHome": func(t *testing.T) ([]networks.Step, error) {
-			return d.KeeperAtHome(shortDir(t), documented(t, "--network host", "home"))
+			return d.KeeperAtHome(shortDir(t), documented(t, "server.md", "--network host", "home"))
 		},
 		"AKeeperWorksWithPublishedPorts": func(t *testing.T) ([]networks.Step, error) {
-			return d.RentedKeeper(shortDir(t), documented(t, "-p 4001", "published"))
+			return d.RentedKeeper(shortDir(t), documented(t, "reference.md", "-p 4001", "published"))
 		},
 	}
 	var all sync.WaitGroup // not t.Parallel, which runs only as many as there are processors
@@ -61,16 +61,16 @@ func load(t *testing.T, archive string) networks.Deployment {
 	return networks.Deployment{Image: name, Binary: binary}
 }
 
-// documented returns the words after "docker" of the command in docs/server.md that starts a
+// documented returns the words after "docker" of the command in a page of docs that starts a
 // container with an option. The scenes share one Podman, so each has a name for its container and volume.
-func documented(t *testing.T, option, name string) []string {
-	manual, err := os.ReadFile("../../../docs/server.md")
+func documented(t *testing.T, page, option, name string) []string {
+	manual, err := os.ReadFile(filepath.Join("../../../docs", page))
 	if err != nil {
 		t.Fatal(err)
 	}
 	found := regexp.MustCompile(fmt.Sprintf(`(?m)^docker (run .*%s.*)$`, option)).FindSubmatch(manual)
 	if found == nil {
-		t.Fatalf("docs/server.md has no docker run with %s", option)
+		t.Fatalf("docs/%s has no docker run with %s", page, option)
 	}
 	ours := strings.NewReplacer(`"`, "", "203.0.113.7", "ADDRESS", "--name demes", "--name "+name, "-v demes:", "-v "+name+":")
 	return strings.Fields(ours.Replace(string(found[1])))
