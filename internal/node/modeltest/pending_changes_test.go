@@ -53,6 +53,7 @@ var withoutRow = map[string]string{
 	"start":  "the founder hosts the lobby",
 	"target": "it is no change",
 	"board":  "its fields have rows",
+	"anew":   "the founder writes it in a new chat, as its only voter",
 
 	"timer_s":        "only a private chat has it: see TestBothSetThePrivateChatsTimer in featuretest",
 	"timer_asked_by": "it is no change",
