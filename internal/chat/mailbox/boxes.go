@@ -37,6 +37,7 @@ type box struct {
 	Since  int64  // Unix ms when this device learned of it
 
 	Unsettled bool `json:",omitempty"` // a rollback has taken its amend back
+	Renews    bool `json:",omitempty"` // its relays are copied from the box that this device had before it
 
 	Proof signedHead // the first signed head that reaches Index: the previous box needs no later entry
 	Position
@@ -194,26 +195,58 @@ func (m *Mailbox) submitBox(change *wire.Mailbox) error {
 // creates the box is settled (committed) at the given log index. The caller has already checked the author's
 // permission.
 func (m *Mailbox) boxSettled(e *demes.Event, change *wire.Mailbox, index uint64) {
-	relays, spares, chooser := change.GetRelays(), change.GetSpares(), e.ID.Device
+	author, k := e.ID.Device, &m.stored
+	info := &wire.Mailbox{Relays: change.GetRelays(), Spares: change.GetSpares(), Secret: change.GetSecret(), Week: change.GetWeek(), Index: index, Seen: m.roster.SeenBy(e)}
 	if change.GetRenews() {
-		last := m.stored.newest()
-		if m.stored.isDeferring() {
-			last, chooser = &m.stored.Deferred.box, m.stored.Deferred.Author
-		}
-		// A rotation whose author knew less of the log is no improvement. Hosts of different lines would otherwise answer
-		// each other's rotations forever.
-		if last == nil || len(last.Relays) == 0 || m.roster.SeenBy(e) < last.Seen {
-			return
-		}
-		relays, spares = last.Relays, last.Spares
+		m.addRenewal(author, info)
+		return
 	}
-	m.addOrDeferBox(chooser, &wire.Mailbox{Relays: relays, Spares: spares, Secret: change.GetSecret(), Week: change.GetWeek(), Index: index, Seen: m.roster.SeenBy(e)})
+	var outdated []*box // they have kept the relays that this choice replaces
+	if !m.isShutOut(author) {
+		outdated = k.cutRenewalsAfter(index)
+	}
+	m.addOrDeferBox(author, info)
+	for _, b := range outdated {
+		m.addRenewal(author, b.wireAt(0))
+		k.Reposted, k.Asked = 0, nil // nobody has read what this device posted there
+	}
+}
+
+// addRenewal adds a box with a new secret, and the relays of the box before it.
+func (m *Mailbox) addRenewal(author demes.DeviceID, info *wire.Mailbox) {
+	last, chooser := m.stored.newest(), author
+	if m.stored.isDeferring() {
+		last, chooser = &m.stored.Deferred.box, m.stored.Deferred.Author
+	}
+	// A rotation whose author knew less of the log is no improvement. Hosts of different lines would otherwise answer
+	// each other's rotations forever.
+	if last == nil || len(last.Relays) == 0 || info.GetSeen() < last.Seen {
+		return
+	}
+	info.Relays, info.Spares, info.Renews = last.Relays, last.Spares, true
+	m.addOrDeferBox(chooser, info)
+}
+
+// cutRenewalsAfter removes and returns the boxes after a log index, if all are renewals of a box before that index.
+// There are such boxes if the content of the entry at that index arrives after theirs.
+func (k *storedState) cutRenewalsAfter(index uint64) []*box {
+	at := slices.IndexFunc(k.Boxes, func(b *box) bool { return b.Index >= index })
+	if at <= 0 || k.Boxes[at].Index == index {
+		return nil
+	}
+	later := slices.Clone(k.Boxes[at:])
+	if slices.ContainsFunc(later, func(b *box) bool { return !b.Renews }) {
+		return nil
+	}
+	k.Boxes = k.Boxes[:at]
+	return later
 }
 
 func (m *Mailbox) newBox(info *wire.Mailbox) *box {
 	return &box{
 		ID: journal.ReadNumber(m.newSecret()), Relays: info.GetRelays(), Spares: wire.SparesOf(info),
 		Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen(), Since: m.wall(),
+		Renews: info.GetRenews(),
 	}
 }
 

@@ -97,7 +97,7 @@ func (m *Mailbox) correctRelays(from demes.DeviceID, info *wire.Mailbox) {
 		return
 	}
 	before := *b
-	b.Relays, b.Spares, b.Position = info.GetRelays(), wire.SparesOf(info), Position{}
+	b.Relays, b.Spares, b.Renews, b.Position = info.GetRelays(), wire.SparesOf(info), false, Position{}
 	k.recordRelayChange(&before, b)
 	k.Reposted, k.Asked, k.OwesLetter = 0, nil, true
 	m.leadsChanged()

@@ -330,15 +330,25 @@ func TestMailConfirmsADeviceAgainWhoseAnswerWasLost(t *testing.T) {
 	})
 }
 
-// Ben moves the mailbox while a removal waits, so the change is encrypted for nobody. The renewal after it is readable.
+// moveWhileARemovalWaits has Ben move the mailbox with a change that is encrypted for nobody. The renewal after it is
+// readable.
+func moveWhileARemovalWaits(w *mailWorld, ana, phone, ben, _ *device) {
+	w.during(ana, func() { w.revokeStolen(ana, phone) })
+	w.allRelays[0].SetDown(true)
+	w.pass(15 * day)
+	w.visit(ben, "remove", "say")
+	w.visit(ana, "say")
+	w.pass(15 * day)
+	w.during(ben, func() { w.setRelays(ben, 2, 1) })
+}
+
+func TestMailTakesAChoiceOfRelaysThatIsReadAfterARenewal(t *testing.T) {
+	mailScene(t, neverMet, moveWhileARemovalWaits)
+}
+
 func TestMailCorrectsTheRelaysOfWhoReadOnlyARenewal(t *testing.T) {
-	mailScene(t, neverMet, func(w *mailWorld, ana, phone, ben, _ *device) {
-		w.during(ana, func() { w.revokeStolen(ana, phone) })
-		w.allRelays[0].SetDown(true)
-		w.pass(15 * day)
-		w.visit(ben, "remove", "say")
-		w.visit(ana, "say")
-		w.pass(15 * day)
-		w.during(ben, func() { w.setRelays(ben, 2, 1) })
+	mailScene(t, neverMet, func(w *mailWorld, ana, phone, ben, cy *device) {
+		moveWhileARemovalWaits(w, ana, phone, ben, cy)
+		w.pass(22 * day) // the change expires
 	})
 }
