@@ -25,9 +25,17 @@ func (f *familyWorld) restartServerEmpty() string {
 
 // replaceServer has a member use the setup link of a new server. All present people then come by themselves.
 func (f *familyWorld) replaceServer(by *phone) {
-	link := f.restartServerEmpty()
-	f.visit(by, func() { f.must(by.ServerRequests().Add(ctx, f.chat, link)) })
+	link, home := f.restartServerEmpty(), f.chat
+	f.visit(by, func() {
+		if successor := by.view().Successor; successor != "" { // a group that has started anew refuses the link
+			home = f.chatID(demes.ChatView{ID: successor}, nil)
+		}
+		f.must(by.ServerRequests().Add(ctx, home, link))
+	})
 	f.visitInRounds(replacementRounds)
+	if home != f.chat { // the other chats follow once people have agreed to the new home chat's server
+		f.visitInRounds(replacementRounds)
+	}
 }
 
 func (f *familyWorld) visitInRounds(rounds int) {
@@ -102,6 +110,18 @@ func TestAReplacementGoesToTheGroupThatHasStartedAnew(t *testing.T) {
 		})
 		f.visitInRounds(replacementRounds)
 		f.requireServer(c.chat, ben, cy, di)
+	})
+}
+
+func TestOtherChatsFollowTheReplacementOfAGroupThatHasStartedAnew(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
+		private := f.writeTo(cy, "", di)
+		f.finish(private.undertaking)
+		f.finish(f.startAnew(di, func() *phone { return ana }).undertaking)
+		f.replaceServer(di)
+		f.requireServer(private.chat, cy, di)
+		f.requireServer(f.chat, ben, ana, cy, di)
 	})
 }
 

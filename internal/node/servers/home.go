@@ -41,9 +41,20 @@ func IsHomeServer(m demes.MemberView) bool {
 	return m.Server != nil && m.Server.InUse && m.Server.TakesChats
 }
 
+// isSuperseded reports whether a chat's successor is a home chat. A lost server cannot say that the home chat has moved.
+func isSuperseded(v demes.ChatView, views []demes.ChatView) bool {
+	isNewHome := func(next demes.ChatView) bool {
+		return next.ID == v.Successor && slices.ContainsFunc(next.Members, IsHomeServer)
+	}
+	return v.Successor != "" && slices.ContainsFunc(views, isNewHome)
+}
+
 // homesIn returns the servers of the home chats among some chats, without the user's answers.
 func homesIn(views []demes.ChatView) (all []*home) {
 	for _, v := range views {
+		if isSuperseded(v, views) {
+			continue
+		}
 		for _, m := range v.Members {
 			if IsHomeServer(m) {
 				one := demes.HomeServerView{ServerView: *m.Server, Chat: v.ID, Title: v.Title}
