@@ -125,6 +125,22 @@ func TestOtherChatsFollowTheReplacementOfAGroupThatHasStartedAnew(t *testing.T) 
 	})
 }
 
+func TestAChatFollowsAReplacementAsSoonAsItsUserAgrees(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, _, ana, cy, di *phone) {
+		private, fresh := f.writeTo(di, "", cy), f.startAnew(di, func() *phone { return ana })
+		f.finish(private.undertaking, fresh.undertaking)
+		link := f.restartServerEmpty()
+		f.visit(di, func() {
+			f.must(di.ServerRequests().Add(ctx, fresh.chat, link))
+			f.pass(time.Minute)
+			f.must(di.ServerRequests().Answer(fresh.chat, true))
+			f.pass(time.Minute)
+		})
+		f.requireServer(private.chat, di)
+	})
+}
+
 func TestAWaitingReplacementIsNoInviteLink(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, _, _, cy, _ *phone) {

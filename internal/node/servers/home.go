@@ -188,10 +188,15 @@ func (rs *Requests) followReplacement(ctx context.Context) {
 	for _, h := range slices.DeleteFunc(homesIn(views), func(h *home) bool { return !h.isOnline }) {
 		for _, v := range views {
 			key := [2]string{v.ID, h.Keeper}
-			if v.ID != h.Chat && !rs.followed[key] && hadMailboxAtPredecessor(v, h) {
-				rs.followed[key] = true
-				rs.follow(ctx, parseChat(v.ID), h.Keeper)
+			if v.ID == h.Chat || rs.followed[key] || !hadMailboxAtPredecessor(v, h) {
+				continue
 			}
+			agreed := rs.agreedHome()
+			if agreed == nil || agreed.Keeper != h.Keeper { // the user may still agree
+				break
+			}
+			rs.followed[key] = true
+			rs.follow(ctx, parseChat(v.ID), agreed)
 		}
 	}
 }
@@ -206,12 +211,8 @@ func hadMailboxAtPredecessor(v demes.ChatView, h *home) bool {
 	return slices.ContainsFunc(lost, isInUse)
 }
 
-// follow asks a keeper to join a chat in place of its predecessor, if the user has agreed to it as the home server.
-func (rs *Requests) follow(ctx context.Context, id demes.ChatID, keeper string) {
-	h := rs.agreedHome()
-	if h == nil || h.Keeper != keeper {
-		return
-	}
+// follow asks a home server to join a chat in place of its predecessor.
+func (rs *Requests) follow(ctx context.Context, id demes.ChatID, h *home) {
 	r := h.request()
 	r.TakesApp = false
 	if rs.isAsking(id.String(), r.Keeper) || rs.checkMayAdd(ctx, id, r.Origin) != nil {
