@@ -106,6 +106,7 @@ func TestAMutedChatWakesNoBrowser(t *testing.T) {
 func TestARemovalReplacesTheKeyOfASubscription(t *testing.T) {
 	longtest.OrRace(t)
 	inWakeWorld(t, func(w *wakeWorld) {
+		w.annAgrees()
 		w.web.Start()
 		before := w.wakeView()
 		w.closeBrowser()
@@ -115,6 +116,13 @@ func TestARemovalReplacesTheKeyOfASubscription(t *testing.T) {
 		if after := w.wakeView(); after.Key == before.Key || after.Subscribed || !after.On {
 			w.t.Errorf("the subscription was %+v, and is %+v", before, after)
 		}
+		w.closeBrowser()
+		w.wantPushes(w.ann, 1, "the page was closed before it subscribed again")
+		w.web.Start()
+		w.subscription = w.service.Subscribe(w.wakeView().Key)
+		w.must(w.web.Wake().Subscribe(w.subscription.Endpoint))
+		w.closeBrowser()
+		w.wantPushes(w.ann, 1, "it has subscribed with the new key")
 	})
 }
 

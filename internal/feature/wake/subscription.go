@@ -24,7 +24,7 @@ func (s *Service) Subscription() (demes.WakeView, error) {
 		return demes.WakeView{}, err
 	}
 	now := s.current()
-	return demes.WakeView{On: now.On, Subscribed: now.Endpoint != "", Key: now.PublicKey, Previews: now.Previews, PreviewKey: now.previewKey()}, nil
+	return demes.WakeView{On: now.On, Subscribed: now.isSubscribed(), Key: now.PublicKey, Previews: now.Previews, PreviewKey: now.previewKey()}, nil
 }
 
 // Subscribe asks the servers or members of all chats to wake this browser at an endpoint. Errors are user-facing.
@@ -41,6 +41,9 @@ func (s *Service) SubscribeWithKeys(endpoint string, p256dh, auth []byte) error 
 		return demes.Problem(demes.CodeBadInput, "The address of the push service is not valid", "")
 	}
 	return s.update(func(next *state) error {
+		if next.NextKey != nil {
+			useNextKey(next)
+		}
 		next.On, next.Endpoint = true, endpoint
 		next.P256dh, next.Auth = p256dh, auth
 		return nil
@@ -74,13 +77,32 @@ func (s *Service) requireKey() error {
 	})
 }
 
-// replaceKey generates a new key, and drops the endpoint of the old one. The page then subscribes again.
-func replaceKey(next *state) error {
+// isSubscribed reports whether the page has subscribed with the newest key.
+func (now state) isSubscribed() bool { return now.Endpoint != "" && now.NextKey == nil }
+
+// prepareNextKey generates the key with which the page subscribes again. The old subscription stays in use until then,
+// because the phone may freeze the page first.
+func prepareNextKey(next *state) error {
 	key, err := ecdh.P256().GenerateKey(rand.Reader)
 	if err != nil {
 		return err
 	}
-	next.Endpoint, next.PrivateKey, next.Servers = "", key.Bytes(), nil
+	next.NextKey = key.Bytes()
 	next.PublicKey = base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes())
 	return nil
+}
+
+// replaceKey generates a new key, and drops the old subscription at once.
+func replaceKey(next *state) error {
+	if err := prepareNextKey(next); err != nil {
+		return err
+	}
+	useNextKey(next)
+	return nil
+}
+
+// useNextKey drops the old key, with its endpoint and the servers that know it.
+func useNextKey(next *state) {
+	next.PrivateKey, next.NextKey = next.NextKey, nil
+	next.Endpoint, next.Servers = "", nil
 }

@@ -65,8 +65,9 @@ type state struct {
 	// Only in a browser.
 	On         bool   `json:"on,omitempty"`
 	PrivateKey []byte `json:"private_key,omitempty"`
-	PublicKey  string `json:"public_key,omitempty"`
-	Endpoint   string `json:"endpoint,omitempty"` // empty: the page has not subscribed with this key
+	NextKey    []byte `json:"next_key,omitempty"`   // replaces PrivateKey when the page has subscribed with it
+	PublicKey  string `json:"public_key,omitempty"` // of the newer of the two
+	Endpoint   string `json:"endpoint,omitempty"`   // empty: the page has not subscribed with PrivateKey
 	P256dh     []byte `json:"p256dh,omitempty"`
 	Auth       []byte `json:"auth,omitempty"`
 	// Servers has those that got the key through a chat that the user has accepted.
@@ -190,8 +191,9 @@ func (s *Service) Prepare(c *chat.Chat, isMuted func() bool) {
 // Update sends the pushes that a chat asks for, and replaces a subscription that is of no more use. The chat's
 // goroutine calls it after each iteration of its event loop.
 func (s *Service) Update(c *chat.Chat) {
-	if c.Mailbox().Waking().MustResubscribe() || c.PushNotes().HasLapsed() {
-		if err := s.update(replaceKey); err != nil {
+	isStale := c.Mailbox().Waking().MustResubscribe() || c.PushNotes().HasLapsed()
+	if isStale && s.current().isSubscribed() {
+		if err := s.update(prepareNextKey); err != nil {
 			s.cfg.Log.Warn("the key of the push subscription was not replaced", "err", err)
 		}
 	}

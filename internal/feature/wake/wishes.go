@@ -50,7 +50,7 @@ func (s *Service) Resubscribe(c *chat.Chat, isMuted func() bool) bool {
 	}
 	hasNewWish := c.PushNotes().SetWish(wish)
 	hasNewWish = s.claimTest(c) || hasNewWish
-	return c.Mailbox().Waking().SetSubscription(own) || hasNewWish
+	return c.Mailbox().Waking().SetSubscription(own, now.NextKey != nil) || hasNewWish
 }
 
 func (s *Service) addServer(d demes.DeviceID) {

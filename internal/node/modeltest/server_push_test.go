@@ -129,6 +129,28 @@ func TestServerPushesEndBothWaysWithARemoval(t *testing.T) {
 	})
 }
 
+func TestServerPushesToABrowserThatClosesBeforeItHasANewSubscription(t *testing.T) {
+	longtest.Only(t)
+	withFamily(t, func(f *family) {
+		old := f.subscribeAndClose(f.ana)
+		f.remove(f.ben, f.cy)
+		f.come(f.ana)
+		f.pass(time.Minute)
+		if view, _ := f.ana.Wake().Subscription(); view.Subscribed || f.ana.view().Woken != "" {
+			f.fatalf("nothing makes Ana's page subscribe again")
+		}
+		f.ana.stop()
+		old.Drain()
+		f.write(f.ben, 1, 10)
+		f.wantPushes(old, pushAim, 1, "before the new subscription")
+		f.come(f.ana)
+		renewed := f.subscribeAndClose(f.ana)
+		f.write(f.ben, 1, 10)
+		f.wantPushes(renewed, pushAim, 1, "to the new subscription")
+		f.wantPushes(old, 0, 0, "to the old subscription")
+	})
+}
+
 func TestServerPushesToTheVoterForAGuestWhoIsAlone(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {

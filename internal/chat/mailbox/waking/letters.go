@@ -15,16 +15,17 @@ type postedSubscription struct {
 	IsWithheld bool `json:",omitempty"` // the letter left it to the server
 }
 
-// SetSubscription sets the push subscription that this device's letters list. nil means none.
-func (w *Schedule) SetSubscription(s *wire.Subscription) (hasChanged bool) {
+// SetSubscription sets the push subscription that this device's letters list. nil means none. isOutdated
+// means that the page has yet to replace it.
+func (w *Schedule) SetSubscription(s *wire.Subscription, isOutdated bool) (hasChanged bool) {
 	var next []byte
 	if s != nil {
 		next = wire.Marshal(s)
 	}
-	if bytes.Equal(next, w.own) {
+	if bytes.Equal(next, w.own) && isOutdated == w.isOutdated {
 		return false
 	}
-	w.own = next
+	w.own, w.isOutdated = next, isOutdated
 	w.onChanged()
 	return true
 }
@@ -37,8 +38,8 @@ func (w *Schedule) MustResubscribe() bool {
 	return w.own != nil && (isExposed || w.ownEnded == hash)
 }
 
-// IsSubscribed reports whether this browser wants pushes for the chat.
-func (w *Schedule) IsSubscribed() bool { return w.own != nil }
+// IsSubscribed reports whether this browser wants pushes for the chat, and its subscription is current.
+func (w *Schedule) IsSubscribed() bool { return w.own != nil && !w.isOutdated }
 
 // SetServed sets whether the chat's server sends the pushes. The members then get no subscription, and send none.
 func (w *Schedule) SetServed(isServed bool) {

@@ -67,13 +67,14 @@ type Schedule struct {
 	stored    *Stored
 	onChanged func()
 
-	wakes    bool                     // the user has agreed to send pushes
-	isServed bool                     // the chat's server wakes this browser, so its letters list no subscription
-	own      []byte                   // this browser's encoded subscription; nil: it wants no pushes for this chat
-	ownEnded demes.Hash               // a subscription of this browser that a member has reported as lapsed
-	sentAt   map[demes.DeviceID]int64 // Unix ms of the last push; deleted by the browser's next letter
-	underWay map[demes.DeviceID]bool
-	due      []Wake
+	wakes      bool                     // the user has agreed to send pushes
+	isServed   bool                     // the chat's server wakes this browser, so its letters list no subscription
+	own        []byte                   // this browser's encoded subscription; nil: it wants no pushes for this chat
+	isOutdated bool                     // the page has yet to replace own
+	ownEnded   demes.Hash               // a subscription of this browser that a member has reported as lapsed
+	sentAt     map[demes.DeviceID]int64 // Unix ms of the last push; deleted by the browser's next letter
+	underWay   map[demes.DeviceID]bool
+	due        []Wake
 }
 
 // NewSchedule returns the schedule that stored describes. It calls onChanged after each change of that.
