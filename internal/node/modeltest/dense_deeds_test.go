@@ -132,9 +132,9 @@ func (w *denseWorld) markRead(v *visitor) {
 	m := last[len(last)-1]
 	mark := readMark{by: v.owner, chat: w.chat, at: time.Now()}
 	isSettled := hasWhole(m) && m.Position != nil // otherwise an unread message may yet be ordered before it
-	at := slices.IndexFunc(w.items, func(it *item) bool { return it.id == m.ID })
-	if w.did(v, "reads", v.MarkReadThrough(ctx, w.chat, 0, new(w.eventID(m)))) && at >= 0 && isSettled {
-		mark.through = w.items[at]
+	first := w.firstItemOf(w.chat, m.ID)
+	if w.did(v, "reads", v.MarkReadThrough(ctx, w.chat, 0, new(w.eventID(m)))) && isSettled {
+		mark.through = first
 	}
 	w.readMarks = append(w.readMarks, mark)
 }

@@ -46,9 +46,19 @@ func (w *denseWorld) isOwed(v *visitor, it *item) bool {
 	return true
 }
 
+// firstItemOf returns the first item of a message, or nil. A message's id is unique only in its chat.
+func (w *denseWorld) firstItemOf(chat demes.ChatID, id string) *item {
+	for _, it := range w.items {
+		if it.chat == chat && it.id == id {
+			return it
+		}
+	}
+	return nil
+}
+
 // mayHaveExpired reports whether an item's message had not settled when the timer was set, and is older than that allows.
 func (w *denseWorld) mayHaveExpired(it *item) bool {
-	first := w.items[slices.IndexFunc(w.items, func(other *item) bool { return other.id == it.id })]
+	first := w.firstItemOf(it.chat, it.id)
 	isSpared := w.timerSetAt.IsZero() || !first.settledAt.IsZero() && first.settledAt.Before(w.timerSetAt)
 	return it.chat == w.chat && !isSpared && time.Since(first.writtenAt) > denseTimer-time.Hour
 }

@@ -275,10 +275,13 @@ func (f *familyWorld) beginRemoval(admin *phone) undertaking {
 func (f *familyWorld) beginAnything() undertaking {
 	p := pick(f.world, f.present())
 	urn := []func(*phone) undertaking{f.beginMessage, f.beginMessage, f.beginPrivateChat, f.beginPrivateChat, f.beginPrivateChat, f.beginGroup, f.beginAnew, f.beginReplacement}
+	if !f.isAtHome(p) {
+		urn = []func(*phone) undertaking{f.beginMessage, f.beginMessage}
+	}
 	if hasRoom := len(f.phones) <= maxDenseDevices; hasRoom {
 		urn = append(urn, f.beginJoin, f.beginJoin)
 	}
-	if len(p.owner.devices) == 1 && len(f.phones) <= maxDenseDevices {
+	if f.isAtHome(p) && len(p.owner.devices) == 1 && len(f.phones) <= maxDenseDevices {
 		urn = append(urn, f.beginReturn, f.beginReturnByWords, f.beginDevice, f.beginMove)
 	}
 	if f.isAdmin(p.owner) {

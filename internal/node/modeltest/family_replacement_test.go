@@ -25,17 +25,32 @@ func (f *familyWorld) restartServerEmpty() string {
 
 // replaceServer has a member use the setup link of a new server. All present people then come by themselves.
 func (f *familyWorld) replaceServer(by *phone) {
-	link, home := f.restartServerEmpty(), f.chat
+	link, rounds := f.restartServerEmpty(), replacementRounds
+	f.home = f.chat
+	if f.hasMissedRemoval(by) { // that cancels the first invite of the server
+		rounds++
+	}
 	f.visit(by, func() {
 		if successor := by.view().Successor; successor != "" { // a group that has started anew refuses the link
-			home = f.chatID(demes.ChatView{ID: successor}, nil)
+			f.home = f.chatID(demes.ChatView{ID: successor}, nil)
 		}
-		f.must(by.ServerRequests().Add(ctx, home, link))
+		f.must(by.ServerRequests().Add(ctx, f.home, link))
 	})
-	f.visitInRounds(replacementRounds)
-	if home != f.chat { // the other chats follow once people have agreed to the new home chat's server
-		f.visitInRounds(replacementRounds)
+	if f.home != f.chat { // the other chats follow once people have agreed to the new home chat's server
+		rounds += replacementRounds
 	}
+	f.visitInRounds(rounds)
+}
+
+// hasMissedRemoval reports whether a phone has last shown the group with somebody who is out.
+func (f *familyWorld) hasMissedRemoval(p *phone) bool {
+	return slices.ContainsFunc(f.phones, func(other *phone) bool { return f.isOut(other.owner) && other.isListedIn(p.lastChats[f.chat]) })
+}
+
+// isAtHome reports whether a phone has accepted the home chat. The server takes no new chats from others.
+func (f *familyWorld) isAtHome(p *phone) bool {
+	chat := p.lastChats[f.home]
+	return f.home == f.chat || chat.Phase == demes.PhaseLive && chat.Request == nil
 }
 
 func (f *familyWorld) visitInRounds(rounds int) {

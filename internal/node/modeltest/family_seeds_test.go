@@ -48,7 +48,7 @@ func (f *familyWorld) liveByPushes() {
 }
 
 func TestFamiliesFinishEverythingByPushes(t *testing.T) {
-	playSeeds(t, []uint64{1, 2, 3, 30, 13010768401, 13010768439}, func(t *testing.T, seed uint64) []string {
+	playSeeds(t, []uint64{1, 2, 3, 30, 13010768401, 13010768439, 13199889117, 13199889128}, func(t *testing.T, seed uint64) []string {
 		return playFamily(t, seed, byPushOnly, (*familyWorld).liveByPushes)
 	})
 }

@@ -27,6 +27,7 @@ type familyWorld struct {
 	phones []*phone
 	pushed chan *phone
 	visits int
+	home   demes.ChatID // the server's home chat
 }
 
 // manner is how a person uses a phone. Nobody does between 23 and 7 o'clock.
@@ -66,6 +67,7 @@ func newFamilyWorld(t *testing.T, seed uint64, habit manner, bugs planted.Bugs) 
 		setup.browser += fmt.Sprintf("%[1]s1 %[1]s2 %[1]s3 ", name)
 	}
 	f := &familyWorld{denseWorld: newDenseWorld(t, seed, setup, bugs), pushed: make(chan *phone, 1000)}
+	f.home = f.chat
 	f.pushes.Store(&pushtest.Service{T: t, Origin: "https://push.example"})
 	for _, v := range f.visitors {
 		f.addPhone(v, habit)
