@@ -93,11 +93,12 @@ type Hosting struct {
 	movedAt     int64 // Mono ms of the last handover that a member requested
 
 	// The host's status for all members.
-	statusSent   bool  // nothing but the matrix has changed since the last status
-	sleepChanged bool  // a device has fallen asleep or woken since the last status
-	statusAt     int64 // earliest Mono ms for the next status
-	matrixSent   bool  // the matrix has not changed since a status last included it
-	matrixAt     int64 // earliest Mono ms for sending the matrix again
+	statusSent   bool   // nothing but the matrix has changed since the last status
+	sleepChanged bool   // a device has fallen asleep or woken since the last status
+	statusAt     int64  // earliest Mono ms for the next status
+	signedEpoch  uint64 // of the last status that signed the whole log
+	matrixSent   bool   // the matrix has not changed since a status last included it
+	matrixAt     int64  // earliest Mono ms for sending the matrix again
 }
 
 // New returns the component that performs the duties of a chat's host (Raft leader). On a follower, the component

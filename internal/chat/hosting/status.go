@@ -34,12 +34,21 @@ func (h *Hosting) StatusAt() int64 {
 	switch {
 	case !h.hosts.Raft().IsHost():
 		return 0
+	case h.owesKeepersCommit():
+		return 1
 	case !h.statusSent || h.sleepChanged:
 		return max(h.statusAt, 1)
 	case !h.matrixSent:
 		return max(h.statusAt, h.matrixAt, 1)
 	}
 	return 0
+}
+
+// owesKeepersCommit reports whether a commit has settled that the keepers cannot prove yet. That must not wait: if the
+// host's page is closed first, the others go on with keys that the host has given up.
+func (h *Hosting) owesKeepersCommit() bool {
+	state := h.facts.State()
+	return len(state.Keepers) > 0 && state.Epoch != h.signedEpoch && h.facts.Log().Safe() == state.Head
 }
 
 // SleepChanged schedules the Raft leader's status broadcast, because a device has entered or left low-power sleep.
@@ -58,6 +67,9 @@ func (h *Hosting) BroadcastStatus() {
 	}
 	forSleepers := !h.statusSent
 	h.sleepChanged = false
+	if h.facts.Log().Safe() == h.facts.State().Head {
+		h.signedEpoch = h.facts.State().Epoch
+	}
 	h.statusSent = !h.proofs.IsNeeded() || h.facts.Log().Safe() == h.facts.State().Head // a proof needs the last head, too
 	h.statusAt = h.facts.Now().Mono + h.facts.ScaledInterval(h.facts.Config().Timing.Status)
 	status := &wire.Status{Term: h.hosts.HostTerm(), Online: [][]byte{h.facts.RawSelf()}}
