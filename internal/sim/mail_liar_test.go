@@ -116,6 +116,20 @@ func TestAFormerVoterSettlesNothing(t *testing.T) {
 	}
 }
 
+func TestAStrangersUnprovenOrderChangesNothing(t *testing.T) {
+	p, s, liar := withLiar(t, 4)
+	letter := wire.SealLetter(strangersKey(0), liar.falseOrder(s, s.Term+9, s.Council...))
+	for _, n := range except(p.Nodes, liar) {
+		p.visit(n, func() {
+			n.input(func() { n.chat.At(n.clock()).Mailbox().Step([][]byte{letter}) })
+			p.Run(1_000)
+			if head := n.chat.Facts().State().Head; head != s.Head || n.chat.Proofs().IsStalled() {
+				t.Errorf("the log ends at %d after %d, or waits for the stranger's proof", head.Index, s.Head.Index)
+			}
+		})
+	}
+}
+
 func TestAFalseOrderJustBeforeTheLeadersChangesNothing(t *testing.T) {
 	longtest.Only(t)
 	p, s, liar := withLiar(t, 4)

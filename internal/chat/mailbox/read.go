@@ -93,6 +93,7 @@ func (m *Mailbox) Step(letters [][]byte) {
 		if m.apply(l) {
 			continue
 		}
+		m.acceptStrangersEvents(l)
 		if !in.waiting.hasRoomFor(l) {
 			m.retryWaiting()
 		}

@@ -137,6 +137,12 @@ func (rs *readers) hasArrived(d demes.DeviceID) bool {
 	return r != nil && (r.Number != 0 || r.Index > rs.facts.State().Members[d].SinceIndex)
 }
 
+// knowsSelf reports whether a reader has the entry that added this device. Otherwise it may ignore its pointers.
+func (rs *readers) knowsSelf(r *recipient) bool {
+	me := rs.facts.State().Members[rs.facts.Self()]
+	return me == nil || r.Index >= me.SinceIndex
+}
+
 // isOnline reports whether a device's last letter is younger than onlineWindow.
 func (rs *readers) isOnline(d demes.DeviceID) bool {
 	r := rs.stored.Recipients[d]

@@ -116,7 +116,7 @@ func (m *Mailbox) repeatOwn() {
 		if !m.readers.isServed(d, r) {
 			continue
 		}
-		getsPointer := r.NamesBox && m.joinBoxes.ReadsAll() && !m.roster.IsOut(d)
+		getsPointer := r.NamesBox && m.joinBoxes.ReadsAll() && !m.roster.IsOut(d) && m.readers.knowsSelf(r)
 		m.skipsOldBoxes = m.skipsOldBoxes && (getsPointer || r.reads(k.newest()))
 		k.OwesLetter = k.OwesLetter || r.NamesBox && m.revocations.areUnconfirmedBy(r)
 	}

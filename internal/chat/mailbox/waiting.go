@@ -5,6 +5,7 @@ import (
 
 	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/replication"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // The caller passes each letter once. So a letter of which some part cannot be used yet waits, whatever the reason,
@@ -56,13 +57,16 @@ func (w *waitlist) markRequested() {
 	}
 }
 
-// parts returns the orders in members' letters, and those of them that have come since the last resend request.
+// parts returns the orders in the letters, and those of them that have come since the last resend request.
 func (w *waitlist) parts() (all, fresh []replication.Part) {
 	for _, l := range w.letters {
-		if !l.recorded || l.Order == nil {
+		if l.Order == nil {
 			continue
 		}
 		part := replication.Part{From: l.from, Order: l.Order}
+		if !l.recorded {
+			part.From = replication.Stranger
+		}
 		all = append(all, part)
 		if !l.isRequested {
 			fresh = append(fresh, part)
@@ -91,6 +95,18 @@ func (m *Mailbox) retryWaiting() {
 		w.remove(func(l *letter) bool { return m.apply(l) || m.now()-l.readAt > letterTTL })
 		m.joinParts()
 	}
+}
+
+// acceptStrangersEvents handles the events that a stranger's order may name. Their authors have signed them. It
+// ignores this device's own, so that no stranger can make it stop as an old copy.
+func (m *Mailbox) acceptStrangersEvents(l *letter) {
+	if l.recorded || l.Order == nil {
+		return
+	}
+	self := m.facts.Self()
+	isIgnored := func(raw *wire.Event) bool { return !m.lacks(raw) || wire.GuessID(raw.GetBody()).Device == self }
+	fresh := slices.DeleteFunc(slices.Clone(l.Events), isIgnored)
+	_ = m.stepEvents(self, &wire.Events{Events: fresh}) // it has accepted the valid ones
 }
 
 // joinParts applies the order that the waiting letters add up to.

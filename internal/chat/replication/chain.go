@@ -177,7 +177,10 @@ func (u *catchUp) verifyChain(w *chain, milestones []demes.Head) error {
 
 // applyChain applies a chain that has reached a trusted head. Entries that lack a proof stay in it.
 func (u *catchUp) applyChain(w *chain) error {
-	evidence := u.evidenceFor(w)
+	evidence, isOfMember := u.evidenceFor(w), w.from != Stranger
+	if w.tooLong && !isOfMember {
+		return errUnproven
+	}
 	// An overflowed buffer has dropped its entries. Record the verified hashes, so that the entries can be fetched
 	// again.
 	if w.tooLong {
@@ -190,7 +193,7 @@ func (u *catchUp) applyChain(w *chain) error {
 	switch {
 	case err == nil:
 		w.entries, w.size = nil, 0
-	case errors.Is(err, errUnproven):
+	case errors.Is(err, errUnproven) && isOfMember:
 		u.proven = nil
 		u.proofs.RecordStall(w.head)
 	default:

@@ -16,6 +16,10 @@ type Part struct {
 	Order *wire.Settled
 }
 
+// Stranger stands for every sender that is no member here. The entries that add such a device may be in its own letters
+// alone, so its parts count as far as they are proven. One id bounds the work that invented senders can cause.
+var Stranger = demes.DeviceID{1}
+
 // JoinParts applies the order that consecutive parts add up to, as far as it is proven. Only its last part reveals
 // whether all of them are true. So if the log does not grow, it tries again without each sender that has contributed.
 func (u *catchUp) JoinParts(parts []Part) {
@@ -53,7 +57,11 @@ func (u *catchUp) joinWithout(parts []Part, excluded demes.DeviceID) (used []dem
 			used = append(used, p.From)
 		}
 		w.from, u.chain = p.From, w
+		trusted := u.signed
 		err := u.extendByLetter(p.From, p.Order, u.verifySignedHead(p.Order.GetSigned()))
+		if p.From == Stranger {
+			u.signed = trusted
+		}
 		if err != nil || u.facts.Gone() {
 			break
 		}

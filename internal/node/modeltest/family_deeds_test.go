@@ -252,11 +252,16 @@ func (f *familyWorld) linkPhone(first *phone, makeLink func(*node.Node, context.
 	return p
 }
 
+func votesIn(chat demes.ChatView, p *person) bool {
+	return slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Council && m.Account == p.account.String() })
+}
+
 // beginRemoval has an admin remove somebody. It is finished when a phone has shown the group without that person.
+// It spares the voter, because a server wakes nobody who is being removed.
 func (f *familyWorld) beginRemoval(admin *phone) undertaking {
 	var target *phone
 	f.visit(admin, func() {
-		others := slices.DeleteFunc(f.othersThan(admin), func(p *phone) bool { return !f.mayGo(p.owner) })
+		others := slices.DeleteFunc(f.othersThan(admin), func(p *phone) bool { return !f.mayGo(p.owner) || votesIn(admin.view(), p.owner) })
 		if len(others) > 0 && len(f.othersThan(admin)) > 2 {
 			target = others[0]
 			f.remove(admin.visitor, target.visitor)

@@ -110,6 +110,25 @@ func TestAMemberReplacesALostServer(t *testing.T) {
 	})
 }
 
+// Only the new phone has the entries that add it, and that give it the vote.
+func TestAReplacementFollowsAMoveOfWhichNobodyHasHeard(t *testing.T) {
+	longtest.Only(t)
+	for name, by := range map[string]int{"by another member": 3, "by the new phone": 4} {
+		t.Run(name, func(t *testing.T) {
+			familyScene(t, func(f *familyWorld, ben, _, _, _ *phone) {
+				f.finish(f.beginMove(ben))
+				f.pass(2 * day)
+				f.finish(f.beginReplacement(f.phones[by]))
+				for _, p := range f.present() {
+					if chat := p.lastChats[f.chat]; chat.Generation != 0 || !votesIn(chat, ben.owner) {
+						f.fatalf("%s has continued the chat without Ben", p.name)
+					}
+				}
+			})
+		})
+	}
+}
+
 // The old chat as a home chat would let the left-out bring chats again.
 func TestAReplacementGoesToTheGroupThatHasStartedAnew(t *testing.T) {
 	longtest.Only(t)
