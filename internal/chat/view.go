@@ -81,7 +81,11 @@ func (c *Chat) View() demes.ChatView {
 		v.CodedWaiting = absent.Words()
 		v.Joining, v.Removing = joiningPeople(c), removedPeople(c)
 		v.MembersChanging = len(v.Removing) > 0 || membersChanging(c)
-		v.DecidesByMail, v.AwaitsMember = c.mailbox.CanDecide(), c.mailbox.AwaitsMember()
+		v.DecidesByMail = c.mailbox.CanDecide()
+	}
+	needsMail := c.facts.Mode() == demes.ModeProvisional || !c.peers.AnyMemberConnected() // an only voter is its own host
+	if needsMail && !c.facts.IsOutdated() && !c.facts.Gone() {
+		v.AwaitsMember = c.mailbox.AwaitsMember()
 	}
 	v.Woken, v.LastPush = c.mailbox.WakeState(), c.pushNotes.LastPush()
 	v.Knocks = c.membership.JoinServer().Knocks()

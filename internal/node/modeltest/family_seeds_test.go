@@ -61,6 +61,7 @@ func TestSeedsOfFamiliesThatHaveFoundAFault(t *testing.T) {
 	}{
 		{13010768401, "a voter who is closed after a removal hears of no message"},
 		{13010768439, "a voter who is closed after a removal hears of no guest"},
+		{11934321733, "a host that waits for a member asks its user to stay"},
 		{500009, "the members continue without a voter who has moved"},
 		{500067, "the server cannot prove the last commit of a closed host"},
 		{500086, "a new device repeats the log only in a box that nobody reads"},

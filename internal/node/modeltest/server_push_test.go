@@ -189,6 +189,7 @@ func TestServerPushesAfterItsReplacementAndRetries(t *testing.T) {
 		f.pass(time.Minute)
 		f.addServerBySetupLink()
 		f.requireUse(f.chat, f.residents...)
+		f.pass(time.Minute)             // the removal of the lost server replaces the key
 		cy := f.subscribeAndClose(f.cy) // as the page does with a new key
 		cy.Answer(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Retry-After", "30")
