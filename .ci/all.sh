@@ -8,19 +8,19 @@ run_all() {
   need page
   # The linters work while the tools are unpacked. If that fails, the step that needs them tries again, and says why.
   need tools wine android >/dev/null 2>&1 &
-  beside worlds
+  beside nodes worlds # nodes has new seeds in each commit, and so fails most often
   for step in lint web reader short; do run $step; done
   # Not earlier: web writes web/dist. Each lane ends with a step that can use all processors.
   beside racemail pure
-  beside release systems nodes
+  beside release systems
   for step in erasing long processes race browser webapp; do run $step; done
   heading "waiting for the release"
   await "${lanes[2]}" release
   run installed
   heading "waiting for the steps beside the others"
-  await "${lanes[0]}" worlds
+  await "${lanes[0]}" nodes worlds
   await "${lanes[1]}" racemail pure
-  await "${lanes[2]}" systems nodes
+  await "${lanes[2]}" systems
   cat "$work"/beside-*.log
 }
 

@@ -14,6 +14,10 @@ import (
 // before, and the member who asks it into a chat takes turns with the voter.
 const replacementRounds = 3
 
+// maxReplacementTurns bounds the rounds in which a chat says that its server is not added yet. A member who is behind
+// needs one to catch up, and a removal that it has missed cancels its first invite.
+const maxReplacementTurns = 4
+
 // restartServerEmpty starts a new server at the name of the old one, whose disk is lost. It returns a setup link.
 func (f *familyWorld) restartServerEmpty() string {
 	f.tracef("the server's disk is lost")
@@ -25,26 +29,22 @@ func (f *familyWorld) restartServerEmpty() string {
 
 // replaceServer has a member use the setup link of a new server. All present people then come by themselves.
 func (f *familyWorld) replaceServer(by *phone) {
-	link, rounds := f.restartServerEmpty(), replacementRounds
+	link := f.restartServerEmpty()
 	f.home = f.chat
-	if f.hasMissedRemoval(by) { // that cancels the first invite of the server
-		rounds++
-	}
 	f.visit(by, func() {
 		if successor := by.view().Successor; successor != "" { // a group that has started anew refuses the link
 			f.home = f.chatID(demes.ChatView{ID: successor}, nil)
 		}
 		f.must(by.ServerRequests().Add(ctx, f.home, link))
 	})
-	if f.home != f.chat { // the other chats follow once people have agreed to the new home chat's server
-		rounds += replacementRounds
+	turns := 0
+	for ; turns < maxReplacementTurns && by.lastChats[f.home].ServerRequest != nil; turns++ {
+		f.visitInRounds(1)
 	}
-	f.visitInRounds(rounds)
-}
-
-// hasMissedRemoval reports whether a phone has last shown the group with somebody who is out.
-func (f *familyWorld) hasMissedRemoval(p *phone) bool {
-	return slices.ContainsFunc(f.phones, func(other *phone) bool { return f.isOut(other.owner) && other.isListedIn(p.lastChats[f.chat]) })
+	f.visitInRounds(max(1, replacementRounds-turns))
+	if f.home != f.chat { // the other chats follow once people have agreed to the new home chat's server
+		f.visitInRounds(replacementRounds)
+	}
 }
 
 // isAtHome reports whether a phone has accepted the home chat. The server takes no new chats from others.
