@@ -84,7 +84,7 @@ async function answering({ alice, others, id, step }) {
   const { messages: [oldest] } = await others.bob.call('GET', `/chats/${id}/messages?after=1&limit=1`)
   await others.bob.call('POST', `/chats/${id}/messages`, { text: 'about that', reply_to: oldest.id })
   await alice.reload()
-  await row(alice, 'about that').getByRole('button', { name: 'In reply to an earlier message' }).click()
+  await row(alice, 'about that').getByRole('button', { name: /^In reply to bob The ferry/ }).click()
   await until('it has the focus', () => alice.evaluate((message) => document.activeElement?.dataset.message === message, oldest.id))
 }
 
