@@ -116,8 +116,9 @@ func (m *Mailbox) repeatOwn() {
 		if !m.readers.isServed(d, r) {
 			continue
 		}
-		getsPointer := r.NamesBox && m.joinBoxes.ReadsAll() && !m.roster.IsOut(d) && m.readers.knowsSelf(r)
-		m.skipsOldBoxes = m.skipsOldBoxes && (getsPointer || r.reads(k.newest()))
+		getsPointer := r.NamesBox && m.joinBoxes.ReadsAll() && !m.roster.IsOut(d)
+		followsPointer := getsPointer && m.readers.knowsSelf(r)
+		m.skipsOldBoxes = m.skipsOldBoxes && (followsPointer || r.reads(k.newest()))
 		k.OwesLetter = k.OwesLetter || r.NamesBox && m.revocations.areUnconfirmedBy(r)
 	}
 	if k.anyRecipient(func(r *recipient) bool { return m.wall()-r.WroteAt < serviceTimeout || !r.hasLapsed() }) {
