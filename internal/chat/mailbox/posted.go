@@ -68,7 +68,7 @@ func (m *Mailbox) recordEventsPosted(l *letter) (repeated int) {
 		if !m.facts.Knows(id.Device) || isOwn && id.Seq > m.lastSeqOf(id.Device) {
 			continue
 		}
-		if isOwn && l.recorded && m.remaining.needsAuthor(raw, inv.IsNew(id)) {
+		if isOwn && l.recorded && m.remaining.needsAuthor(l, raw, inv.IsNew(id)) {
 			l.isPartial = true
 			continue
 		}

@@ -151,6 +151,7 @@ func (m *Mailbox) recordMetadata(l *letter) {
 	if l.from == m.facts.Self() {
 		m.inbox.lastOwn = max(m.inbox.lastOwn, l.GetNumber())
 		m.checkOwnLetter(l)
+		l.isPartial = l.GetMore() // it may have overtaken a repetition; Posted has moved the cursor if not
 	} else {
 		m.handleReceipt(l)
 	}

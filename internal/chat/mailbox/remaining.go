@@ -118,14 +118,14 @@ func (rm *remaining) firstOutdated() uint64 {
 	return 0
 }
 
-// needsAuthor reports whether a copy of an event of this device that was read may lack its content. Only the author may
-// enclose that of a pending event, and the others may not have that of a new one.
-func (rm *remaining) needsAuthor(raw *wire.Event, isNew bool) bool {
-	if !isNew && rm.facts.Pending().Get(wire.GuessID(raw.GetBody())) == nil {
+// needsAuthor reports whether a letter's copy of an event of this device may lack its content. The sender may enclose
+// that only if the event had settled there, and may not have that of a new one.
+func (rm *remaining) needsAuthor(l *letter, raw *wire.Event, isNew bool) bool {
+	if contents, _ := rm.contents.Fetcher().Undecryptable([]*wire.Event{raw}, nil); len(contents) == 0 {
 		return false
 	}
-	contents, _ := rm.contents.Fetcher().Undecryptable([]*wire.Event{raw}, nil)
-	return len(contents) > 0
+	hadSettled := rm.hasSettledBy(wire.GuessID(raw.GetBody()), rm.sharedIndex(wire.GetHead(l.GetHave().GetHead())))
+	return isNew || !hadSettled || !slices.ContainsFunc(l.GetEnclosures(), isForRemaining)
 }
 
 // isForRemaining reports whether an enclosure was sent unasked.

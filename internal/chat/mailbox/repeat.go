@@ -1,6 +1,7 @@
 package mailbox
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/demes-chat/demes"
@@ -45,17 +46,28 @@ func (m *Mailbox) surveyBacklog(horizon int64) backlog {
 			b.firstExpires = min(b.firstExpires, index)
 		}
 	}
-	for entry := range m.entries(max(m.readers.acknowledgedIndex()+1, m.facts.Log().First()), k.Settled) {
+	addEvent := func(e *demes.Event, index uint64) {
+		if e != nil && (index == 0 || !wire.IsDropped(e)) && m.readers.isLacked(e.ID, index, m.readers.isServed) {
+			add(k.Inventory.Event(e.ID).Until, cmp.Or(index, math.MaxUint64), e.Size())
+		}
+	}
+	first := max(m.readers.acknowledgedIndex()+1, m.facts.Log().First())
+	for entry := range m.entries(first, k.Settled) {
 		if entry.Index <= k.Order {
 			add(k.Inventory.Order.Find(entry.Index).Until, entry.Index, markBytes)
 		}
-		if e := entry.Event; e != nil && !wire.IsDropped(e) && m.readers.isLacked(e.ID, entry.Index, m.readers.isServed) {
-			add(k.Inventory.Event(e.ID).Until, entry.Index, e.Size())
+		addEvent(entry.Event, entry.Index)
+	}
+	// Events that were posted while pending can have settled just now, so that the cursor has not reached them.
+	firstUnposted := max(first, k.Settled+1, k.Inventory.Order.Last()+1)
+	for entry := range m.entries(firstUnposted, m.facts.State().Head.Index) {
+		if entry.Event != nil && !k.Inventory.IsNew(entry.Event.ID) {
+			addEvent(entry.Event, entry.Index)
 		}
 	}
 	for _, e := range m.facts.Pending().InOrder() {
-		if !k.Inventory.IsNew(e.ID) && m.readers.isLacked(e.ID, 0, m.readers.isServed) {
-			add(k.Inventory.Event(e.ID).Until, math.MaxUint64, e.Size())
+		if !k.Inventory.IsNew(e.ID) {
+			addEvent(e, 0)
 		}
 	}
 	return b

@@ -109,6 +109,7 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 		{1139, "a late guest posts for ever to the box before the newest"},
 		{1218, "a receipt from before a continuation counts for a message after it"},
 		{1223, "a guest is killed between its post and the record of it"},
+		{17029597900, "a copy without the content replaces the author's"},
 	} {
 		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, planted.Bugs{})) })
 	}
