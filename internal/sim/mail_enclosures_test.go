@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"testing/cryptotest"
 )
@@ -37,4 +38,23 @@ func TestAnAuthorRenewsTheContentOfAMessageThatHasSettledMeanwhile(t *testing.T)
 			p.wantTexts(reader, text)
 		})
 	}
+}
+
+// The reader deleted the keys of the message's epoch long ago, and the author's enclosure has expired.
+func TestARepetitionEnclosesAMessageThatHasSettledAfterItsEpoch(t *testing.T) {
+	const text = "with the old keys"
+	cryptotest.SetGlobalRandom(t, 1)
+	p := partedChat(t, 1, 6, lan.Planted)
+	deciders, reader, target, author := p.Nodes[:3], p.Nodes[3], p.Nodes[4], p.Nodes[5]
+	p.visit(p.founder, func() { removes(t, p.founder, target) })
+	p.rounds(4, p.Nodes[:4]...)
+	p.skip(48 * hour)
+	p.visit(reader)
+	p.skip(15 * 24 * hour) // so that the author finds no word of the commit
+	p.visit(author, func() { _ = author.Say(text) })
+	p.rounds(4, slices.Concat(deciders, []*Node{author})...)
+	p.skip(8 * 24 * hour)
+	p.visit(p.founder)
+	p.skip(7 * 24 * hour)
+	p.wantTexts(reader, text)
 }

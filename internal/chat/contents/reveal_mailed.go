@@ -9,7 +9,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
-	"github.com/demes-chat/demes/mls"
 )
 
 // A response through the mailbox may arrive days after its request, so it identifies events by ID and must stay
@@ -193,32 +192,4 @@ func (fr *Fetcher) eraseIfDue(entry *journal.Entry) bool {
 		fr.contents.eraseEvent(entry.Event, mark)
 	}
 	return mark != nil
-}
-
-// Undecryptable returns the plaintexts of those among the given events for which the members may have no keys:
-//   - events that are encrypted for nobody (spec/members.md#removals), and have settled or are this device's;
-//   - this device's events from an ended epoch that are pending, or whose sequence numbers are in outdated.
-//
-// oldest is the lowest log index among them, or the maximum uint64 if all are pending.
-func (fr *Fetcher) Undecryptable(events []*wire.Event, outdated []uint64) (out []*wire.Content, oldest uint64) {
-	oldest = math.MaxUint64
-	for _, raw := range events {
-		id := wire.GuessID(raw.GetBody())
-		header, err := mls.Inspect(raw.GetPayload())
-		hasCrossed := fr.facts.Pending().Get(id) != nil || slices.Contains(outdated, id.Seq)
-		isOutdated := id.Device == fr.facts.Self() && header.Epoch < fr.facts.State().Epoch && hasCrossed
-		if err != nil || header.Epoch != 0 && !isOutdated {
-			continue
-		}
-		entry := fr.contents.findEvent(id)
-		mayReveal := entry.Index != 0 || id.Device == fr.facts.Self()
-		if entry.Event == nil || entry.Void != "" || !mayReveal {
-			continue
-		}
-		if plain := fr.contents.timers.unexpiredContent(entry.Event); len(plain) > 1 {
-			out = append(out, &wire.Content{Device: id.Device[:], Seq: id.Seq, Plain: plain})
-			oldest = min(oldest, cmp.Or(entry.Index, math.MaxUint64))
-		}
-	}
-	return out, oldest
 }

@@ -38,7 +38,7 @@ func seedContext(chat demes.ChatID, from demes.DeviceID) []byte {
 // Only devices to which all of them may be revealed can decrypt that. others are events that the letter does not carry.
 func (rm *remaining) encloseForRemaining(body *wire.LetterBody, others []*wire.Event) {
 	state := rm.facts.State()
-	contents, oldest := rm.contents.Fetcher().Undecryptable(slices.Concat(body.GetEvents(), others), rm.stored.Outdated)
+	contents, oldest := rm.contents.Fetcher().Undecryptable(slices.Concat(body.GetEvents(), others))
 	if len(contents) == 0 {
 		return
 	}
@@ -59,14 +59,14 @@ func (rm *remaining) encloseForRemaining(body *wire.LetterBody, others []*wire.E
 	}
 }
 
-// recordEpochEnd records this device's pending contents of the epoch that a commit has just ended. They may settle
-// before its next letter, and the readers may have the events already.
+// recordEpochEnd records this device's pending contents when a commit has ended an epoch. They may settle before its
+// next letter, and the readers may have the events already.
 func (rm *remaining) recordEpochEnd() {
 	k := rm.stored
 	for _, e := range rm.facts.Pending().Logs[rm.facts.Self()] {
 		header, err := mls.Inspect(e.Payload)
-		hasEnded := err == nil && header.Epoch != 0 && header.Epoch+1 == rm.facts.State().Epoch
-		if hasEnded && e.Kind.HasContent() && len(k.Outdated) < maxRequested {
+		hasEnded := err == nil && header.Epoch != 0 && header.Epoch < rm.facts.State().Epoch
+		if hasEnded && e.Kind.HasContent() && len(k.Outdated) < maxRequested && !slices.Contains(k.Outdated, e.ID.Seq) {
 			k.Outdated, k.changed = append(k.Outdated, e.ID.Seq), true
 		}
 	}
@@ -100,8 +100,8 @@ func (rm *remaining) ownEvent(id demes.EventID) *demes.Event {
 	return entry.Event
 }
 
-// firstOutdated returns the sequence number of this device's first pending content whose epoch has ended since the last
-// call, or 0.
+// firstOutdated returns the sequence number of this device's first pending content if an epoch has ended since the last
+// call, or else 0. A commit also replaces keys for which an earlier enclosure was encrypted.
 func (rm *remaining) firstOutdated() uint64 {
 	since, now := rm.epoch, rm.facts.State().Epoch
 	rm.epoch = now
@@ -110,7 +110,7 @@ func (rm *remaining) firstOutdated() uint64 {
 	}
 	for _, e := range rm.facts.Pending().Logs[rm.facts.Self()] {
 		header, err := mls.Inspect(e.Payload)
-		isOfReplacedKeys := err == nil && since <= header.Epoch && header.Epoch < now
+		isOfReplacedKeys := err == nil && header.Epoch < now
 		if e.Kind.HasContent() && isOfReplacedKeys {
 			return e.ID.Seq
 		}
@@ -121,7 +121,7 @@ func (rm *remaining) firstOutdated() uint64 {
 // needsAuthor reports whether a letter's copy of an event of this device may lack its content. The sender may enclose
 // that only if the event had settled there, and may not have that of a new one.
 func (rm *remaining) needsAuthor(l *letter, raw *wire.Event, isNew bool) bool {
-	if contents, _ := rm.contents.Fetcher().Undecryptable([]*wire.Event{raw}, nil); len(contents) == 0 {
+	if contents, _ := rm.contents.Fetcher().Undecryptable([]*wire.Event{raw}); len(contents) == 0 {
 		return false
 	}
 	hadSettled := rm.hasSettledBy(wire.GuessID(raw.GetBody()), rm.sharedIndex(wire.GetHead(l.GetHave().GetHead())))
