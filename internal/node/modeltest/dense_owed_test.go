@@ -142,7 +142,8 @@ func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	last := v.stays[len(v.stays)-1].at
 	for _, holder := range w.visitors {
 		hasReadersLog := holder != v && !holder.joinedAt[it.chat].After(v.joinedAt[it.chat].Add(time.Minute))
-		if !hasReadersLog || w.isOut(holder.owner) || !holder.stayedWith(it, time.Now().Add(-week), week) {
+		mayPassOn := hasReadersLog && !w.isOut(holder.owner) && (holder == it.author || !it.needsAuthor(v))
+		if !mayPassOn || !holder.stayedWith(it, time.Now().Add(-week), week) {
 			continue
 		}
 		if v.wasHeardBy(holder, it.chat) {
@@ -154,6 +155,13 @@ func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 		}
 	}
 	return ""
+}
+
+// needsAuthor reports whether a reader lacks an item's keys, and another member's copy may be from before it settled.
+// Only the author may enclose the content until then (spec/members.md#revealing).
+func (it *item) needsAuthor(reader *visitor) bool {
+	lacksKeys := it.isForNobody || it.firstEpoch < reader.epochs[it.chat]
+	return lacksKeys && (it.settledAt.IsZero() || time.Since(it.settledAt) <= noteLife)
 }
 
 // lastCurrent returns the end of the last stay at which a device was current in a chat, or the zero time.

@@ -109,7 +109,10 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 		{1139, "a late guest posts for ever to the box before the newest"},
 		{1218, "a receipt from before a continuation counts for a message after it"},
 		{1223, "a guest is killed between its post and the record of it"},
-		{17029597900, "a copy without the content replaces the author's"},
+		{17029597900, "a message that has just settled is not renewed"},
+		{2155285904, "a message that has settled after its epoch is repeated without its content"},
+		{2155285909, "a guest is admitted after it has given up"},
+		{2155285918, "a further commit outdates the enclosure of a pending message"},
 	} {
 		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, planted.Bugs{})) })
 	}

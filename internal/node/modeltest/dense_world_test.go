@@ -46,7 +46,8 @@ type visitor struct {
 	wasHost       bool                    // at the end of its last visit
 	isUnseen      bool                    // it was killed before the judge saw what it had, or is loading a history
 	isRejected    bool                    // it says that its link has failed or expired
-	missedWelcome bool                    // no member had come in the relay's time when it first said so
+	isAdmitted    bool                    // a member has listed it in the group
+	missedWelcome bool                    // when it first said so, it was not admitted, or no member had come in the relay's time
 	hasNewLink    bool                    // after that
 	debt          string                  // something that it was owed and lacked at its last visit
 }
@@ -76,6 +77,9 @@ type item struct {
 	audience []*person  // members at the time, the author too
 	known    []*visitor // the devices that the author's listed
 	epoch    uint64     // of the keys with which its author has last posted it
+
+	firstEpoch  uint64 // in which it was written
+	isForNobody bool   // a removal was waiting then
 
 	writtenAt   time.Time
 	promisedAt  time.Time // when its author was first told "You can close DeMes"
@@ -198,6 +202,9 @@ func (w *denseWorld) observe(v *visitor) map[string]demes.MessageView {
 		if chat.Phase == demes.PhaseLive && !v.hasJoined(id) {
 			v.joinedAt[id] = time.Now()
 		}
+		for _, other := range w.visitors {
+			other.isAdmitted = other.isAdmitted || id == w.chat && other.isListedIn(chat)
+		}
 		all, _ := v.messages(id) // none if it is out
 		for _, m := range all {
 			v.listed[m.ID] = true
@@ -215,7 +222,7 @@ func (w *denseWorld) observe(v *visitor) map[string]demes.MessageView {
 	wasRejected := v.isRejected
 	v.isRejected = !v.hasJoined(w.chat) && !v.hasNewLink && v.hasFailedJoin()
 	if v.isRejected && !wasRejected {
-		v.missedWelcome = !slices.ContainsFunc(w.visitors, func(member *visitor) bool { return time.Since(member.lastCurrent(w.chat)) <= noteLife })
+		v.missedWelcome = !v.isAdmitted || !slices.ContainsFunc(w.visitors, func(member *visitor) bool { return time.Since(member.lastCurrent(w.chat)) <= noteLife })
 	}
 	return shown
 }
