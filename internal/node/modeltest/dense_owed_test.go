@@ -273,7 +273,7 @@ func (w *denseWorld) loudVisits() map[*visitor]int64 {
 	loud := map[*visitor]int64{}
 	for o := range w.everybody(week + day) {
 		v := o.present[0]
-		posted, limit := w.uploadOf(o), int64(renewalBytes*(2+len(v.joinedAt)))
+		posted, limit := w.uploadOf(o), int64(renewalBytes*(2+len(v.joinedAt))+w.expulsionBytes())
 		if posted > limit { // a second visit shows what its queries cost
 			posted -= min(w.uploadOf(after(time.Minute, v)), maxQueryBytes)
 		}
@@ -282,6 +282,18 @@ func (w *denseWorld) loudVisits() map[*visitor]int64 {
 		}
 	}
 	return loud
+}
+
+// expulsionBytes returns what a member may post weekly for the devices that are out (spec/members.md#the-way-back). It
+// misses their farewell if four new boxes follow each other. Only with a server does that exceed the usual limit:
+// the chat's URL there changes with its box, and each former URL gets a copy.
+func (w *denseWorld) expulsionBytes() (total int) {
+	for _, v := range w.visitors {
+		if w.isOut(v.owner) && w.hasServer {
+			total += 16 << 10
+		}
+	}
+	return total
 }
 
 // maxQueryBytes is the cost of the queries for four boxes, with all their weeks and invites.

@@ -47,7 +47,7 @@ type visitor struct {
 	isUnseen      bool                    // it was killed before the judge saw what it had, or is loading a history
 	isRejected    bool                    // it says that its link has failed or expired
 	isAdmitted    bool                    // a member has listed it in the group
-	missedWelcome bool                    // when it first said so, it was not admitted, or no member had come in the relay's time
+	missedWelcome bool                    // when it first said so, it was not admitted, or the relay had nothing from a member
 	hasNewLink    bool                    // after that
 	debt          string                  // something that it was owed and lacked at its last visit
 }
@@ -194,6 +194,12 @@ func (v *visitor) chats() map[demes.ChatID]demes.ChatView {
 	return byID
 }
 
+// hasPostedLately reports whether the relay still has what a device posted at its last current stay in the group.
+func (w *denseWorld) hasPostedLately(v *visitor) bool {
+	at := v.lastCurrent(w.chat)
+	return time.Since(at) <= noteLife && at.After(w.relayLost)
+}
+
 // observe records what a running device shows. It returns the readable messages by their words.
 func (w *denseWorld) observe(v *visitor) map[string]demes.MessageView {
 	shown, isLoading := map[string]demes.MessageView{}, false
@@ -222,7 +228,7 @@ func (w *denseWorld) observe(v *visitor) map[string]demes.MessageView {
 	wasRejected := v.isRejected
 	v.isRejected = !v.hasJoined(w.chat) && !v.hasNewLink && v.hasFailedJoin()
 	if v.isRejected && !wasRejected {
-		v.missedWelcome = !v.isAdmitted || !slices.ContainsFunc(w.visitors, func(member *visitor) bool { return time.Since(member.lastCurrent(w.chat)) <= noteLife })
+		v.missedWelcome = !v.isAdmitted || !slices.ContainsFunc(w.visitors, w.hasPostedLately)
 	}
 	return shown
 }
