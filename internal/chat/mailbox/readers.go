@@ -133,8 +133,8 @@ func (rs *readers) holds(d demes.DeviceID, r *recipient, id demes.EventID, index
 
 // hasArrived reports whether a member has written a letter, or has got an entry, since it was added.
 func (rs *readers) hasArrived(d demes.DeviceID) bool {
-	r := rs.stored.Recipients[d]
-	return r != nil && (r.Number != 0 || r.Index > rs.facts.State().Members[d].SinceIndex)
+	r, member := rs.stored.Recipients[d], rs.facts.State().Members[d]
+	return r != nil && (r.Number != 0 || member != nil && r.Index > member.SinceIndex)
 }
 
 // knowsSelf reports whether a reader has the entry that added this device. Otherwise it may ignore its pointers.
@@ -155,7 +155,8 @@ func (rs *readers) nextPartRecipient() (to demes.DeviceID, next *recipient) {
 		if r.Rest == nil {
 			continue
 		}
-		if rs.peers.IsConnected(d) || !rs.isExpected(d, r) || rs.stored.owed(inventory.Enclosure, d) == nil {
+		hasLink := rs.peers.IsConnected(d) && rs.hasArrived(d) // a guest's device can be connected before it has joined
+		if hasLink || !rs.isExpected(d, r) || rs.stored.owed(inventory.Enclosure, d) == nil {
 			r.Rest, rs.stored.changed = nil, true // it asks again if it has to
 			continue
 		}
