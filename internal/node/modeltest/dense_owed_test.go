@@ -126,8 +126,9 @@ func (w *denseWorld) judgeDelay(v *visitor) {
 func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	current := v.lastCurrent(it.chat)
 	mayNeedLostNote := !w.relayLost.IsZero() && it.writtenAt.Before(w.relayLost.Add(noteLife))
-	mayLackKeys := it.epoch < v.epochs[it.chat] // then it has to ask
-	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote || mayLackKeys {
+	mayLackKeys := it.epoch < v.epochs[it.chat]
+	mayHaveToAsk := mayLackKeys || it.isPostedOnRequest()
+	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote || mayHaveToAsk {
 		return ""
 	}
 	away := time.Since(current)
@@ -155,6 +156,13 @@ func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 		}
 	}
 	return ""
+}
+
+// isPostedOnRequest reports whether an item is a file whose author first stayed when it was too old to be posted
+// unasked (spec/members.md#files-in-letters).
+func (it *item) isPostedOnRequest() bool {
+	isLate := func(at time.Time) bool { return at.IsZero() || at.Sub(it.writtenAt) > maxFileAge }
+	return it.kind == kindFile && isLate(it.publishedAt) && isLate(it.promisedAt)
 }
 
 // needsAuthor reports whether a reader lacks an item's keys, and another member's copy may be from before it settled.

@@ -112,6 +112,7 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 		{17029597900, "a message that has just settled is not renewed"},
 		{2155285904, "a message that has settled after its epoch is repeated without its content"},
 		{2155285909, "a guest is admitted after it has given up"},
+		{14697272317, "the rest of a history is dropped for a guest that is connected and has not joined"},
 		{2155285918, "a further commit outdates the enclosure of a pending message"},
 	} {
 		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, planted.Bugs{})) })
