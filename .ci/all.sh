@@ -8,7 +8,7 @@ run_all() {
   need page
   # The linters work while the tools are unpacked. If that fails, the step that needs them tries again, and says why.
   need tools wine android >/dev/null 2>&1 &
-  beside nodes worlds # nodes has new seeds in each commit, and so fails most often
+  beside nodes worlds # nodes has new seeds after most changes, and so fails most often
   for step in lint web reader short; do run $step; done
   # Not earlier: web writes web/dist. Each lane ends with a step that can use all processors.
   beside racemail pure

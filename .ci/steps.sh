@@ -65,8 +65,8 @@ step_worlds() {
 }
 
 step_nodes() { # whole nodes in virtual time
-  # Each commit has dense worlds and families of its own, so they are unused, and a second run tries the same.
-  local first=$((16#$(git rev-parse HEAD | cut -c1-7) * 100))
+  # Each version of internal/ has dense worlds and families of its own. They are unused, and no other commit draws again.
+  local first=$((16#$(git rev-parse HEAD:internal | cut -c1-7) * 100))
   DEMES_SEEDS=$first-$((first + 39)) GOGC=400 go_test nodes-dense -timeout 60m -count=1 -vet=off ./internal/node/modeltest -run '^Test(DenseWorldsOweEverything|FamiliesFinishEverythingByPushes)$'
   DEMES_LONG=1 GOGC=400 go_test nodes -timeout 120m -count=1 -vet=off ./internal/node/modeltest
 }
