@@ -167,9 +167,10 @@ func (r *Receipts) people() map[demes.AccountID]*membership {
 	for _, d := range demes.SortedDevices(r.facts.State().Members) {
 		m := r.facts.State().Members[d]
 		if people[m.Account] == nil {
-			people[m.Account] = &membership{visibleFrom: math.MaxUint64}
+			people[m.Account] = &membership{visibleFrom: math.MaxUint64, hasLeft: true}
 		}
 		p := people[m.Account]
+		p.hasLeft = p.hasLeft && m.Leaving // without a host, the commit that removes it can take until the next message
 		p.devices = append(p.devices, d)
 		p.visibleFrom = min(p.visibleFrom, m.VisibleFrom)
 	}

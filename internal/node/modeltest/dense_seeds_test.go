@@ -114,6 +114,7 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 		{2155285909, "a guest is admitted after it has given up"},
 		{14697272317, "the rest of a history is dropped for a guest that is connected and has not joined"},
 		{2155285918, "a further commit outdates the enclosure of a pending message"},
+		{25359097835, "a member who has left counts as lacking the last message"},
 	} {
 		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, planted.Bugs{})) })
 	}
