@@ -64,14 +64,15 @@ func (w *denseWorld) recordPromises(v *visitor) {
 	}
 }
 
-// recordKeys records a device's epochs, in which it has enclosed its older pending items.
+// recordKeys records a device's epochs, in which it has enclosed its older pending texts. It does not post their files
+// again, so a reader who has passed those by has to ask.
 func (w *denseWorld) recordKeys(v *visitor, shown map[string]demes.MessageView, isStay bool) {
 	for id, chat := range v.chats() {
 		v.epochs[id] = chat.Epoch
 	}
 	for _, it := range w.items {
 		m, isShown := it.in(shown)
-		isPending := isShown && m.Position == nil && it.kind != kindEdit
+		isPending := isShown && m.Position == nil && it.kind == kindText
 		if isStay && it.author == v && isPending {
 			it.epoch = v.epochs[it.chat]
 		}
