@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -24,6 +25,9 @@ import (
 // The tree of a text is added by the API.
 var passing = strings.Fields(`$schema mode host next term generation succession latency waiting_for waiting_text
 	council elector final last_seen tree`)
+
+// startup is how long a node runs before it is compared. Until it has planned its posts, a file counts as not posted.
+const startup = 3 * time.Second
 
 // differences lists where today's answer lacks something that a release showed. It may have more fields.
 func differences(path string, old, today any) (out []string) {
@@ -112,9 +116,8 @@ func (p *person) shows(old *sample.Profile) {
 			correctMarks(t, chat, old)
 		}
 	}
-	p.w.until(p.name+" has tried its relays", func() bool { // until then, a file may count as not posted
-		return !slices.ContainsFunc(must(p.Chats(t.Context()))(t), func(v demes.ChatView) bool { return v.Mail == demes.MailUpdating })
-	})
+	time.Sleep(startup)
+	synctest.Wait()
 	p.compare("chats", chats, must(p.Chats(t.Context()))(t))
 	for chat, messages := range old.Messages {
 		id := must(demes.ParseChatID(chat))(t)
