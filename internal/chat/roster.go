@@ -65,9 +65,7 @@ func (rf *rosterFiller) recordAddedFrom(index uint64) uint64 {
 		for _, entry := range entries {
 			index = entry.Index + 1
 			commit := &wire.Commit{}
-			e := entry.Event
-			isValidCommit := e != nil && e.Kind == demes.KindCommit && entry.Void == ""
-			if !isValidCommit || wire.Unmarshal(e.Payload, commit) != nil {
+			if !entry.EndsEpoch() || wire.Unmarshal(entry.Event.Payload, commit) != nil {
 				continue
 			}
 			for _, change := range commit.GetChanges() {

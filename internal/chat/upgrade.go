@@ -173,8 +173,8 @@ func (up *upgrader) upgradeKeys(saved *journal.Saved) error {
 			if err := snapshots.ReplayInto(up.facts.State(), entries[i:i+1]); err != nil {
 				return err
 			}
-			if e := entry.Event; e != nil && e.Kind == demes.KindCommit && entry.Void == "" {
-				up.keys.CommitSettled(e)
+			if entry.EndsEpoch() {
+				up.keys.CommitSettled(entry.Event)
 			}
 		}
 	}

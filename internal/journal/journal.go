@@ -146,6 +146,11 @@ type Entry struct {
 	Record   []byte       // a marshalled wire.Record; nil for an event
 }
 
+// EndsEpoch reports whether the entry is a valid MLS commit.
+func (e Entry) EndsEpoch() bool {
+	return e.Event != nil && e.Event.Kind == demes.KindCommit && e.Void == ""
+}
+
 // OutboxItem is an action of the local user that is queued to be signed and sent. Its sequence number is already
 // assigned.
 type OutboxItem struct {

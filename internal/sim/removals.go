@@ -88,8 +88,7 @@ func (c *checker) checkRemovedStayOut(n *Node, b *journal.Batch) {
 // isUndoneBy reports whether an entry adds the removed person by a link from before, or by none.
 func (r *removal) isUndoneBy(s journal.Entry) bool {
 	commit := &wire.Commit{}
-	isValidCommit := s.Event != nil && s.Event.Kind == demes.KindCommit && s.Void == ""
-	if !isValidCommit || wire.Unmarshal(s.Event.Payload, commit) != nil {
+	if !s.EndsEpoch() || wire.Unmarshal(s.Event.Payload, commit) != nil {
 		return false
 	}
 	return slices.ContainsFunc(commit.GetChanges(), func(change *wire.Change) bool {

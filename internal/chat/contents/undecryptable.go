@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -29,7 +28,8 @@ func (fr *Fetcher) Undecryptable(events []*wire.Event) (out []*wire.Content, old
 		id := wire.GuessID(raw.GetBody())
 		entry := fr.contents.findEvent(id)
 		mayReveal := entry.Index != 0 || id.Device == fr.facts.Self()
-		if entry.Event == nil || !entry.Event.Kind.HasContent() || entry.Void != "" || !mayReveal {
+		hasContent := entry.Event != nil && entry.Event.Kind.HasContent() && entry.Void == ""
+		if !hasContent || !mayReveal {
 			continue
 		}
 		if header.Epoch != 0 && entry.Index != 0 && !fr.hasSettledLate(entry, header.Epoch, searched) {
@@ -54,7 +54,7 @@ func (fr *Fetcher) hasSettledLate(entry journal.Entry, epoch uint64, searched ma
 		}
 		for _, one := range part {
 			searched[epoch], next = one.Index, one.Index+1
-			if one.Event != nil && one.Event.Kind == demes.KindCommit && one.Void == "" {
+			if one.EndsEpoch() {
 				return one.Index < entry.Index
 			}
 		}

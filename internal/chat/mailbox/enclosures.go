@@ -71,11 +71,10 @@ func (m *Mailbox) writtenUnawareOf(index uint64) (refs []*wire.EventRef) {
 
 // reviewEpochEnd schedules the contents that a settled commit has outdated. Connected members ask for them instead.
 func (m *Mailbox) reviewEpochEnd(entry journal.Entry) {
-	endsEpoch := entry.Event != nil && entry.Event.Kind == demes.KindCommit && entry.Void == ""
-	if endsEpoch && m.IsOn() && m.hasOfflineReader() {
+	if entry.EndsEpoch() && m.IsOn() && m.hasOfflineReader() {
 		m.remaining.recordEpochEnd()
 	}
-	if endsEpoch && m.owesOutdated() {
+	if entry.EndsEpoch() && m.owesOutdated() {
 		m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
 	}
 }

@@ -134,7 +134,11 @@ func (rs *readers) holds(d demes.DeviceID, r *recipient, id demes.EventID, index
 // hasArrived reports whether a member has written a letter, or has got an entry, since it was added.
 func (rs *readers) hasArrived(d demes.DeviceID) bool {
 	r, member := rs.stored.Recipients[d], rs.facts.State().Members[d]
-	return r != nil && (r.Number != 0 || member != nil && r.Index > member.SinceIndex)
+	if r == nil {
+		return false
+	}
+	hasEntry := member != nil && r.Index > member.SinceIndex
+	return r.Number != 0 || hasEntry
 }
 
 // knowsSelf reports whether a reader has the entry that added this device. Otherwise it may ignore its pointers.

@@ -66,7 +66,8 @@ func (rm *remaining) recordEpochEnd() {
 	for _, e := range rm.facts.Pending().Logs[rm.facts.Self()] {
 		header, err := mls.Inspect(e.Payload)
 		hasEnded := err == nil && header.Epoch != 0 && header.Epoch < rm.facts.State().Epoch
-		if hasEnded && e.Kind.HasContent() && len(k.Outdated) < maxRequested && !slices.Contains(k.Outdated, e.ID.Seq) {
+		canAdd := len(k.Outdated) < maxRequested && !slices.Contains(k.Outdated, e.ID.Seq)
+		if hasEnded && e.Kind.HasContent() && canAdd {
 			k.Outdated, k.changed = append(k.Outdated, e.ID.Seq), true
 		}
 	}
@@ -118,13 +119,21 @@ func (rm *remaining) firstOutdated() uint64 {
 	return 0
 }
 
-// needsAuthor reports whether a letter's copy of an event of this device may lack its content. The sender may enclose
-// that only if the event had settled there, and may not have that of a new one.
-func (rm *remaining) needsAuthor(l *letter, raw *wire.Event, isNew bool) bool {
-	if contents, _ := rm.contents.Fetcher().Undecryptable([]*wire.Event{raw}); len(contents) == 0 {
-		return false
+// ownUndecryptable returns the sequence numbers of this device's events for which the members may have no keys.
+func (rm *remaining) ownUndecryptable(events []*wire.Event) map[uint64]bool {
+	isOfAnother := func(raw *wire.Event) bool { return wire.GuessID(raw.GetBody()).Device != rm.facts.Self() }
+	contents, _ := rm.contents.Fetcher().Undecryptable(slices.DeleteFunc(slices.Clone(events), isOfAnother))
+	seqs := map[uint64]bool{}
+	for _, content := range contents {
+		seqs[content.GetSeq()] = true
 	}
-	hadSettled := rm.hasSettledBy(wire.GuessID(raw.GetBody()), rm.sharedIndex(wire.GetHead(l.GetHave().GetHead())))
+	return seqs
+}
+
+// needsAuthor reports whether a letter's copy of an undecryptable event of this device may lack its content. The
+// sender may enclose that only if the event had settled there, and may not have that of a new one.
+func (rm *remaining) needsAuthor(l *letter, id demes.EventID, isNew bool) bool {
+	hadSettled := rm.hasSettledBy(id, rm.sharedIndex(wire.GetHead(l.GetHave().GetHead())))
 	return isNew || !hadSettled || !slices.ContainsFunc(l.GetEnclosures(), isForRemaining)
 }
 

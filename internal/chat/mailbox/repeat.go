@@ -47,7 +47,8 @@ func (m *Mailbox) surveyBacklog(horizon int64) backlog {
 		}
 	}
 	addEvent := func(e *demes.Event, index uint64) {
-		if e != nil && (index == 0 || !wire.IsDropped(e)) && m.readers.isLacked(e.ID, index, m.readers.isServed) {
+		isPostable := e != nil && (index == 0 || !wire.IsDropped(e))
+		if isPostable && m.readers.isLacked(e.ID, index, m.readers.isServed) {
 			add(k.Inventory.Event(e.ID).Until, cmp.Or(index, math.MaxUint64), e.Size())
 		}
 	}
