@@ -28,6 +28,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/porttest"
 )
 
 // proxies wrap the lines of docs/remote.md in what that page leaves to its reader. They listen
@@ -68,7 +69,7 @@ func TestThePageWorksBehindTheDocumentedProxies(t *testing.T) {
 				t.Skipf("needs the command %s (Debian: %[1]s)", proxy.command)
 			}
 			t.Parallel()
-			port, dir := freePort(t), t.TempDir()
+			port, dir := porttest.Reserve(t), t.TempDir()
 			g := group.New(t, binary, t.TempDir())
 			t.Cleanup(g.Close)
 			b := newBrowser(t, port)
@@ -110,15 +111,6 @@ func documented(t *testing.T, begins string) string {
 	}
 	t.Fatalf("docs/remote.md has no block that begins with %q", begins)
 	return ""
-}
-
-func freePort(t *testing.T) int {
-	listener, err := net.Listen("tcp4", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = listener.Close() }()
-	return listener.Addr().(*net.TCPAddr).Port
 }
 
 // startProxy runs a proxy until the test ends. said returns its log.

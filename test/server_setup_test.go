@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/compat"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/porttest"
 )
 
 // serverSite is the folder and the origin of a server, which outlast its process.
@@ -24,12 +24,7 @@ type serverSite struct {
 }
 
 func newServerSite(t *testing.T) serverSite {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = free.Close()
-	return serverSite{t, t.TempDir(), fmt.Sprint("http://", free.Addr())}
+	return serverSite{t, t.TempDir(), "http://" + porttest.Address(t)}
 }
 
 // start runs a program as the server until stop is called, or for ten minutes.

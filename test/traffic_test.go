@@ -19,6 +19,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/lab/group"
+	"github.com/demes-chat/demes/internal/porttest"
 )
 
 // TestTsharkShowsFramesButNoContents follows docs/inside.md. Bob, who has no key log, joins over QUIC and
@@ -129,15 +130,7 @@ func hasFields(packet string, fields []string) bool {
 	})
 }
 
-func unusedPort(t *testing.T) string {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = listener.Close() }()
-	return fmt.Sprint(listener.Addr().(*net.TCPAddr).Port)
-}
+func unusedPort(t *testing.T) string { return fmt.Sprint(porttest.Reserve(t)) }
 
 // startUntil starts a program and waits for some words on its standard error. Without them, it returns what came.
 func startUntil(t *testing.T, program *exec.Cmd, words string) (said string, came bool) {

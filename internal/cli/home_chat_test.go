@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/porttest"
 )
 
 func TestTheOperatorMovesTheHomeChat(t *testing.T) {
 	longtest.Only(t)
-	ann, dir, origin := t.TempDir(), t.TempDir(), "http://"+freeAddress(t)
+	ann, dir, origin := t.TempDir(), t.TempDir(), "http://"+porttest.Address(t)
 	run := func(dir, command string) string { return command1(t, dir, strings.Fields(command), "") }
 	member := startServer(t, ann, "run", "--port", "0", "--local-mailboxes")
 	defer member.stop()

@@ -5,11 +5,12 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/porttest"
 )
 
 // startWithServer runs Ann's node, whose chat Garden uses a server, and returns her folder and the server's address.
 func startWithServer(t *testing.T) (ann, origin string) {
-	ann, origin = t.TempDir(), "http://"+freeAddress(t)
+	ann, origin = t.TempDir(), "http://"+porttest.Address(t)
 	startServer(t, ann, "run", "--port", "0", "--local-mailboxes")
 	command1(t, ann, []string{"new", "Garden"}, "")
 	containsAll(t, command1(t, ann, []string{"account", "server-file", "on"}, ""), "None of your chats has a server")
@@ -65,7 +66,7 @@ func TestTheShellMovesToANewDevice(t *testing.T) {
 func TestTheShellRefusesToMoveAServer(t *testing.T) {
 	longtest.Only(t)
 	server := t.TempDir()
-	startServer(t, server, "serve", "--web", "http://"+freeAddress(t))
+	startServer(t, server, "serve", "--web", "http://"+porttest.Address(t))
 	containsAll(t, command1(t, server, []string{"device", "move"}, ""), "A server cannot move this way", "exit 1")
 }
 

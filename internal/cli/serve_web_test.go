@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/cli/task"
 	"github.com/demes-chat/demes/internal/daemon"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/porttest"
 )
 
 // parseServe runs demes serve without a node. It returns the origin that the node would get, and the output.
@@ -80,7 +80,7 @@ func TestTheShellTurnsAServerOnAndOff(t *testing.T) {
 	run("new Garden")
 	containsAll(t, run("chat server on"), "This chat has no server", "demes chat server add LINK", "exit 1")
 
-	origin := "http://" + freeAddress(t)
+	origin := "http://" + porttest.Address(t)
 	dir := t.TempDir()
 	lost := startServer(t, dir, "serve", "--web", origin, linkOf(t, ann, "--keeper"))
 	lost.says(t, "address is "+origin)
@@ -139,21 +139,12 @@ func TestRenewingACertificateReportsTheResult(t *testing.T) {
 	defer authority.Close()
 	for want, args := range map[string][]string{
 		"This node is no server":    {"serve"},
-		"no certificate of its own": {"serve", "--web", "a.example", "--web-listen", freeAddress(t)},
-		"register: Get":             {"serve", "--web", "a.example" + strings.TrimPrefix(freeAddress(t), "127.0.0.1"), "--acme-directory", authority.URL},
+		"no certificate of its own": {"serve", "--web", "a.example", "--web-listen", porttest.Address(t)},
+		"register: Get":             {"serve", "--web", "a.example" + strings.TrimPrefix(porttest.Address(t), "127.0.0.1"), "--acme-directory", authority.URL},
 	} {
 		dir := t.TempDir()
 		server := startServer(t, dir, args...)
 		containsAll(t, command1(t, dir, []string{"node", "renew-certificate"}, ""), want, "exit 1")
 		server.stop()
 	}
-}
-
-func freeAddress(t *testing.T) string {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer free.Close()
-	return free.Addr().String()
 }
