@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { axe } from '../fixtures/axe.mjs'
 import { launchProfile } from '../fixtures/browser.mjs'
+import { deliverPush } from '../fixtures/deliverPush.mjs'
 import { member, until } from '../fixtures/member.mjs'
 import { freePort } from '../fixtures/nodes.mjs'
 import { row } from '../fixtures/page.mjs'
@@ -82,25 +83,11 @@ async function addToHomeScreen({ context }, url) {
   return manifest.startUrl
 }
 
-/** Sets `hasShown` in a worker once it has shown a notification. Polling `getNotifications` would race: Chromium then deletes one that is stored but not on display yet. */
-function recordShown() {
-  self.hasShown = false
-  self.registration.showNotification = async function (...args) {
-    await ServiceWorkerRegistration.prototype.showNotification.apply(this, args)
-    self.hasShown = true
-  }
-}
-
 /** Hands the next push to the worker, as the browser would, and returns where it went and who signed it. */
-async function deliver({ context, page, tools }, { origin, service }) {
+async function deliver({ page }, { origin, service }) {
   await until('the node pushes', () => service.got.length > 0)
   const { path, signer, data } = service.open(service.got.shift())
-  const found = new Promise((done) => { tools.on('ServiceWorker.workerRegistrationUpdated', ({ registrations: [one] }) => one && done(one)) })
-  const [worker] = context.serviceWorkers()
-  await worker.evaluate(recordShown)
-  await tools.send('ServiceWorker.enable')
-  await tools.send('ServiceWorker.deliverPushMessage', { origin, registrationId: (await found).registrationId, data })
-  await until('a notification is shown', () => worker.evaluate(() => self.hasShown))
+  await deliverPush(page, origin, data)
   const shown = await page.evaluate(async () => (await (await navigator.serviceWorker.ready).getNotifications()).map(({ title, body }) => `${title} | ${body}`))
   return { path, signer, shown }
 }
