@@ -26,7 +26,11 @@ run_all() {
 
 # results_folder prints where the results of the checked-out commit belong, or nothing if the files differ from it.
 results_folder() {
-  [ -n "$(git status --porcelain)" ] || echo "$(git rev-parse --absolute-git-dir)/ci/$(git rev-parse HEAD)${DEMES_MLS_VECTORS:+-vectors}"
+  local changes repository commit
+  changes=$(git status --porcelain)
+  repository=$(git rev-parse --absolute-git-dir)
+  commit=$(git rev-parse HEAD)
+  [ -n "$changes" ] || echo "$repository/ci/$commit${DEMES_MLS_VECTORS:+-vectors}"
 }
 
 # resume [STEP…] loads the results of the steps that this commit has passed, except for the named ones.

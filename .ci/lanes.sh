@@ -1,5 +1,6 @@
 # Runs steps, one after the other or beside each other, and notes how they end.
 
+shopt -s inherit_errexit
 for file in needs steps quick gate all; do . ".ci/$file.sh"; done
 
 heading() { printf '\n== %s (at %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60)); }
@@ -8,13 +9,22 @@ heading() { printf '\n== %s (at %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 
 ended() { echo "$*" >>"$work/steps"; }
 has_ended() { grep -q "^$1 " "$work/steps"; }
 
+# strictly COMMAND ends at the first failure. Bash drops the status of a $(…) or <(…) among a
+# command's arguments, so a trap records each failure, and any record fails the step.
+strictly() {
+  set -eE
+  trap 'echo "${FUNCNAME[0]}: \"$BASH_COMMAND\" has failed, or its pipeline" >>"$work/$step.failures"' ERR
+  "$1"
+  [ ! -s "$work/$step.failures" ] || { cat "$work/$step.failures"; exit 1; }
+}
+
 # run STEP ends the step at its first failure, and leaves that for the verdict. It runs no step twice.
 run() {
   local step=$1 begin=$SECONDS status
   if has_ended "$1"; then return; fi
   heading "$1"
   set +e # not "||", which would switch off -e inside the step
-  (set -e; "step_$1") > >(tee "$work/$1.log") 2>&1 # not a pipe, which would wait for what a failed test leaves running
+  (strictly "step_$1") > >(tee "$work/$1.log") 2>&1 # not a pipe, which would wait for what a failed test leaves running
   status=$?
   set -e
   save "$1" $status $((SECONDS - begin))

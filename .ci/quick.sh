@@ -3,8 +3,9 @@
 # changed lists the files that differ from the commit DEMES_SINCE. By default that is the last
 # commit, or the one before it if nothing has changed since.
 changed() {
-  local since=HEAD
-  [ -n "$(git status --porcelain)" ] || since=HEAD~
+  local since=HEAD changes
+  changes=$(git status --porcelain)
+  [ -n "$changes" ] || since=HEAD~
   git -c core.quotePath=false diff --name-only --no-renames "${DEMES_SINCE:-$since}" --
   git -c core.quotePath=false ls-files --others --exclude-standard
 }

@@ -6,7 +6,7 @@ lint() {
   local unformatted
   unformatted=$(comm -23 <(git ls-files -co --exclude-standard '*.go' | sort) <(git ls-files -d | sort) | xargs gofmt -l)
   [ -z "$unformatted" ] || { echo "not formatted: $unformatted"; return 1; }
-  go test -vet=off ./internal/repotest -run '^TestInitClausesHaveNoSideEffects$'
+  go_test "$step-clauses" -vet=off ./internal/repotest -run '^TestInitClausesHaveNoSideEffects$'
   vet "$@"
   staticcheck "$@"
 }
@@ -28,7 +28,9 @@ check_page() {
 step_web() {
   check_page
   git diff --exit-code -- dist sqlite # the committed build is that of the source
-  [ -z "$(git status --porcelain dist)" ] || { git status --short dist; return 1; }
+  local added
+  added=$(git status --porcelain dist)
+  [ -z "$added" ] || { echo "$added"; return 1; }
 }
 
 step_reader() { # the second implementation of the specification
@@ -88,7 +90,7 @@ race_test() {
 }
 
 # tests_in FILE… prints a pattern for the tests that the files declare.
-tests_in() { echo "^($(sed -nE 's/^func (Test\w+).*/\1/p' "$@" | paste -sd '|'))\$"; }
+tests_in() { echo "^($(sed -nE 's/^func (Test\w+)\(\w+ \*testing\.T\).*/\1/p' "$@" | any_of))\$"; }
 
 mail_tests() { tests_in internal/feature/featuretest/mailbox_*_test.go; }
 
@@ -176,10 +178,14 @@ offline() {
 # roomy COMMAND… gives Go's compiler and linker memory, which saves them a third of their time.
 roomy() { GOGC=off GOMEMLIMIT=2GiB "$@"; }
 
-go_test() { # go_test RESULTS ARGUMENT…; the tests themselves collect garbage as usual
-  local usual="env -u GOMEMLIMIT ${GOGC:+GOGC=}${GOGC:--u GOGC}"
-  roomy offline go test -exec "$usual" -json -timeout 30m "${@:2}" | tee "$work/results/$1.go.json" | "$work/tally" progress
+# go_test RESULTS ARGUMENT… runs go test. It also fails if no test runs, or if a part of -run matches none.
+go_test() {
+  local usual="env -u GOMEMLIMIT ${GOGC:+GOGC=}${GOGC:--u GOGC}" # the tests themselves collect garbage as usual
+  roomy offline go test -exec "$usual" -json -timeout 30m "${@:2}" | tee "$work/results/$1.go.json" | "$work/tally" progress "${@:2}"
 }
+
+# any_of joins lines to a pattern. It fails if there are none.
+any_of() { grep . | paste -sd '|'; }
 
 packages_but() { # packages_but PATTERN
   go list ./... | grep -vE "/($1)(/|\$)"
@@ -187,14 +193,14 @@ packages_but() { # packages_but PATTERN
 
 # pure prints a pattern for the packages that docs/packages.md calls pure. It also matches
 # the folders below them, so it leaves out the two that have impure ones there.
-pure() { awk '$2 == "pure" && $1 != "." && $1 != "internal/feature" { print $1 }' docs/packages.md | paste -sd '|'; }
+pure() { awk '$2 == "pure" && $1 != "." && $1 != "internal/feature" { print $1 }' docs/packages.md | any_of; }
 
-# with_long_tests reads packages, and lists the folders of those whose tests look at DEMES_LONG.
+# with_long_tests reads packages, and lists the folders of those whose tests look at DEMES_LONG. It fails if there are none.
 with_long_tests() {
   local folder
   for folder in $(xargs go list -f '{{.Dir}}'); do
     ! grep -qsE 'DEMES_LONG|longtest\.|journaltest\.' "$folder"/*_test.go || echo "$folder"
-  done
+  done | grep .
 }
 
 # vet ARGUMENT… runs go vet. It opens a file with cgo by the path in the build cache, which with

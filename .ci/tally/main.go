@@ -1,6 +1,6 @@
 // Tally adds up the test results of all steps of .ci/run.
 //
-//	go test -json ./... | tally progress              shows what has ended, and the output of failures
+//	go test -json ARGS... | tally progress ARGS...    shows what has ended, and fails if a requested test is missing
 //	tally verdict SKIPS CONDITIONS STEPS RESULTS...   counts, and fails on a failure or on a skip that SKIPS lacks
 //	tally steps STEPS RESULTS...                      the same for a part of the run, where a skip is only counted
 //
@@ -31,8 +31,12 @@ func main() {
 
 func run(args []string, in io.Reader, out io.Writer) error {
 	switch {
-	case len(args) == 1 && args[0] == "progress":
-		return readGo(in, out, results{})
+	case len(args) > 0 && args[0] == "progress":
+		ended := results{}
+		if err := readGo(in, out, ended); err != nil {
+			return err
+		}
+		return ended.checkRequested(args[1:])
 	case len(args) > 3 && args[0] == "verdict":
 		allowed, err := readSkips(args[1], args[2])
 		if err != nil {
@@ -43,7 +47,7 @@ func run(args []string, in io.Reader, out io.Writer) error {
 		// Another step may run what these have skipped, and only the whole run can tell.
 		return judge(out, args[1], args[2:], func([]skip) ([]string, []problem) { return nil, nil })
 	}
-	return errors.New("usage: tally progress | tally verdict SKIPS CONDITIONS STEPS RESULTS… | tally steps STEPS RESULTS…")
+	return errors.New("usage: tally progress ARGS… | tally verdict SKIPS CONDITIONS STEPS RESULTS… | tally steps STEPS RESULTS…")
 }
 
 // judge reads the steps and their results, and prints the verdict.

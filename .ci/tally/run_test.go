@@ -9,10 +9,20 @@ import (
 	"testing"
 )
 
+// fakeGo stands for the go command. It lists the package p, which has the tests TestA and TestB.
+// LIST is the exit code of "go list", and ACTION how the tests end.
+const fakeGo = `#!/usr/bin/env bash
+case $1 in
+build) ln -s "$TALLY" "$3" ;;
+list) echo ./p && exit "${LIST:-0}" ;;
+test) printf '{"Action":"%s","Package":"p","Test":"%s"}\n' "${ACTION:-pass}" TestA "${ACTION:-pass}" TestB ;;
+esac
+`
+
 // fakeSteps replaces each step by one that reports a test. FAIL, SKIP and EDIT name a step that does so.
+// The step "given" runs the commands in GIVEN.
 const fakeSteps = `
 need() { :; }
-go() { case $1 in build) ln -s "$TALLY" "$3" ;; esac; }
 fake() {
   local action=pass
   echo "$step" >>.git/ran
@@ -23,6 +33,7 @@ fake() {
   [ "$step" != "${FAIL:-}" ]
 }
 for name in $(compgen -A function step_); do eval "$name() { fake; }"; done
+step_given() { eval "$GIVEN"; }
 `
 
 // checkout is a repository with the real scripts and fakeSteps.
@@ -46,7 +57,8 @@ func newCheckout(t *testing.T) checkout {
 		t.Fatal(err)
 	}
 	write(t, c.dir, "fake.sh", fakeSteps)
-	c.sh(0, "cat fake.sh >>.ci/lanes.sh && : >.ci/skips && git init -q")
+	write(t, c.dir, "go", fakeGo)
+	c.sh(0, "chmod +x go && cat fake.sh >>.ci/lanes.sh && : >.ci/skips && git init -q")
 	c.commit()
 	return c
 }
@@ -61,7 +73,7 @@ func (c checkout) sh(code int, command string, prints ...string) string {
 	log := filepath.Join(c.dir, ".git", "ran")
 	_ = os.Remove(log)
 	run := exec.Command("bash", "-c", command)
-	run.Dir, run.Env = c.dir, append(os.Environ(), "TALLY="+c.tally, "DEMES_SINCE=")
+	run.Dir, run.Env = c.dir, append(os.Environ(), "TALLY="+c.tally, "DEMES_SINCE=", "PATH="+c.dir+":"+os.Getenv("PATH"))
 	out, _ := run.CombinedOutput()
 	if got := run.ProcessState.ExitCode(); got != code {
 		c.Fatalf("%s: exit code %d, want %d\n%s", command, got, code, out)
@@ -104,6 +116,28 @@ func TestTheGateIsTheSameEveryTime(t *testing.T) {
 		if ran := c.sh(code, fault+" bash .ci/run", "Left out, wholly or in part: erasing long"); ran != want {
 			t.Errorf("with %s, it has run %q, want %q", fault, ran, want)
 		}
+	}
+}
+
+func TestAStepCannotPassWithoutItsTests(t *testing.T) {
+	c := newCheckout(t)
+	c.sh(0, `mkdir p && echo 'func TestA(t *testing.T) { longtest.Only(t) }' >p/a_test.go && touch p/empty_test.go`)
+	c.sh(0, `GIVEN='go_test given $(packages_but q | with_long_tests) -run "$(tests_in p/a_test.go)|^Test(A|B)$"' bash .ci/run given`, "2 passed")
+	for name, fault := range map[string]struct{ setting, says string }{
+		"a list that breaks off":       {`LIST=1 GIVEN='go_test given $(packages_but q)'`, "has failed"},
+		"an empty list":                {`GIVEN='go_test given $(packages_but p)'`, "has failed"},
+		"no package with long tests":   {`GIVEN='cd .ci; go_test given $(packages_but q | with_long_tests)'`, "has failed"},
+		"a list in a file's place":     {`LIST=1 GIVEN='cat <(go list)'`, "has failed"},
+		"a number in a declaration":    {`GIVEN='local first=$(git rev-parse HEAD:nothing)'`, "has failed"},
+		"a file that is gone":          {`GIVEN='go_test given -skip "$(tests_in p/gone_test.go)"'`, "has failed"},
+		"a file without tests":         {`GIVEN='go_test given -skip "$(tests_in p/empty_test.go)"'`, "has failed"},
+		"no pure package":              {`GIVEN='mkdir docs; touch docs/packages.md; go_test given $(packages_but "$(pure)|q")'`, "has failed"},
+		"one of two tests was renamed": {`GIVEN='go_test given -run "^Test(A|C)$"'`, "no test matches ^TestC$"},
+		"only skips":                   {`ACTION=skip GIVEN='go_test given'`, "no test has run"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			checkout{t, c.dir, c.tally}.sh(1, fault.setting+" bash .ci/run given", "given FAILED", fault.says)
+		})
 	}
 }
 

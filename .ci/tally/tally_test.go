@@ -197,6 +197,18 @@ func TestProgressShowsWhyATestFailed(t *testing.T) {
 	}
 }
 
+func TestAPatternIsSplitIntoItsAlternatives(t *testing.T) {
+	for pattern, want := range map[string]string{
+		"^TestA$":             "^TestA$",
+		"A$|^B":               "A$ ^B",
+		"^Test(A|B(C|D))$|^E": "^E ^TestA$ ^TestBC$ ^TestBD$",
+	} {
+		if got := strings.Join(alternatives(pattern), " "); got != want {
+			t.Errorf("%s is split into %q, want %q", pattern, got, want)
+		}
+	}
+}
+
 func TestAnEntryNeedsAMessageAndAReason(t *testing.T) {
 	for _, line := range []string{"a TestB", "a TestB | words", "a TestB | words | ", "a TestB |  | why", "a Test( | words | why"} {
 		if _, err := readSkips(write(t, t.TempDir(), "skips", line), ""); err == nil {
