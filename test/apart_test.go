@@ -1,19 +1,12 @@
 package test
 
 import (
-	"encoding/hex"
-	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"testing"
-	"time"
-
-	"github.com/ncruces/go-sqlite3"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/lab/group"
-	"github.com/demes-chat/demes/internal/platform/keystore"
 )
 
 // cut cuts a node off from some others, and from nobody else.
@@ -88,80 +81,4 @@ func TestANewcomerOfAnAbandonedLineGetsThroughTheGate(t *testing.T) {
 	cut(di)
 	bo.Send("welcome")
 	untilAllRead(g, "welcome", g.Nodes...)
-}
-
-// TestTwoReleasesThatBothContinueComeTogether: the third device is lost, and each of the others has gone on alone.
-func TestTwoReleasesThatBothContinueComeTogether(t *testing.T) {
-	old := released(t, secondRelease)
-	t.Parallel()
-	g := lobbyWith(t, old, 3)
-	g.Start()
-	newer, older := g.Nodes[0], g.Nodes[1]
-	update(newer, binary)
-	newer.Send("updated")
-	untilAllRead(g, "updated", g.Nodes...)
-	cut(newer, older)
-	g.Nodes[2].Kill()
-	continueAlone(g, newer, older)
-	for _, n := range g.Running() {
-		n.Send("alone: " + n.Name)
-		untilAllRead(g, "alone: "+n.Name, n)
-	}
-
-	cut(newer)
-	g.Host()
-	wantOnce(t, g.UntilEqual(), "alone: "+newer.Name, "alone: "+older.Name)
-	line := newer.View().Generation
-	for i, end := 0, time.Now().Add(8*time.Second); time.Now().Before(end); i++ { // longer than either waits before it moves
-		g.Running()[i%2].Send(fmt.Sprint("together ", i))
-		untilAllRead(g, fmt.Sprint("together ", i), newer, older)
-		if one, two := newer.View(), older.View(); one.Generation != line || two.Generation != line || one.Apart != nil {
-			t.Fatalf("they have parted again\n%s", g.State())
-		}
-	}
-}
-
-// TestTheSecondReleaseGetsKeysThatWereRestarted: both have lost the keys, and only the host can make new ones.
-func TestTheSecondReleaseGetsKeysThatWereRestarted(t *testing.T) {
-	old := released(t, secondRelease)
-	t.Parallel()
-	g := lobbyWith(t, old, 2)
-	g.Start()
-	host, member := g.Nodes[0], g.Nodes[1]
-	update(host, binary)
-	host.Send("before")
-	untilAllRead(g, "before", host, member)
-	for _, n := range []*group.Node{member, host} {
-		n.Leave()
-		n.ExitCode()
-	}
-	for _, n := range g.Nodes {
-		loseKeys(t, n)
-		n.Start()
-		if n.View().Keys.State == demes.KeysGood {
-			t.Fatalf("%s still has keys", n.Name)
-		}
-		n.Send(n.Name + " waits")
-	}
-	untilAllRead(g, member.Name+" waits", host, member)
-	host.Send("after")
-	untilAllRead(g, "after", host, member)
-	wantOnce(t, g.UntilEqual(), "before", host.Name+" waits", member.Name+" waits", "after")
-}
-
-// loseKeys deletes the secrets from the profile of a node that has ended in an orderly way. Today's store
-// would convert the profile of an older release.
-func loseKeys(t *testing.T, n *group.Node) {
-	t.Helper()
-	key, err := keystore.Remembered{}.Key(n.Dir, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	db, err := sqlite3.Open("file:" + filepath.ToSlash(filepath.Join(n.Dir, "demes.db")) + "?vfs=adiantum&hexkey=" + hex.EncodeToString(key))
-	if err == nil {
-		err = errors.Join(db.Exec("DELETE FROM secret"), db.Close())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
 }

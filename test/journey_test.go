@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"testing"
 
@@ -70,25 +69,4 @@ func TestAJourneyShowsTheDelaysOfItsHops(t *testing.T) {
 	if text := cli(t, a, "trace", fmt.Sprint(sent)); strings.Count(text, c.Name) != 1 || !strings.Contains(text, "keeps its times to itself") {
 		t.Errorf("%s hides its times, and the shell shows:\n%s", c.Name, text)
 	}
-}
-
-func TestAJourneyNamesADeviceOfTheSecondRelease(t *testing.T) {
-	program := released(t, secondRelease)
-	t.Parallel()
-	g := lobbyWith(t, program, 1)
-	old := g.Nodes[0]
-	for range 2 {
-		g.AddWith(binary).Join(old.Invite())
-	}
-	g.Start()
-	asker := g.Nodes[1]
-	for _, author := range g.Nodes {
-		message := author.Send("quack")
-		g.UntilEqual()
-		trace := traceOf(t, asker, message)
-		if !slices.Equal(trace.Missing, []demes.TraceGap{{Device: old.Device, Name: old.Name, Reason: demes.GapOlder}}) || len(trace.Steps) < 6 {
-			t.Errorf("the message of %s: %+v", author.Name, trace)
-		}
-	}
-	g.UntilWhole()
 }

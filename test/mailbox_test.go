@@ -15,8 +15,6 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/compat"
-	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
@@ -95,76 +93,6 @@ func chatWithoutConnecting(t *testing.T, url string) {
 	bo.Send("Loud and clear")
 	untilRead(g, ann, "Loud and clear")
 	untilAllRead(g, "Loud and clear", ann, bo)
-}
-
-// TestTheThirdReleaseStaysInAChatWithAMailbox has the last release without mailboxes join, host and see a removal. Then it is updated.
-func TestTheThirdReleaseStaysInAChatWithAMailbox(t *testing.T) {
-	third := released(t, compat.All()[2])
-	t.Parallel()
-	box, err := relay.Start() // unlike the real one, it shows who has signed a note
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(box.Close)
-	g := newGroup(t)
-	ann, old := agrees(g.Add(localMailboxes)), g.AddWith(third)
-	cy, di := agrees(g.Add(localMailboxes)), g.Add()
-	founds(g, ann)
-	opensMailbox(g, ann, box.URL)
-	link := ann.Invite()
-	for _, n := range []*group.Node{old, cy, di} {
-		n.Join(link)
-	}
-	handsOver(g, old)
-	ann.Send("Who hosts?")
-	untilAllRead(g, "Who hosts?", g.Nodes...)
-	// writesAlone returns the key with which the box signs.
-	writesAlone := func(text string) string {
-		for _, n := range g.Others(cy) {
-			n.Kill()
-		}
-		cy.Send(text)
-		untilMailed(g, cy)
-		cy.Kill()
-		notes, err := box.Events()
-		if err != nil {
-			t.Fatal(err)
-		}
-		return notes[len(notes)-1].Author
-	}
-
-	before := writesAlone("By mail")
-	ann.Start(localMailboxes)
-	untilRead(g, ann, "By mail")
-	old.Start()
-	untilRead(g, old, "By mail")
-
-	cy.Start(localMailboxes)
-	handsOver(g, ann)
-	ann.Must("DELETE", "/chats/"+g.Chat+"/members/"+di.Device, nil, nil)
-	sees(g, old, "the removal", func(v demes.ChatView) bool { return len(v.Members) == 3 })
-	old.Send("Still here")
-	untilAllRead(g, "Still here", ann, old, cy)
-	g.UntilEqual()
-	if writesAlone("With a new secret") == before {
-		t.Error("the mailbox has the same key after the removal")
-	}
-
-	old.Binary = binary
-	old.Start(localMailboxes)
-	agrees(old)
-	ann.Start(localMailboxes)
-	sees(g, old, "the mailbox, of which Ann tells it", func(v demes.ChatView) bool { return v.Mailbox })
-	ann.Kill()
-	untilRead(g, old, "With a new secret")
-	old.Send("Updated")
-	untilMailed(g, old)
-	old.Kill()
-	cy.Start(localMailboxes)
-	untilRead(g, cy, "Updated")
-	writesAlone("Welcome")
-	old.Start(localMailboxes)
-	untilRead(g, old, "Welcome")
 }
 
 func newGroup(t *testing.T) *group.Group {

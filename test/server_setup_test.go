@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/compat"
 	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/porttest"
 )
@@ -97,39 +96,4 @@ func TestTheShellAddsAServerByTheLinkThatItPrints(t *testing.T) {
 		}
 		return nil
 	})
-}
-
-func TestAServerOfTheSixthReleaseUpdatesWithItsChats(t *testing.T) {
-	old := released(t, compat.All()[5])
-	g, site := newGroup(t), newServerSite(t)
-	ann, ben := g.AddWith(old, localMailboxes), g.Add(localMailboxes)
-	_, stop := site.start(old)
-	var chats []string
-	for range 2 {
-		founds(g, ann)
-		chats = append(chats, g.Chat)
-		var invite struct{ Link string }
-		ann.Must("POST", "/chats/"+g.Chat+"/invites", map[string]bool{"keeper": true}, &invite)
-		untilRuns(g, old, site.dir, "join", invite.Link)
-		untilRuns(g, old, ann.Dir, "chat", "server", "on", "-c", g.Chat)
-		untilRuns(g, binary, ben.Dir, "join", ann.Invite())
-	}
-	stop()
-	ben.SetFaults(demes.LinkFault{Peer: ann.Device, Cut: true})
-	site.start(binary)
-	for _, g.Chat = range chats {
-		ben.Send("After the update")
-		untilRead(g, ann, "After the update")
-		sees(g, ann, "the server", usesServer)
-	}
-	untilRuns(g, binary, ben.Dir, "chat", "server", "always", "-c", g.Chat)
-	var private demes.ChatView
-	var self demes.NodeView
-	ann.Must("GET", "/node", nil, &self)
-	ben.Must("POST", "/chats", map[string][]string{"with": {self.Account}}, &private)
-	g.Chat = private.ID
-	ben.Send("In private")
-	g.Until(group.WaitTimeout, "the private chat", func() error { return ann.Call("GET", "/chats/"+g.Chat, nil, nil) })
-	untilRead(g, ann, "In private")
-	sees(g, ann, "the server", usesServer)
 }

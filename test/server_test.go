@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/compat"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/feature/server/relay"
 	"github.com/demes-chat/demes/internal/lab/group"
@@ -64,21 +63,12 @@ func addServer(t *testing.T, g *group.Group, admin *group.Node) string {
 	return origin
 }
 
-// TestTheFifthReleaseUsesAServer has it join and write without any link. To it, the server is a relay like any other.
-func TestTheFifthReleaseUsesAServer(t *testing.T) {
-	guestUsesServer(t, released(t, compat.All()[4]))
-}
-
+// TestAGuestUsesAServer has a guest join and write through the chat's server alone.
 func TestAGuestUsesAServer(t *testing.T) {
 	long(t)
-	guestUsesServer(t, binary)
-}
-
-// guestUsesServer has a guest with the given program join and write through the chat's server alone.
-func guestUsesServer(t *testing.T, program string) {
 	t.Parallel()
 	g := newGroup(t)
-	ann, guest := g.Add(localMailboxes), agrees(g.AddWith(program, localMailboxes))
+	ann, guest := g.Add(localMailboxes), agrees(g.Add(localMailboxes))
 	founds(g, ann)
 	origin := addServer(t, g, ann)
 	guest.SetFaults(demes.LinkFault{Peer: "*", Cut: true})

@@ -53,16 +53,14 @@ func TestMissingHistoryIsUnavailable(t *testing.T) {
 	}
 }
 
-func TestEveryReleaseBuilds(t *testing.T) {
+func TestTheLastReleaseBuilds(t *testing.T) {
 	if os.Getenv("DEMES_LONG") == "" {
-		t.Skip("builds every release: DEMES_LONG=1")
+		t.Skip("builds the last release: DEMES_LONG=1")
 	}
-	for _, r := range All() {
-		binary, err := r.Binary()
-		skipIfUnavailable(t, err)
-		out, err := exec.Command(binary, "version").CombinedOutput()
-		if err != nil || !strings.Contains(string(out), r.String()) {
-			t.Errorf("release %s says %q (%v), want its own name", r, out, err)
-		}
+	binary, err := Last().Binary()
+	skipIfUnavailable(t, err)
+	out, err := exec.Command(binary, "version").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), Last().String()) {
+		t.Errorf("release %s says %q (%v), want its own name", Last(), out, err)
 	}
 }

@@ -18,7 +18,7 @@ var schemaFiles embed.FS
 // formats is the number of migrations, and thus the format that this program writes. It versions everything in a
 // profile: the rows, the values of chats and of the profile, the redo log and the files. A change that an older
 // program would misread needs a new migration, even if it is empty (CONTRIBUTING.md).
-const formats = 6
+const formats = 7
 
 // rewrites holds the parts of migrations that SQL cannot express, by format. Each runs after the SQL of its
 // format.

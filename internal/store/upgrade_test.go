@@ -34,6 +34,7 @@ var stepHashes = []string{
 	"a6400da6f03aca89c28d13f8f36f96a611591a2d3269d612f40ee769895f8dd3",
 	"fd452529cb82833cd12b09803d2203340cac14a5a2eb7a9fc312fa78e74d6908",
 	"d9a8e852646a16ebc0b507207f86dfb31917fa8bb6c9a51c2aee911fb8fb4efa",
+	"89ebdadd1eb065702cf1d1ed3ffb138cae347fa62aa701d4e62364e64657e41a",
 }
 
 func TestStepsOfTheSchemaAreNeverEdited(t *testing.T) {

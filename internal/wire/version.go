@@ -10,7 +10,7 @@ import (
 // What this program understands (spec/wire.md#versions).
 const (
 	// Release counts the releases of DeMes. Members tell it each other, to show who is ahead.
-	Release = 8
+	Release = 9
 	// Rules are the newest rules of the log that this program knows.
 	Rules = LargeRules
 )

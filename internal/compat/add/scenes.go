@@ -24,7 +24,9 @@ var scenes = []struct {
 	{name: "unknown", only: 2, play: unknown},
 	{name: "saved", since: 3, play: saved},
 	{name: "prologue", since: 5, play: prologue},
+	{name: "imports", only: 5, play: overlappingImports},
 	{name: "server", since: 6, play: ownServer},
+	{name: "waiting", since: 8, play: waiting},
 }
 
 // friends has a bit of everything. Ann has two devices. Cy is killed early and misses much, Di comes

@@ -9,13 +9,20 @@ import (
 // serverOrigin leads to loopback: see hostsFile.
 const serverOrigin = "https://chat.example"
 
+// withMail is the command of a member who may use the server's mailboxes.
+var withMail = []string{"run", "--no-browser", "--faults", "--local-mailboxes"}
+
+// expectServer starts the certificate authority, and lets the nodes resolve the server's name.
+func (s *stage) expectServer() {
+	s.Server = &sample.Server{Origin: serverOrigin, ACMEDirectory: acmeDirectory, Root: s.startAuthority()}
+	s.flags = []string{"--no-dht", "--no-port-mapping", "--public", "127.0.0.1"} // with --loopback, a node resolves no name
+}
+
 // ownServer has a group with its own server, and a private chat of Ann and Bo that has inherited the mailbox. Nobody agrees
 // to public relays. Cy's removal changes the pass. Bo is offline for Ann's last message in each chat, and for her file.
 func ownServer(s *stage) {
-	s.Server = &sample.Server{Origin: serverOrigin, ACMEDirectory: acmeDirectory, Root: s.startAuthority()}
-	s.flags = []string{"--no-dht", "--no-port-mapping", "--public", "127.0.0.1"} // with --loopback, a node resolves no name
-	member := []string{"run", "--no-browser", "--faults", "--local-mailboxes"}
-	ann, bo, cy := s.addWith("Ann", member...), s.addWith("Bo", member...), s.addWith("Cy", member...)
+	s.expectServer()
+	ann, bo, cy := s.addWith("Ann", withMail...), s.addWith("Bo", withMail...), s.addWith("Cy", withMail...)
 	family := begin("Family", ann, bo, cy)
 	keeper := ann.addServer(family)
 	s.Server.Outdated = ann.relay(family)
@@ -41,9 +48,7 @@ func ownServer(s *stage) {
 			return len(files) > 0 && field[int](files[0], "keepers") > 0
 		})
 	})
-	until("the mailbox has the messages", func() bool {
-		return !field[bool](ann.view(family), "unposted") && !field[bool](ann.view(private), "unposted")
-	})
+	ann.awaitPosted(family, private)
 	ann.stop()
 	keeper.stop()
 	s.addToSample(ann, bo, keeper)

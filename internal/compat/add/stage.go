@@ -215,6 +215,7 @@ func (s *stage) addToSample(nodes ...*node) {
 		twin := s.newNode(n.Profile)
 		check("copy the folder of "+n.Name, twin.Unpack(twin.dir))
 		twin.start()
+		time.Sleep(sample.Startup)
 		n.Account, err = json.Marshal(twin.call("GET", "/account", nil))
 		check("note the account", err)
 		chats := twin.call("GET", "/chats", nil)

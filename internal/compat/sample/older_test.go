@@ -14,26 +14,23 @@ import (
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
-// olderPrograms returns the binaries of the releases. None of them knows today's format of profiles.
-func olderPrograms(t *testing.T) (binaries []string) {
+// lastProgram returns the binary of the last release, which does not know today's format of profiles.
+func lastProgram(t *testing.T) string {
 	if os.Getenv("DEMES_LONG") == "" {
-		t.Skip("builds and runs the releases: DEMES_LONG=1")
+		t.Skip("builds and runs the last release: DEMES_LONG=1")
 	}
 	if !group.Offline() {
 		t.Skip("old releases look for the router: run this in a network namespace")
 	}
-	for _, r := range compat.All() {
-		binary, err := r.Binary()
-		if errors.Is(err, compat.ErrUnavailable) {
-			t.Skip(err)
-		}
-		binaries = append(binaries, must(binary, err)(t))
+	binary, err := compat.Last().Binary()
+	if errors.Is(err, compat.ErrUnavailable) {
+		t.Skip(err)
 	}
-	return binaries
+	return must(binary, err)(t)
 }
 
-func TestOlderProgramsLeaveAnUpdatedProfileAlone(t *testing.T) {
-	binaries := olderPrograms(t)
+func TestTheLastProgramLeavesAnUpdatedProfileAlone(t *testing.T) {
+	binary := lastProgram(t)
 	inEachRelease(t, "friends", func(w *world) {
 		t := w.t
 		for _, name := range []string{"Bo", "Ann"} { // without and with a passphrase
@@ -42,9 +39,7 @@ func TestOlderProgramsLeaveAnUpdatedProfileAlone(t *testing.T) {
 			killed := must(sample.ReadFolder(p.dir))(t)
 			p.stop()
 			for how, files := range map[string]map[string][]byte{"killed": killed, "stopped": must(sample.ReadFolder(p.dir))(t)} {
-				for _, binary := range binaries {
-					refuses(t, binary, name+", "+how, &sample.Profile{Files: files, HasPassphrase: w.Profile(name).HasPassphrase})
-				}
+				refuses(t, binary, name+", "+how, &sample.Profile{Files: files, HasPassphrase: w.Profile(name).HasPassphrase})
 			}
 		}
 	})

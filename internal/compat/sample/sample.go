@@ -32,6 +32,10 @@ import (
 // Passphrase opens whatever has a passphrase in a sample.
 const Passphrase = "five ducks on a pond"
 
+// Startup is how long a node runs before what it shows is recorded or compared. Until it has planned its posts, a file
+// counts as not posted.
+const Startup = 3 * time.Second
+
 // Sample is a scene that a release has played.
 type Sample struct {
 	Time     time.Time // when it ended. Tests set their clock to this, so that nothing has expired

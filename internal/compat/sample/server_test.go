@@ -18,6 +18,8 @@ import (
 	"github.com/demes-chat/demes"
 	chatserver "github.com/demes-chat/demes/internal/chat/server"
 	"github.com/demes-chat/demes/internal/compat"
+	"github.com/demes-chat/demes/internal/feature/mailbox"
+	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/wire"
@@ -74,12 +76,17 @@ func TestAServerKeepsItsFiles(t *testing.T) {
 // withEachServer runs a test with today's server on the data folder of each release that has one. The clock is the
 // sample's, so neither the notes nor the certificate ever expire.
 func withEachServer(t *testing.T, test func(*world, *ownServer)) {
+	withServerOf(t, compat.All()[5:], "server", test)
+}
+
+// withServerOf runs a test with today's server on a scene of some releases.
+func withServerOf(t *testing.T, releases []compat.Release, scene string, test func(*world, *ownServer)) {
 	usual := http.DefaultClient // with which a server orders a certificate
 	t.Cleanup(func() { http.DefaultClient = usual })
 	http.DefaultClient = &http.Client{Transport: &http.Transport{DialContext: dialNothing}}
-	for _, r := range compat.All()[5:] {
+	for _, r := range releases {
 		t.Run(r.String(), func(t *testing.T) {
-			in(t, r, "server", func(w *world) { test(w, w.openServer()) })
+			in(t, r, scene, func(w *world) { test(w, w.openServer()) })
 		})
 	}
 }
@@ -150,10 +157,13 @@ func (s *ownServer) status(t *testing.T, url string) int {
 
 // openByMail starts a member who reaches nothing but the server's mailboxes.
 func (w *world) openByMail(name string, s *ownServer) *person {
-	p := w.unpack(name)
+	return w.unpack(name).useOnlyMail(s).start("")
+}
+
+func (p *person) useOnlyMail(s *ownServer) *person {
 	p.net = transporttest.NewNetwork()
-	p.mail.Client.Dial = s.dial
-	return p.start("")
+	p.mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: s.dial}}
+	return p
 }
 
 // awaitMessage waits for a message, which need not have settled.

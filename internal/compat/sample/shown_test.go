@@ -26,9 +26,6 @@ import (
 var passing = strings.Fields(`$schema mode host next term generation succession latency waiting_for waiting_text
 	council elector final last_seen tree`)
 
-// startup is how long a node runs before it is compared. Until it has planned its posts, a file counts as not posted.
-const startup = 3 * time.Second
-
 // differences lists where today's answer lacks something that a release showed. It may have more fields.
 func differences(path string, old, today any) (out []string) {
 	switch old := old.(type) {
@@ -116,7 +113,7 @@ func (p *person) shows(old *sample.Profile) {
 			correctMarks(t, chat, old)
 		}
 	}
-	time.Sleep(startup)
+	time.Sleep(sample.Startup)
 	synctest.Wait()
 	p.compare("chats", chats, must(p.Chats(t.Context()))(t))
 	for chat, messages := range old.Messages {

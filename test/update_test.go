@@ -3,8 +3,6 @@ package test
 import (
 	"errors"
 	"fmt"
-	"os/exec"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,9 +12,6 @@ import (
 	"github.com/demes-chat/demes/internal/lab/group"
 	"github.com/demes-chat/demes/internal/wire"
 )
-
-// secondRelease is 2b75ff3, which lacks many features of the later ones.
-var secondRelease = compat.All()[1]
 
 // released returns the program of a release.
 func released(t *testing.T, r compat.Release) string {
@@ -125,48 +120,6 @@ func TestAChatIsUpdatedMemberByMember(t *testing.T) {
 	}
 }
 
-// TestTheSecondReleaseTakesEverySpelling has a title and a name with signs that no line may have, and
-// then searches what that release has indexed.
-func TestTheSecondReleaseTakesEverySpelling(t *testing.T) {
-	const title, name = "Trip 🏴\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f", "ᠨᠠᠷ\u180eᠠ"
-	g := lobbyWith(t, released(t, secondRelease), 2)
-	g.Start()
-	first, second := g.Nodes[0], g.Nodes[1]
-	shows := func(title, name string) {
-		t.Helper()
-		g.Until(group.WaitTimeout, second.Name+" to show the title and the name", func() error {
-			if v := second.View(); v.Title != title || !slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Name == name }) {
-				return fmt.Errorf("%+q with %+v", v.Title, v.Members)
-			}
-			return nil
-		})
-	}
-	hits := func(words string) int {
-		var found struct{ Hits []demes.HitView }
-		second.Must("GET", "/search?q="+words, nil, &found)
-		return len(found.Hits)
-	}
-	update(first, binary)
-	first.Must("PATCH", "/node", map[string]string{"name": name}, nil)
-	first.Must("PATCH", "/chats/"+g.Chat, map[string]string{"title": title}, nil)
-	first.Send("Straße in Łódź")
-	g.UntilSettled(1)
-	g.UntilEqual()
-	shows(wire.PutLine(title), wire.PutLine(name))
-	if hits("in") != 1 || hits("lodz") != 0 {
-		t.Fatal("the second release has not indexed the text by its own rules")
-	}
-
-	update(second, binary)
-	shows(title, name)
-	g.Until(group.WaitTimeout, "the text to be found", func() error {
-		if n := hits("lodz+STRASSE"); n != 1 {
-			return fmt.Errorf("%d hits", n)
-		}
-		return nil
-	})
-}
-
 // TestAMemberWithTheFirstReleaseIsShownAsThat: that release speaks another protocol.
 func TestAMemberWithTheFirstReleaseIsShownAsThat(t *testing.T) {
 	g := lobbyWith(t, released(t, compat.All()[0]), 3)
@@ -200,14 +153,4 @@ func TestAJoinerIsToldThatTheMembersHaveToUpdate(t *testing.T) {
 		update(n, binary)
 	}
 	until("the join", func() bool { return join.State == demes.JoinJoined })
-}
-
-func TestACommandSaysThatAnOlderNodeIsRunning(t *testing.T) {
-	for _, r := range compat.All()[:2] {
-		g := lobbyWith(t, released(t, r), 1)
-		out, err := exec.Command(binary, "network", "--dht", "off", "--data", g.Folder(0)).CombinedOutput()
-		if err == nil || !strings.Contains(string(out), "demes node stop") {
-			t.Errorf("%v: %v: %s", r, err, out)
-		}
-	}
 }

@@ -1,0 +1,1 @@
+-- No table changes. This step makes 0.0.8 refuse a profile whose values a later program has written.
