@@ -14,8 +14,8 @@ type ServerView struct {
 	InUse     bool   `json:"in_use" doc:"The chat's mailbox is there."`
 
 	TakesChats  bool `json:"takes_chats,omitempty" doc:"This chat's members may add it to further chats."`
-	SendsPushes bool `json:"sends_pushes,omitempty" doc:"While it is in use, it wakes the members who use a browser."`
-	ShowsCards  bool `json:"shows_cards,omitempty" doc:"Its pushes name chat and author, and can have a preview. It can send a test."`
+	SendsPushes bool `json:"sends_pushes,omitempty" doc:"Always true: while it is in use, it wakes the members who use a browser."`
+	ShowsCards  bool `json:"shows_cards,omitempty" doc:"Always true: its pushes name chat and author, and can have a preview. It can send a test."`
 
 	CallPort       int  `json:"call_port,omitempty" doc:"The port on which it relays calls with browsers, over UDP and TCP. If it relays only over TLS, the port of its origin. Missing in earlier releases."`
 	CallPortClosed bool `json:"call_port_closed,omitempty" doc:"It could not open that port."`

@@ -2,10 +2,10 @@ package demes
 
 import "time"
 
-// WakeView says whether the members wake this browser by Web Push.
+// WakeView says whether servers wake this browser by Web Push.
 type WakeView struct {
 	On         bool   `json:"on" doc:"The user wants it."`
-	Subscribed bool   `json:"subscribed" doc:"The node has an endpoint for this key. The key changes when a member leaves, and the page must then subscribe again."`
+	Subscribed bool   `json:"subscribed" doc:"The node has an endpoint for this key. The key changes when a server is removed, and the page must then subscribe again."`
 	Key        string `json:"key" doc:"The applicationServerKey of the subscription, as base64url."`
 
 	Previews   PreviewChoice `json:"previews,omitempty" enum:"on,off" doc:"Whether the user wants pushes to show the text of a message. Missing: ask the user."`
@@ -26,9 +26,8 @@ type WakeState string
 
 // The values of WakeState.
 const (
-	WokenByMembers WakeState = "members" // at least one has agreed
-	WokenByServer  WakeState = "server"
-	WokenByNobody  WakeState = "nobody"
+	WokenByServer WakeState = "server"
+	WokenByNobody WakeState = "nobody" // the chat uses no server
 )
 
 // PushOutcome is what has become of a push.

@@ -65,18 +65,17 @@ func renameNode(ctx context.Context, n *node.Node, in *renameInput) (*route.Answ
 
 type networkInput struct {
 	Body struct {
-		DHT          *bool   `json:"dht,omitempty" doc:"Look for members in the BitTorrent DHT when there is no other way to them."`
-		PortMapping  *bool   `json:"port_mapping,omitempty" doc:"Ask the router to open a port for invited people and for members elsewhere."`
-		Mailboxes    *bool   `json:"mailboxes,omitempty" doc:"Leave and fetch sealed letters at the relays of chats that have a mailbox. Set it only after the user has agreed: relays see the IP address, and when and how much is sent."`
-		WebApp       *string `json:"web_app,omitempty" maxLength:"4096" doc:"The https address of the browser app that invitations name. Empty: none. Whoever controls it can take the keys of the guests who join there."`
-		WakeBrowsers *bool   `json:"wake_browsers,omitempty" doc:"Wake members who use the browser app. Set it only after the user has agreed: their push services see the IP address, and when a message is sent."`
+		DHT         *bool   `json:"dht,omitempty" doc:"Look for members in the BitTorrent DHT when there is no other way to them."`
+		PortMapping *bool   `json:"port_mapping,omitempty" doc:"Ask the router to open a port for invited people and for members elsewhere."`
+		Mailboxes   *bool   `json:"mailboxes,omitempty" doc:"Leave and fetch sealed letters at the relays of chats that have a mailbox. Set it only after the user has agreed: relays see the IP address, and when and how much is sent."`
+		WebApp      *string `json:"web_app,omitempty" maxLength:"4096" doc:"The https address of the browser app that invitations name. Empty: none. Whoever controls it can take the keys of the guests who join there."`
 	}
 }
 
 func changeNetwork(ctx context.Context, n *node.Node, in *networkInput) (*route.Answer[demes.NetworkSettings], error) {
 	change := demes.NetworkChange(in.Body)
 	if change == (demes.NetworkChange{}) {
-		return nil, problem.BadField("body", "must have dht, port_mapping, mailboxes, web_app or wake_browsers")
+		return nil, problem.BadField("body", "must have dht, port_mapping, mailboxes or web_app")
 	}
 	err := n.ChangeNetworkSettings(ctx, change)
 	return route.Answered(n.NetworkSettings(ctx), err)

@@ -10,8 +10,8 @@ import (
 )
 
 func (s *Server) registerWake() {
-	route.Register(s.routes, route.Operation("get-wake", http.MethodGet, "/wake", http.StatusOK, "In the browser app: whether members wake this browser by Web Push, and the key to subscribe with"), getWake)
-	route.Register(s.routes, route.Operation("subscribe-to-wake", http.MethodPut, "/wake", http.StatusOK, "In the browser app: give the servers or members of all chats this browser's subscription"), subscribeToWake)
+	route.Register(s.routes, route.Operation("get-wake", http.MethodGet, "/wake", http.StatusOK, "In the browser app: whether servers wake this browser by Web Push, and the key to subscribe with"), getWake)
+	route.Register(s.routes, route.Operation("subscribe-to-wake", http.MethodPut, "/wake", http.StatusOK, "In the browser app: give the servers of all chats this browser's subscription"), subscribeToWake)
 	route.Register(s.routes, route.Operation("unsubscribe-from-wake", http.MethodDelete, "/wake", http.StatusAccepted, "In the browser app: withdraw the subscription"), unsubscribeFromWake)
 	route.Register(s.routes, route.Operation("test-wake", http.MethodPost, "/wake/test", http.StatusAccepted, "In the browser app: ask each server for a push. A chat's last_push then has the answer"), testWake)
 	route.Register(s.routes, route.Operation("set-previews", http.MethodPut, "/wake/previews", http.StatusOK, "In the browser app: choose whether pushes show the text of a message, and give the key for that"), setPreviews)
@@ -31,7 +31,7 @@ type wakeInput struct {
 }
 
 func subscribeToWake(ctx context.Context, n *node.Node, in *wakeInput) (*route.Answer[demes.WakeView], error) {
-	if err := n.Wake().SubscribeWithKeys(in.Body.Endpoint, in.Body.P256dh, in.Body.Auth); err != nil {
+	if err := n.Wake().Subscribe(in.Body.Endpoint, in.Body.P256dh, in.Body.Auth); err != nil {
 		return nil, err
 	}
 	return getWake(ctx, n, nil)

@@ -292,7 +292,7 @@ func (cs *chats) joinInfo(ctx context.Context, id demes.ChatID, maxContacts int)
 		if relays := cs.mail.ForOwnDevice(c.Mailbox().Relays()); len(relays) > 0 {
 			added.Relays, added.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 		}
-		if server := c.PushNotes().StepWaker(); !server.IsZero() {
+		if server := c.PushNotes().Pusher(); !server.IsZero() {
 			added.Server = server[:]
 		}
 		return added, nil

@@ -35,7 +35,7 @@ func (s *services) guestContacts(c *chat.Chat, maxMembers int) []*wire.Contact {
 	for _, d := range c.Servers().ActiveKeepers() {
 		if d != s.me.Device && len(contacts) < members+maxLinkKeepers {
 			addresses := trimAddresses(c.Facts().State().Keepers[d].Addresses)
-			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: addresses, WakesGuests: d == c.PushNotes().StepWaker()})
+			contacts = append(contacts, &wire.Contact{Device: d[:], Keeper: true, Addresses: addresses, WakesGuests: d == c.PushNotes().Pusher()})
 		}
 	}
 	return contacts

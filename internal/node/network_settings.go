@@ -9,8 +9,7 @@ import (
 // NetworkSettings returns whom this node may contact besides the members, and the address of the browser app.
 func (n *Node) NetworkSettings(context.Context) demes.NetworkSettings {
 	settings := n.mail.FillSettings(n.transport.Settings())
-	settings.WebApp, settings.WakeBrowsers = n.WebApp(), n.waking.WakesOthers()
-	settings.WakeAsked = n.waking.WasAsked()
+	settings.WebApp = n.WebApp()
 	return settings
 }
 
@@ -19,9 +18,6 @@ func (n *Node) ChangeNetworkSettings(_ context.Context, change demes.NetworkChan
 	var webApp string
 	if change.WebApp != nil {
 		webApp, err = parseWebApp(*change.WebApp)
-	}
-	if err == nil && change.WakeBrowsers != nil {
-		err = n.waking.CheckWakesOthers(*change.WakeBrowsers)
 	}
 	connections := demes.NetworkChange{DHT: change.DHT, PortMapping: change.PortMapping, Mailboxes: change.Mailboxes}
 	if err == nil && connections != (demes.NetworkChange{}) {
@@ -32,9 +28,6 @@ func (n *Node) ChangeNetworkSettings(_ context.Context, change demes.NetworkChan
 	}
 	if err == nil && change.WebApp != nil {
 		err = n.storeWebApp(webApp)
-	}
-	if err == nil && change.WakeBrowsers != nil {
-		err = n.waking.SetWakesOthers(*change.WakeBrowsers)
 	}
 	return err
 }

@@ -117,7 +117,7 @@ func (o offerer) addLaterServer(ctx context.Context, link *wire.Link) {
 		if hasForeignServer(c, link.GetContacts()[0].GetRelays()) {
 			return demes.DeviceID{}, nil
 		}
-		return c.PushNotes().StepWaker(), nil
+		return c.PushNotes().Pusher(), nil
 	})
 	if !server.IsZero() {
 		link.Contacts = append(link.Contacts, &wire.Contact{Device: server[:], Keeper: true, WakesGuests: true})

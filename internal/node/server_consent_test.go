@@ -53,7 +53,7 @@ func TestASuggestedRelayCannotPassForAServer(t *testing.T) {
 		ann := w.Add("Ann", withRelay(serverLikeURL, new(atomic.Int64)))
 		err := turnMailboxOn(t, ann, w.Group("Ducks", ann, w.Add("Bo")))
 		if err == nil {
-			t.Fatal("Ann chooses a relay that version 0.0.6 would contact unasked")
+			t.Fatal("Ann chooses a relay that looks like a server, and is none")
 		}
 		if !strings.Contains(err.Error(), "own server") {
 			t.Errorf("the refusal does not name its cause: %v", err)
@@ -83,53 +83,39 @@ func TestALinkWithoutAKeeperNamesNoServer(t *testing.T) {
 
 func TestAStoredPathNamesNoServer(t *testing.T) {
 	longtest.OrRace(t)
-	for name, c := range map[string]struct {
-		url             string
-		isOld, isServer bool
-	}{
-		"a path alone":       {url: serverLikeURL},
-		"inherited in 0.0.6": {url: serverLikeURL, isOld: true, isServer: true},
-		"no tag, in 0.0.6":   {url: relayURL + demes.ServerMailPath + "x", isOld: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				var dials atomic.Int64
-				w := nodetest.ForTest(t)
-				ann, bo := w.Add("Ann", withRelay(relayURL, new(atomic.Int64))), w.Add("Bo", withRelay(relayURL, &dials))
-				chat := w.Group("Ducks", ann, bo)
-				must(t, turnMailboxOn(t, ann, chat))
-				ann.Stop()
-				bo.Stop()
-				storeRelay(t, bo, chat, c.url, c.isOld)
-				for start := range 2 {
-					dials.Store(0)
-					bo.Start()
-					time.Sleep(10 * time.Second)
-					if contacts, isOwn := dials.Load() > 0, bo.View(chat).OwnMailbox; contacts != c.isServer || isOwn != c.isServer {
-						t.Errorf("start %d: Bo contacts the relay unasked: %v, and shows it as a server: %v; want %v", start, contacts, isOwn, c.isServer)
-					}
-					file := saveBackup(t, bo)
-					bo.Stop()
-					if start > 0 && restoredDeviceDials(t, w, file) != c.isServer {
-						t.Errorf("a restored device contacts the relay unasked: %v", !c.isServer)
-					}
-				}
-			})
-		})
-	}
+	synctest.Test(t, func(t *testing.T) {
+		var dials atomic.Int64
+		w := nodetest.ForTest(t)
+		ann, bo := w.Add("Ann", withRelay(relayURL, new(atomic.Int64))), w.Add("Bo", withRelay(relayURL, &dials))
+		chat := w.Group("Ducks", ann, bo)
+		must(t, turnMailboxOn(t, ann, chat))
+		ann.Stop()
+		bo.Stop()
+		storeRelay(t, bo, chat, serverLikeURL)
+		for start := range 2 {
+			dials.Store(0)
+			bo.Start()
+			time.Sleep(10 * time.Second)
+			if contacts, isOwn := dials.Load() > 0, bo.View(chat).OwnMailbox; contacts || isOwn {
+				t.Errorf("start %d: Bo contacts the relay unasked: %v, and shows it as a server: %v", start, contacts, isOwn)
+			}
+			file := saveBackup(t, bo)
+			bo.Stop()
+			if start > 0 && restoredDeviceDials(t, w, file) {
+				t.Error("a restored device contacts the relay unasked")
+			}
+		}
+	})
 }
 
-// storeRelay replaces the relay in a stopped device's mailbox. With isOld, it writes the format of version 0.0.6.
-func storeRelay(t *testing.T, p *nodetest.Person, chat demes.ChatID, url string, isOld bool) {
+// storeRelay replaces the relay in a stopped device's mailbox.
+func storeRelay(t *testing.T, p *nodetest.Person, chat demes.ChatID, url string) {
 	t.Helper()
 	p.Store.Reopen()
 	saved, err := p.Store.Load(chat)
 	must(t, err)
 	key := storekey.StoredChat("mailbox")
 	value := bytes.ReplaceAll(saved.Values[key], []byte(relayURL), []byte(url))
-	if isOld {
-		value = bytes.ReplaceAll(value, []byte(`"ChecksServers":true,`), nil)
-	}
 	must(t, p.Store.Commit([]*journal.Batch{{Chat: chat, Put: []journal.Put{{Key: key, Data: value}}}}))
 }
 

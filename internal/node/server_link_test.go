@@ -50,7 +50,7 @@ func TestALinkVouchesOnlyForItsKeepersServer(t *testing.T) {
 			chat := w.Group("Ducks", ann)
 			must(t, turnMailboxOn(t, ann, chat))
 			ann.Stop()
-			storeRelay(t, ann, chat, serverLikeURL, true)
+			storeRelay(t, ann, chat, serverLikeURL)
 			ann.Start()
 			link, _, err := ann.InviteKeeper(t.Context(), chat)
 			must(t, err)

@@ -61,7 +61,7 @@ func (r *runner) vacancyFor(c *chat.Chat, to wire.AccountDevice) *wire.AddedChat
 	if relays := c.Mailbox().Relays(); len(relays) > 0 {
 		place.Relays, place.ReturnKey = relays, wire.ReturnKey(c.Facts().Found())
 	}
-	if server := c.PushNotes().StepWaker(); !server.IsZero() {
+	if server := c.PushNotes().Pusher(); !server.IsZero() {
 		place.Server = server[:]
 	}
 	var others []demes.PersonView

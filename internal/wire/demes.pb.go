@@ -7420,17 +7420,15 @@ type ServerOffer struct {
 	Pass              string                 `protobuf:"bytes,2,opt,name=pass,proto3" json:"pass,omitempty"`                                                        // the last segment of its mailbox's path
 	ServesApp         bool                   `protobuf:"varint,3,opt,name=serves_app,json=servesApp,proto3" json:"serves_app,omitempty"`                            // the origin also serves the browser app
 	TakesChats        bool                   `protobuf:"varint,4,opt,name=takes_chats,json=takesChats,proto3" json:"takes_chats,omitempty"`                         // this is a home chat, whose members may bring further chats
-	PushBox           []byte                 `protobuf:"bytes,10,opt,name=push_box,json=pushBox,proto3" json:"push_box,omitempty"`                                  // the secret of the receiver's push box; empty: the server sends no pushes
+	PushBox           []byte                 `protobuf:"bytes,10,opt,name=push_box,json=pushBox,proto3" json:"push_box,omitempty"`                                  // the secret of the receiver's push box
 	Subscription      []byte                 `protobuf:"bytes,11,opt,name=subscription,proto3" json:"subscription,omitempty"`                                       // SHA-256 of the receiver's Subscription that the server has
 	Lapsed            bool                   `protobuf:"varint,12,opt,name=lapsed,proto3" json:"lapsed,omitempty"`                                                  // its push service has ended that one
 	Room              ServerOffer_Room       `protobuf:"varint,13,opt,name=room,proto3,enum=demes.v1.ServerOffer_Room" json:"room,omitempty"`                       // for this chat's files and notes
 	CertificateEndsMs int64                  `protobuf:"varint,14,opt,name=certificate_ends_ms,json=certificateEndsMs,proto3" json:"certificate_ends_ms,omitempty"` // only while its renewal is overdue
 	Calls             *CallRelay             `protobuf:"bytes,15,opt,name=calls,proto3" json:"calls,omitempty"`
-	WakesForSteps     bool                   `protobuf:"varint,16,opt,name=wakes_for_steps,json=wakesForSteps,proto3" json:"wakes_for_steps,omitempty"` // it knows the fields of PushNote from limited on, and LetterBody.guest_note
-	ShowsCards        bool                   `protobuf:"varint,20,opt,name=shows_cards,json=showsCards,proto3" json:"shows_cards,omitempty"`            // it knows Subscription.cards, and the fields of PushNote from earlier on
-	PreviewKeys       []*PreviewKey          `protobuf:"bytes,21,rep,name=preview_keys,json=previewKeys,proto3" json:"preview_keys,omitempty"`          // of the other people's browsers
-	LastPush          *PushResult            `protobuf:"bytes,22,opt,name=last_push,json=lastPush,proto3" json:"last_push,omitempty"`                   // to the receiver's subscription
-	Ringing           *EventRef              `protobuf:"bytes,23,opt,name=ringing,proto3" json:"ringing,omitempty"`                                     // the receiver's call, once a push service has accepted its push
+	PreviewKeys       []*PreviewKey          `protobuf:"bytes,21,rep,name=preview_keys,json=previewKeys,proto3" json:"preview_keys,omitempty"` // of the other people's browsers
+	LastPush          *PushResult            `protobuf:"bytes,22,opt,name=last_push,json=lastPush,proto3" json:"last_push,omitempty"`          // to the receiver's subscription
+	Ringing           *EventRef              `protobuf:"bytes,23,opt,name=ringing,proto3" json:"ringing,omitempty"`                            // the receiver's call, once a push service has accepted its push
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -7533,20 +7531,6 @@ func (x *ServerOffer) GetCalls() *CallRelay {
 		return x.Calls
 	}
 	return nil
-}
-
-func (x *ServerOffer) GetWakesForSteps() bool {
-	if x != nil {
-		return x.WakesForSteps
-	}
-	return false
-}
-
-func (x *ServerOffer) GetShowsCards() bool {
-	if x != nil {
-		return x.ShowsCards
-	}
-	return false
 }
 
 func (x *ServerOffer) GetPreviewKeys() []*PreviewKey {
@@ -12131,21 +12115,18 @@ type LetterBody struct {
 	Dispatches       [][]byte               `protobuf:"bytes,13,rep,name=dispatches,proto3" json:"dispatches,omitempty"` // each is a Dispatch, encrypted to one device
 	Read             uint64                 `protobuf:"varint,14,opt,name=read,proto3" json:"read,omitempty"`            // as in Marks
 	Council          *CouncilLetter         `protobuf:"bytes,15,opt,name=council,proto3" json:"council,omitempty"`
-	Spares           uint64                 `protobuf:"varint,16,opt,name=spares,proto3" json:"spares,omitempty"`            // the index of the sender's newest box, if that has spares
-	Side             *Side                  `protobuf:"bytes,17,opt,name=side,proto3" json:"side,omitempty"`                 // only in a chat that was continued
-	Keys             *Frame                 `protobuf:"bytes,18,opt,name=keys,proto3" json:"keys,omitempty"`                 // a KeysAsk, KeysInfo or Rejoin, for any member of the sender's line
-	Believes         [][]byte               `protobuf:"bytes,19,rep,name=believes,proto3" json:"believes,omitempty"`         // with join: the devices whose answer the joiner accepts
-	Subscription     []byte                 `protobuf:"bytes,20,opt,name=subscription,proto3" json:"subscription,omitempty"` // only from a browser: a Subscription
-	Lacks            *Positions             `protobuf:"bytes,21,opt,name=lacks,proto3" json:"lacks,omitempty"`               // as in Marks
-	Box              uint64                 `protobuf:"varint,22,opt,name=box,proto3" json:"box,omitempty"`                  // the index of the sender's newest box; 0: an earlier release
-	Revoked          []byte                 `protobuf:"bytes,23,opt,name=revoked,proto3" json:"revoked,omitempty"`           // hash of the revoked devices of the members' accounts; empty: none
-	Revocations      []*Revocation          `protobuf:"bytes,24,rep,name=revocations,proto3" json:"revocations,omitempty"`   // those, while a reader has named another hash
-	Farewells        [][]byte               `protobuf:"bytes,25,rep,name=farewells,proto3" json:"farewells,omitempty"`       // Letters of members who use no mailbox any more
+	Spares           uint64                 `protobuf:"varint,16,opt,name=spares,proto3" json:"spares,omitempty"`          // the index of the sender's newest box, if that has spares
+	Side             *Side                  `protobuf:"bytes,17,opt,name=side,proto3" json:"side,omitempty"`               // only in a chat that was continued
+	Keys             *Frame                 `protobuf:"bytes,18,opt,name=keys,proto3" json:"keys,omitempty"`               // a KeysAsk, KeysInfo or Rejoin, for any member of the sender's line
+	Believes         [][]byte               `protobuf:"bytes,19,rep,name=believes,proto3" json:"believes,omitempty"`       // with join: the devices whose answer the joiner accepts
+	Lacks            *Positions             `protobuf:"bytes,21,opt,name=lacks,proto3" json:"lacks,omitempty"`             // as in Marks
+	Box              uint64                 `protobuf:"varint,22,opt,name=box,proto3" json:"box,omitempty"`                // the index of the sender's newest box; 0: an earlier release
+	Revoked          []byte                 `protobuf:"bytes,23,opt,name=revoked,proto3" json:"revoked,omitempty"`         // hash of the revoked devices of the members' accounts; empty: none
+	Revocations      []*Revocation          `protobuf:"bytes,24,rep,name=revocations,proto3" json:"revocations,omitempty"` // those, while a reader has named another hash
+	Farewells        [][]byte               `protobuf:"bytes,25,rep,name=farewells,proto3" json:"farewells,omitempty"`     // Letters of members who use no mailbox any more
 	Accepted         []*Acceptance          `protobuf:"bytes,26,rep,name=accepted,proto3" json:"accepted,omitempty"`
 	Slip             *Slip                  `protobuf:"bytes,27,opt,name=slip,proto3" json:"slip,omitempty"`                                                 // the letter then has no number
 	BelievesAccounts [][]byte               `protobuf:"bytes,28,rep,name=believes_accounts,json=believesAccounts,proto3" json:"believes_accounts,omitempty"` // with a join that returns: it also accepts the answer of their devices
-	Wakes            bool                   `protobuf:"varint,29,opt,name=wakes,proto3" json:"wakes,omitempty"`                                              // the sender sends pushes; only said in a chat with a browser
-	Lapsed           [][]byte               `protobuf:"bytes,30,rep,name=lapsed,proto3" json:"lapsed,omitempty"`                                             // SHA-256 of each subscription that its push service has ended
 	Reopens          bool                   `protobuf:"varint,31,opt,name=reopens,proto3" json:"reopens,omitempty"`                                          // the mailbox is off, and the sender has a pending amend that turns it on
 	Proof            *ProofLetter           `protobuf:"bytes,32,opt,name=proof,proto3" json:"proof,omitempty"`
 	Early            []*EarlyReceipt        `protobuf:"bytes,33,rep,name=early,proto3" json:"early,omitempty"`
@@ -12317,13 +12298,6 @@ func (x *LetterBody) GetBelieves() [][]byte {
 	return nil
 }
 
-func (x *LetterBody) GetSubscription() []byte {
-	if x != nil {
-		return x.Subscription
-	}
-	return nil
-}
-
 func (x *LetterBody) GetLacks() *Positions {
 	if x != nil {
 		return x.Lacks
@@ -12376,20 +12350,6 @@ func (x *LetterBody) GetSlip() *Slip {
 func (x *LetterBody) GetBelievesAccounts() [][]byte {
 	if x != nil {
 		return x.BelievesAccounts
-	}
-	return nil
-}
-
-func (x *LetterBody) GetWakes() bool {
-	if x != nil {
-		return x.Wakes
-	}
-	return false
-}
-
-func (x *LetterBody) GetLapsed() [][]byte {
-	if x != nil {
-		return x.Lapsed
 	}
 	return nil
 }
@@ -12707,14 +12667,13 @@ func (x *Expulsion) GetNote() *RemovalNote {
 	return nil
 }
 
-// Subscription lets the members wake a browser by Web Push (spec/members.md#waking).
+// Subscription lets a server wake a browser by Web Push (server.md#pushes).
 type Subscription struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Endpoint      string                 `protobuf:"bytes,1,opt,name=endpoint,proto3" json:"endpoint,omitempty"`
 	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`       // the private P-256 key that signs the pushes (RFC 8292), 32 bytes
 	P256Dh        []byte                 `protobuf:"bytes,3,opt,name=p256dh,proto3" json:"p256dh,omitempty"` // the browser's public key (RFC 8291); empty: pushes have no body
 	Auth          []byte                 `protobuf:"bytes,4,opt,name=auth,proto3" json:"auth,omitempty"`     // its authentication secret
-	Cards         bool                   `protobuf:"varint,5,opt,name=cards,proto3" json:"cards,omitempty"`  // its service worker updates one card for each chat (server.md#cards)
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -12775,13 +12734,6 @@ func (x *Subscription) GetAuth() []byte {
 		return x.Auth
 	}
 	return nil
-}
-
-func (x *Subscription) GetCards() bool {
-	if x != nil {
-		return x.Cards
-	}
-	return false
 }
 
 // Side is what a letter says of its sender's side of a chat (spec/log.md#sides-by-mail).
@@ -17023,7 +16975,7 @@ const file_demes_proto_rawDesc = "" +
 	"\tforwarded\x18[ \x01(\v2\x13.demes.v1.ForwardedH\x00R\tforwarded\x12$\n" +
 	"\x04hint\x18\\ \x01(\v2\x0e.demes.v1.HintH\x00R\x04hint\x12)\n" +
 	"\x04news\x18\x1b \x01(\v2\x15.demes.v1.AccountNewsR\x04newsB\x06\n" +
-	"\x04kind\"\xe5\x04\n" +
+	"\x04kind\"\xc6\x04\n" +
 	"\vServerOffer\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x12\x12\n" +
 	"\x04pass\x18\x02 \x01(\tR\x04pass\x12\x1d\n" +
@@ -17037,10 +16989,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06lapsed\x18\f \x01(\bR\x06lapsed\x12.\n" +
 	"\x04room\x18\r \x01(\x0e2\x1a.demes.v1.ServerOffer.RoomR\x04room\x12.\n" +
 	"\x13certificate_ends_ms\x18\x0e \x01(\x03R\x11certificateEndsMs\x12)\n" +
-	"\x05calls\x18\x0f \x01(\v2\x13.demes.v1.CallRelayR\x05calls\x12&\n" +
-	"\x0fwakes_for_steps\x18\x10 \x01(\bR\rwakesForSteps\x12\x1f\n" +
-	"\vshows_cards\x18\x14 \x01(\bR\n" +
-	"showsCards\x127\n" +
+	"\x05calls\x18\x0f \x01(\v2\x13.demes.v1.CallRelayR\x05calls\x127\n" +
 	"\fpreview_keys\x18\x15 \x03(\v2\x14.demes.v1.PreviewKeyR\vpreviewKeys\x121\n" +
 	"\tlast_push\x18\x16 \x01(\v2\x14.demes.v1.PushResultR\blastPush\x12,\n" +
 	"\aringing\x18\x17 \x01(\v2\x12.demes.v1.EventRefR\aringing\"%\n" +
@@ -17048,7 +16997,7 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"\x06ENOUGH\x10\x00\x12\a\n" +
 	"\x03LOW\x10\x01\x12\b\n" +
-	"\x04FULL\x10\x02\"\xa8\x01\n" +
+	"\x04FULL\x10\x02J\x04\b\x10\x10\x11J\x04\b\x14\x10\x15R\x0fwakes_for_stepsR\vshows_cards\"\xa8\x01\n" +
 	"\n" +
 	"PushResult\x126\n" +
 	"\aoutcome\x18\x01 \x01(\x0e2\x1c.demes.v1.PushResult.OutcomeR\aoutcome\x12\x16\n" +
@@ -17428,7 +17377,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x86\t\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xe3\b\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -17454,8 +17403,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06spares\x18\x10 \x01(\x04R\x06spares\x12\"\n" +
 	"\x04side\x18\x11 \x01(\v2\x0e.demes.v1.SideR\x04side\x12#\n" +
 	"\x04keys\x18\x12 \x01(\v2\x0f.demes.v1.FrameR\x04keys\x12\x1a\n" +
-	"\bbelieves\x18\x13 \x03(\fR\bbelieves\x12\"\n" +
-	"\fsubscription\x18\x14 \x01(\fR\fsubscription\x12)\n" +
+	"\bbelieves\x18\x13 \x03(\fR\bbelieves\x12)\n" +
 	"\x05lacks\x18\x15 \x01(\v2\x13.demes.v1.PositionsR\x05lacks\x12\x10\n" +
 	"\x03box\x18\x16 \x01(\x04R\x03box\x12\x18\n" +
 	"\arevoked\x18\x17 \x01(\fR\arevoked\x126\n" +
@@ -17463,14 +17411,12 @@ const file_demes_proto_rawDesc = "" +
 	"\tfarewells\x18\x19 \x03(\fR\tfarewells\x120\n" +
 	"\baccepted\x18\x1a \x03(\v2\x14.demes.v1.AcceptanceR\baccepted\x12\"\n" +
 	"\x04slip\x18\x1b \x01(\v2\x0e.demes.v1.SlipR\x04slip\x12+\n" +
-	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\x12\x14\n" +
-	"\x05wakes\x18\x1d \x01(\bR\x05wakes\x12\x16\n" +
-	"\x06lapsed\x18\x1e \x03(\fR\x06lapsed\x12\x18\n" +
+	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\x12\x18\n" +
 	"\areopens\x18\x1f \x01(\bR\areopens\x12+\n" +
 	"\x05proof\x18  \x01(\v2\x15.demes.v1.ProofLetterR\x05proof\x12,\n" +
 	"\x05early\x18! \x03(\v2\x16.demes.v1.EarlyReceiptR\x05early\x12\x1d\n" +
 	"\n" +
-	"guest_note\x18\" \x01(\fR\tguestNote\"C\n" +
+	"guest_note\x18\" \x01(\fR\tguestNoteJ\x04\b\x14\x10\x15J\x04\b\x1d\x10\x1eJ\x04\b\x1e\x10\x1fR\fsubscriptionR\x05wakesR\x06lapsed\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +
@@ -17495,13 +17441,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04left\x18\x03 \x01(\bR\x04left\x12)\n" +
-	"\x04note\x18\x04 \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\"~\n" +
+	"\x04note\x18\x04 \x01(\v2\x15.demes.v1.RemovalNoteR\x04note\"u\n" +
 	"\fSubscription\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x16\n" +
 	"\x06p256dh\x18\x03 \x01(\fR\x06p256dh\x12\x12\n" +
-	"\x04auth\x18\x04 \x01(\fR\x04auth\x12\x14\n" +
-	"\x05cards\x18\x05 \x01(\bR\x05cards\"\x8b\x01\n" +
+	"\x04auth\x18\x04 \x01(\fR\x04authJ\x04\b\x05\x10\x06R\x05cards\"\x8b\x01\n" +
 	"\x04Side\x12%\n" +
 	"\x05lines\x18\x01 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12\x12\n" +
 	"\x04host\x18\x02 \x01(\fR\x04host\x12\x12\n" +

@@ -2333,9 +2333,9 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** In the browser app: whether members wake this browser by Web Push, and the key to subscribe with */
+        /** In the browser app: whether servers wake this browser by Web Push, and the key to subscribe with */
         get: operations["get-wake"];
-        /** In the browser app: give the servers or members of all chats this browser's subscription */
+        /** In the browser app: give the servers of all chats this browser's subscription */
         put: operations["subscribe-to-wake"];
         post?: never;
         /** In the browser app: withdraw the subscription */
@@ -2905,7 +2905,7 @@ export interface components {
              * @description Only in a browser that wants pushes for this chat: who sends them.
              * @enum {string}
              */
-            woken?: "members" | "nobody" | "server";
+            woken?: "nobody" | "server";
         };
         ChatEvent: {
             chat: string;
@@ -3367,11 +3367,11 @@ export interface components {
              * @enum {string}
              */
             room?: "low" | "full";
-            /** @description While it is in use, it wakes the members who use a browser. */
+            /** @description Always true: while it is in use, it wakes the members who use a browser. */
             sends_pushes?: boolean;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
             serves_app: boolean;
-            /** @description Its pushes name chat and author, and can have a preview. It can send a test. */
+            /** @description Always true: its pushes name chat and author, and can have a preview. It can send a test. */
             shows_cards?: boolean;
             /** @description This chat's members may add it to further chats. */
             takes_chats?: boolean;
@@ -4060,8 +4060,6 @@ export interface components {
             mailboxes?: boolean;
             /** @description Ask the router to open a port for invited people and for members elsewhere. */
             port_mapping?: boolean;
-            /** @description Wake members who use the browser app. Set it only after the user has agreed: their push services see the IP address, and when a message is sent. */
-            wake_browsers?: boolean;
             /** @description The https address of the browser app that invitations name. Empty: none. Whoever controls it can take the keys of the guests who join there. */
             web_app?: string;
         };
@@ -4076,10 +4074,6 @@ export interface components {
             mailboxes_fixed?: boolean;
             port_mapping: boolean;
             port_mapping_fixed: boolean;
-            /** @description The user has answered that question, with yes or no. */
-            wake_asked?: boolean;
-            /** @description The user has agreed that this device wakes members who use the browser app, through their push services. */
-            wake_browsers?: boolean;
             /** @description This device's address of the browser app: the default for chats that the user leads, and the fallback for chats without one. Empty: none. */
             web_app?: string;
         };
@@ -4867,11 +4861,11 @@ export interface components {
              * @enum {string}
              */
             room?: "low" | "full";
-            /** @description While it is in use, it wakes the members who use a browser. */
+            /** @description Always true: while it is in use, it wakes the members who use a browser. */
             sends_pushes?: boolean;
             /** @description It serves the browser app, or has done so. Whoever controls it can take the keys of those who use that, and so read the chat. */
             serves_app: boolean;
-            /** @description Its pushes name chat and author, and can have a preview. It can send a test. */
+            /** @description Always true: its pushes name chat and author, and can have a preview. It can send a test. */
             shows_cards?: boolean;
             /** @description This chat's members may add it to further chats. */
             takes_chats?: boolean;
@@ -5265,7 +5259,7 @@ export interface components {
              * @enum {string}
              */
             previews?: "on" | "off";
-            /** @description The node has an endpoint for this key. The key changes when a member leaves, and the page must then subscribe again. */
+            /** @description The node has an endpoint for this key. The key changes when a server is removed, and the page must then subscribe again. */
             subscribed: boolean;
         };
         WakeInputBody: {

@@ -68,7 +68,7 @@ func (vs *Views) Message(entry journal.Entry) demes.MessageView {
 		vs.aside.showStranded(&v)
 	}
 	isOwnUndelivered := v.HeldBy <= 1 && v.State != demes.StateFailed && e.ID.Device == vs.facts.Self()
-	v.Mailed = isOwnUndelivered && vs.facts.Mail().IsDone(e.ID.Seq) && !vs.outbox.IsHeld(e.ID.Seq)
+	v.Mailed = isOwnUndelivered && vs.facts.Mail().Has(e.ID.Seq) && !vs.outbox.IsHeld(e.ID.Seq)
 	vs.showRefused(&v, e, entry.Index)
 	return v
 }

@@ -234,7 +234,7 @@ func (m *Mailbox) needsReceipt() bool {
 	if m.stored.OnSpares && m.schedule.postedAt == 0 { // each run tries whether the other relays work again
 		return true
 	}
-	if m.currentSideNews().adds(m.stored.SidePosted) || m.rejoins.keyFrameToPost(false) != nil || m.waking.HasUnposted() {
+	if m.currentSideNews().adds(m.stored.SidePosted) || m.rejoins.keyFrameToPost(false) != nil {
 		return true
 	}
 	return m.hasUnpostedRead() || m.schedule.received && !bytes.Equal(m.schedule.lastHave, wire.Marshal(m.have()))

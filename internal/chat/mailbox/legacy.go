@@ -36,9 +36,6 @@ type legacyState struct {
 func (m *Mailbox) restoreLegacy(raw []byte) {
 	k, old := &m.stored, legacyState{}
 	_ = json.Unmarshal(raw, &old) // it has been parsed before
-	if last := k.lastOpen(); last != nil && !k.ChecksServers {
-		m.legacyServers = ServersAt(union(last.Relays, last.Spares, k.LinkRelays)...)
-	}
 	if !k.HasInventory {
 		m.restoreInventory(old.Posted)
 	}

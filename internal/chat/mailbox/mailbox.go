@@ -32,7 +32,6 @@
 //	remaining.go   contents for the members who remain, while a removal waits
 //	sides.go       following members into another line
 //	rejoin.go      regaining lost keys
-//	waking/        which browsers to wake by Web Push
 //	parts/         files in letters; file_origins.go tells it of their messages
 //	joinbox/       joining by mail
 //
@@ -51,7 +50,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/keys"
 	"github.com/demes-chat/demes/internal/chat/mailbox/dispatch"
 	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/mailraft"
 	"github.com/demes-chat/demes/internal/chat/membership"
 	"github.com/demes-chat/demes/internal/chat/outbox"
@@ -123,8 +121,7 @@ type Mailbox struct {
 	exchange    exchange
 	slips       [Lanes]SlipQueue
 
-	servers       Servers
-	legacyServers Servers
+	servers Servers
 
 	readers    *readers
 	stragglers *stragglers
@@ -134,7 +131,6 @@ type Mailbox struct {
 	rejoins    *rejoins
 	dispatches *dispatch.Queue
 	joinBoxes  *joinbox.Boxes
-	waking     *waking.Schedule
 }
 
 // Components are the other parts of a chat that its Mailbox uses.
@@ -190,7 +186,6 @@ func (m *Mailbox) initParts() {
 			return func() bool { return m.slips[Responses].Has(s) }
 		},
 	})
-	m.waking = waking.NewSchedule(m.facts, m.roster, m.readers, &k.storedWaking, m.wakingChanged)
 	m.stragglers = &stragglers{
 		localLog: m.localLog, roster: m.roster, hosts: m.hosts, stored: k, readers: m.readers, joinBoxes: m.joinBoxes, revocations: &m.revocations, slips: &m.slips[Short],
 		needsInterim: m.needsInterim,
@@ -338,7 +333,7 @@ func (m *Mailbox) publishStatus() {
 	}
 	m.status.SetMail(session.Mail{
 		On: phase.shows() >= showsOpen, Open: m.read && phase.shows() >= showsOpen, First: own.First, Last: own.Last,
-		Unpushed: m.waking.Untried(), Rejoining: len(m.rejoins.keyless) > 0, HoldMs: m.joinBoxes.Hold(),
+		Rejoining: len(m.rejoins.keyless) > 0, HoldMs: m.joinBoxes.Hold(),
 	})
 }
 
@@ -392,7 +387,6 @@ func (m *Mailbox) Review() {
 	m.reviewProofs()
 	if m.read {
 		m.recordRead()
-		m.waking.Review()
 		m.judgeExpulsions()
 	}
 }
@@ -421,7 +415,7 @@ func (m *Mailbox) Save() {
 	var value []byte
 	m.stored.changed = false
 	if m.stored.hasAnyBox() {
-		m.stored.ChecksServers, m.stored.HasInventory = true, true
+		m.stored.HasInventory = true
 		value, _ = json.Marshal(m.stored) // never fails
 	}
 	m.out.Put(Value, value)
@@ -463,7 +457,7 @@ func (m *Mailbox) Deadline() int64 {
 		}
 	}
 	if m.read {
-		at = session.Earlier(at, session.Earlier(m.waking.Deadline(), m.joinBoxes.Deadline()))
+		at = session.Earlier(at, m.joinBoxes.Deadline())
 	}
 	return at
 }

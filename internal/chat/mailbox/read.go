@@ -131,7 +131,6 @@ func (m *Mailbox) apply(l *letter) (done bool) {
 	if len(fresh) > 0 && m.stepEvents(l.from, &wire.Events{Events: fresh}) != nil {
 		fresh = nil // a retry would fail too
 	}
-	m.waking.Add(m.eventsToPush(l, fresh))
 	m.schedule.hasNewMessage = m.schedule.hasNewMessage || len(fresh) > 0
 	if l.Order != nil && m.applyOrder(l) {
 		l.Order = nil
@@ -214,7 +213,6 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	m.confirmTime(r.WroteAt)
 	m.peers.Attendance().RecordSeen(l.from, r.WroteAt)
 	m.recordOnline(l.from)
-	r.Subscription, r.Wakes = m.waking.HandleLetter(l.from, l.LetterBody), l.GetWakes()
 	isNewResend := m.updateService(l, r)
 	if isNewResend {
 		r.Index = index

@@ -30,9 +30,6 @@ type recipient struct {
 	Spares uint64           `json:",omitempty"` // index of the box whose spare relays it reads, by its last letter
 	Side   *recovery.Report `json:",omitempty"` // in its last letter; nil: that had none
 
-	Subscription []byte `json:",omitempty"` // the encoded push subscription in its last letter
-	Wakes        bool   `json:",omitempty"` // that letter said that it sends pushes
-
 	Box       uint64 `json:",omitempty"` // it knows the boxes up to this log index
 	NamesBox  bool   `json:",omitempty"` // its release says so in letters, and follows pointers
 	Reopens   bool   `json:",omitempty"` // its last letter says that the mailbox is being turned on again

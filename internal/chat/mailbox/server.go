@@ -66,10 +66,6 @@ func (m *Mailbox) SetServers(known Servers) {
 	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
-// LegacyServers returns the servers in use if version 0.0.6 has stored this mailbox. That version did not record from
-// which chat a mailbox was inherited.
-func (m *Mailbox) LegacyServers() Servers { return m.legacyServers }
-
 // UsesServer reports whether the chat's mailbox is at its own server, was there before it was turned off, or is moving
 // there by a link that the user has opened. That needs no consent to public relays (spec/server.md#consent).
 func (m *Mailbox) UsesServer() bool {

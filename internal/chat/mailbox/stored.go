@@ -4,22 +4,16 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
 	"github.com/demes-chat/demes/internal/chat/mailbox/joinbox"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/receipts"
 	"github.com/demes-chat/demes/internal/chat/session"
 )
 
-// These name the embedded fields of storedState.
-type (
-	storedJoinBoxes = joinbox.Stored
-	storedWaking    = waking.Stored
-)
+// storedJoinBoxes names an embedded field of storedState.
+type storedJoinBoxes = joinbox.Stored
 
 // storedState is the part of the mailbox that survives a restart. It is stored as JSON under its field names.
 type storedState struct {
 	changed bool // since it was last persisted
-
-	ChecksServers bool // false: an earlier version has stored this; see LegacyServers
 
 	Boxes       []*box          // oldest first
 	Deferred    *deferredBox    `json:",omitempty"`
@@ -27,7 +21,6 @@ type storedState struct {
 	ConfirmedAt int64           `json:",omitempty"` // the confirmed time in Unix ms; see clock.go
 	InvitesRead invitesPosition `json:",omitzero"`
 	storedJoinBoxes
-	storedWaking
 
 	cursor
 	Line   uint64     // of the log that the cursor and the inventory refer to

@@ -97,7 +97,6 @@ func (m *Mailbox) Compose() *Letter {
 	if isSuperseded := p.isOld || p.isClosed || earlier != nil; isSuperseded && p.box.isStale(facts.State()) {
 		body.Council.Append, body.Council.Settled = nil, nil // a former member may read along
 	}
-	m.waking.Compose(body)
 	for _, e := range m.copyCheck.proofs {
 		body.Events = append(body.Events, wire.PutEvent(e))
 	}
@@ -177,7 +176,6 @@ func (m *Mailbox) Posted(l *Letter) {
 	m.council.Posted(l.body.GetCouncil())
 	m.proofs.Posted(l.body.GetProof())
 	m.recordWherePosted(l)
-	m.waking.Posted(l.body)
 	s.urgent, s.hasNewMessage = false, s.hasNewMessage && !bytes.Equal(s.lastHave, wire.Marshal(m.have()))
 	s.scheduleGapCheck(m.now())
 	m.publishStatus()

@@ -21,7 +21,7 @@ const usualSettleTime = 100
 // IsSent reports whether this device's pending event seq is known to have reached another device, or a
 // store-and-forward relay and no browser is still to be woken for it.
 func (o *Outbox) IsSent(seq uint64) bool {
-	return o.IsHeld(seq) || o.facts.Mail().IsDone(seq)
+	return o.IsHeld(seq) || o.facts.Mail().Has(seq)
 }
 
 // IsHeld reports whether this device's pending event seq is known to have reached another member or a keeper

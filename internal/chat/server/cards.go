@@ -8,7 +8,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -23,7 +22,6 @@ const (
 
 // delivery is a push that is under way, with the reasons that it ends.
 type delivery struct {
-	hasCards   bool
 	owed       marks
 	call       *ring
 	invitation *invitation // set if the card is that of another chat, and so ends nothing else
@@ -31,27 +29,24 @@ type delivery struct {
 
 // start queues a subscriber's next push.
 func (p *Pushes) start(d demes.DeviceID, s *subscriber, to *wire.Subscription) {
-	s.underWay = &delivery{hasCards: to.GetCards(), owed: maps.Clone(s.Owed), call: s.Call}
+	s.underWay = &delivery{owed: maps.Clone(s.Owed), call: s.Call}
 	card := p.cardOf(d, s)
-	if card.Step == waking.StepInvited {
+	if card.Step == StepInvited {
 		s.underWay.invitation = new(s.Invitations[len(s.Invitations)-1])
 	}
-	if !to.GetCards() {
-		card = waking.Card{}
-	}
-	p.due = append(p.due, waking.Wake{To: d, Subscription: to, Card: card})
+	p.due = append(p.due, Wake{To: d, Subscription: to, Card: card})
 }
 
 // cardOf describes the most important reason for a push.
-func (p *Pushes) cardOf(d demes.DeviceID, s *subscriber) waking.Card {
-	card := waking.Card{Chat: p.facts.ChatID().String()}
+func (p *Pushes) cardOf(d demes.DeviceID, s *subscriber) Card {
+	card := Card{Chat: p.facts.ChatID().String()}
 	switch {
 	case s.IsAnswered && s.IsLimited: // an offered chat has a message
 		p.describeMessages(&card, d, s)
 	case s.IsAnswered && p.facts.State().IsMember(d):
-		card.Step = waking.StepAdmitted
+		card.Step = StepAdmitted
 	case s.IsAnswered:
-		card.Step = waking.StepAnswered
+		card.Step = StepAnswered
 	case len(s.Owed) > 0:
 		p.describeMessages(&card, d, s)
 	case s.Call != nil:
@@ -59,17 +54,17 @@ func (p *Pushes) cardOf(d demes.DeviceID, s *subscriber) waking.Card {
 		card.CallBeganMs, card.CallEnd = s.Call.BeganAt, s.Call.End
 	case len(s.Invitations) > 0:
 		last := s.Invitations[len(s.Invitations)-1]
-		card = waking.Card{Chat: last.Chat.String(), From: last.By.String(), Step: waking.StepInvited}
+		card = Card{Chat: last.Chat.String(), From: last.By.String(), Step: StepInvited}
 	case s.IsForJoin:
-		card.Step = waking.StepJoin
+		card.Step = StepJoin
 	default:
-		card.Step = waking.StepAwaited
+		card.Step = StepAwaited
 	}
 	return card
 }
 
 // describeMessages adds the newest message that is owed, and how many the browser lacks.
-func (p *Pushes) describeMessages(card *waking.Card, d demes.DeviceID, s *subscriber) {
+func (p *Pushes) describeMessages(card *Card, d demes.DeviceID, s *subscriber) {
 	card.Count = s.countLacking()
 	for _, author := range slices.Backward(p.stored.Authors) {
 		seq, isOwed := s.Owed[author]
@@ -92,7 +87,7 @@ func (s *subscriber) countLacking() (count int) {
 }
 
 // Finished records the outcome of a push.
-func (p *Pushes) Finished(wake waking.Wake, result waking.Result) {
+func (p *Pushes) Finished(wake Wake, result Result) {
 	s, now := p.stored.Subscribers[wake.To], p.facts.Now().Wall
 	if s == nil || s.decode().GetEndpoint() != wake.Subscription.GetEndpoint() {
 		return
@@ -105,7 +100,7 @@ func (p *Pushes) Finished(wake waking.Wake, result waking.Result) {
 		return
 	}
 	sent := s.underWay
-	if sent == nil || wake.Card.Step == waking.StepTest {
+	if sent == nil || wake.Card.Step == StepTest {
 		return
 	}
 	s.underWay, p.isDirty = nil, true
@@ -114,11 +109,6 @@ func (p *Pushes) Finished(wake waking.Wake, result waking.Result) {
 		return
 	}
 	s.AwaitsFirst = s.AwaitsFirst && len(sent.owed) == 0
-	if !sent.hasCards {
-		s.PausedUntil = now + waking.Interval
-		s.cancel()
-		return
-	}
 	s.PausedUntil = now + s.pauseAfterUpdate(p.facts.Now().Mono)
 	s.clearSent(sent)
 }

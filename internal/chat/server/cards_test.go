@@ -3,11 +3,13 @@ package server
 import (
 	"crypto/ecdh"
 	"crypto/rand"
+	"encoding/base64"
+	"fmt"
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -19,12 +21,12 @@ type scene struct {
 	author, reader, other demes.DeviceID
 }
 
-func newScene(t *testing.T, hasCards bool, edit func(*scene, *wire.PushNote)) *scene {
+func newScene(t *testing.T, edit func(*scene, *wire.PushNote)) *scene {
 	chat := sessiontest.Chat(t, 3)
 	d := sessiontest.As(chat, chat.A[0])
 	s := &scene{NewPushes(d.Facts, d.Roster, d.Peers, d.Session.Turn), t, d.Wait, chat.A[1].ID, chat.A[2].ID, chat.A[0].ID}
 	d.Facts.State().Members[s.reader].Addresses = []string{wire.BrowserAddress}
-	note := &wire.PushNote{Subscription: wire.Marshal(&wire.Subscription{Endpoint: "https://push.example/", Cards: hasCards})}
+	note := &wire.PushNote{Subscription: wire.Marshal(&wire.Subscription{Endpoint: "https://push.example/"})}
 	if edit != nil {
 		edit(s, note)
 	}
@@ -33,12 +35,12 @@ func newScene(t *testing.T, hasCards bool, edit func(*scene, *wire.PushNote)) *s
 }
 
 // pass lets time pass, and returns the pushes that the service has accepted meanwhile.
-func (s *scene) pass(ms int64) (sent []waking.Wake) {
+func (s *scene) pass(ms int64) (sent []Wake) {
 	for ; ms > 0; ms -= 500 {
 		s.wait(500)
 		s.Review()
 		for _, wake := range s.DrainWakes() {
-			s.Finished(wake, waking.Result{IsAccepted: true})
+			s.Finished(wake, Result{IsAccepted: true})
 			sent = append(sent, wake)
 		}
 	}
@@ -56,26 +58,39 @@ func (s *scene) offerTo(d demes.DeviceID) *wire.ServerOffer {
 	return offer
 }
 
-func TestACardIsUpdatedAtItsRateAndAnEarlierReleaseAtItsOwn(t *testing.T) {
-	for hasCards, want := range map[bool]int{true: updateBurst + 9, false: 2} {
-		s := newScene(t, hasCards, nil)
-		var sent []waking.Wake
-		for second := range uint64(595) {
-			s.AddMessage(demes.EventID{Device: s.author, Seq: 1 + second})
-			sent = append(sent, s.pass(1_000)...)
-		}
-		if len(sent) != want {
-			t.Errorf("with cards: %v, ten minutes of messages cause %d pushes, want %d", hasCards, len(sent), want)
-		}
-		last := s.pass(waking.Interval)
-		if len(last) != 1 || (last[0].Card.Count == 595) != hasCards || (last[0].Card.Chat != "") != hasCards {
-			t.Errorf("with cards: %v, the last pushes are %+v", hasCards, last)
+func TestACardIsUpdatedAtItsRate(t *testing.T) {
+	s := newScene(t, nil)
+	var sent []Wake
+	for second := range uint64(595) {
+		s.AddMessage(demes.EventID{Device: s.author, Seq: 1 + second})
+		sent = append(sent, s.pass(1_000)...)
+	}
+	if want := updateBurst + 9; len(sent) != want {
+		t.Errorf("ten minutes of messages cause %d pushes, want %d", len(sent), want)
+	}
+	last := s.pass(5 * updateRefill.Milliseconds())
+	if len(last) != 1 || last[0].Card.Count != 595 || last[0].Card.Chat == "" {
+		t.Errorf("the last pushes are %+v", last)
+	}
+}
+
+func TestASubscriptionThatAnEarlierServerHasStoredGetsCards(t *testing.T) {
+	const endpoint = "\x0a\x15https://push.example/"
+	for release, subscription := range map[string]string{"0.0.7": endpoint, "0.0.8": endpoint + "\x28\x01"} {
+		s := newScene(t, func(_ *scene, note *wire.PushNote) { note.Subscription = nil })
+		stored := fmt.Appendf(nil, `{"Subscribers":{%q:{"Subscription":%q,"Held":{},"Owed":{},"AwaitedBy":{}}},"Seen":{}}`,
+			s.reader, base64.StdEncoding.EncodeToString([]byte(subscription)))
+		s.Restore(journal.Values{valuePushes: stored})
+		s.AddMessage(demes.EventID{Device: s.author, Seq: 1})
+		sent := s.pass(ackTimeout)
+		if len(sent) != 1 || sent[0].Subscription.GetEndpoint() != "https://push.example/" || sent[0].Card.From != s.author.String() {
+			t.Errorf("%s: the pushes are %+v, want one that names the author", release, sent)
 		}
 	}
 }
 
 func TestAVisitRenewsTheAllowanceOfUpdates(t *testing.T) {
-	s := newScene(t, true, nil)
+	s := newScene(t, nil)
 	sent := 0
 	for n := range uint64(3 * updateBurst) {
 		if n%updateBurst == updateBurst-1 {
@@ -92,7 +107,7 @@ func TestAVisitRenewsTheAllowanceOfUpdates(t *testing.T) {
 func TestAPreviewMayPrecedeItsMessage(t *testing.T) {
 	chat := sessiontest.Chat(t, 1)
 	private, _ := ecdh.P256().GenerateKey(rand.Reader)
-	s := newScene(t, true, nil)
+	s := newScene(t, nil)
 	s.stored.Subscribers[s.reader].PreviewKey = []byte{1}
 	previews, _ := wire.SealPreviews(chat.A[0].Key, [16]byte{}, demes.ChatID{}, 7, wire.Preview{}, []*wire.PreviewKey{{Device: s.reader[:], Key: private.PublicKey().Bytes()}})
 	s.Step(s.author, wire.Marshal(&wire.PushNote{Previews: previews}))
@@ -108,13 +123,13 @@ func TestAPreviewMayPrecedeItsMessage(t *testing.T) {
 }
 
 func TestAMessageDuringAPushGetsTheNext(t *testing.T) {
-	s := newScene(t, true, nil)
+	s := newScene(t, nil)
 	s.AddMessage(demes.EventID{Device: s.author, Seq: 1})
 	s.wait(ackTimeout)
 	s.Review()
 	first := s.DrainWakes()
 	s.AddMessage(demes.EventID{Device: s.other, Seq: 1})
-	s.Finished(first[0], waking.Result{IsAccepted: true})
+	s.Finished(first[0], Result{IsAccepted: true})
 	if next := s.pass(minUpdateInterval); len(next) != 1 || next[0].Card.From != s.other.String() || next[0].Card.Count != 2 {
 		t.Errorf("the next pushes are %+v, want one with both messages", next)
 	}
@@ -125,15 +140,15 @@ func TestACallsCardNamesTheCallerAndEnds(t *testing.T) {
 		role    wire.CallPresence_Role
 		isOwn   bool
 		within  int64
-		wantEnd waking.CallEnd
+		wantEnd CallEnd
 	}{
-		"the caller hangs up":     {role: wire.CallPresence_LEFT, within: 500, wantEnd: waking.CallMissed},
-		"nobody answers":          {role: wire.CallPresence_IN, within: ringTimeout, wantEnd: waking.CallMissed},
-		"another device answers":  {role: wire.CallPresence_IN, isOwn: true, within: 500, wantEnd: waking.CallElsewhere},
-		"another device declines": {role: wire.CallPresence_DECLINED, isOwn: true, within: 500, wantEnd: waking.CallElsewhere},
+		"the caller hangs up":     {role: wire.CallPresence_LEFT, within: 500, wantEnd: CallMissed},
+		"nobody answers":          {role: wire.CallPresence_IN, within: ringTimeout, wantEnd: CallMissed},
+		"another device answers":  {role: wire.CallPresence_IN, isOwn: true, within: 500, wantEnd: CallElsewhere},
+		"another device declines": {role: wire.CallPresence_DECLINED, isOwn: true, within: 500, wantEnd: CallElsewhere},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newScene(t, true, nil)
+			s := newScene(t, nil)
 			s.AddMessage(demes.EventID{Device: s.author, Seq: 7})
 			s.announce(s.author, &wire.CallPresence{Role: wire.CallPresence_IN})
 			if first := s.pass(10_000); len(first) != 1 || !first[0].Card.Rings() || first[0].Card.From != s.author.String() {
@@ -148,7 +163,7 @@ func TestACallsCardNamesTheCallerAndEnds(t *testing.T) {
 			if end := s.pass(tc.within); len(end) != 1 || end[0].Card.CallEnd != tc.wantEnd {
 				t.Errorf("the pushes are %+v, want the end %q", end, tc.wantEnd)
 			}
-			if later := s.pass(waking.Interval); len(later) > 0 {
+			if later := s.pass(inviteInterval); len(later) > 0 {
 				t.Errorf("the call is pushed again: %+v", later)
 			}
 		})
@@ -162,15 +177,15 @@ func TestACallerHearsThatItRingsAlsoIfMutedOrBlocked(t *testing.T) {
 		"blocked": func(s *scene, note *wire.PushNote) { note.Blocked = [][]byte{s.author[:]} },
 	} {
 		for _, isAccepted := range []bool{true, false} {
-			s := newScene(t, true, edit)
+			s := newScene(t, edit)
 			s.test(s.reader)
-			s.Finished(s.DrainWakes()[0], waking.Result{IsAccepted: isAccepted})
+			s.Finished(s.DrainWakes()[0], Result{IsAccepted: isAccepted})
 			s.announce(s.author, &wire.CallPresence{Role: wire.CallPresence_IN})
 			wake := s.DrainWakes()[0]
 			if wake.IsDecoy != (edit != nil) || s.offerTo(s.author).GetRinging() != nil {
 				t.Errorf("%s: the push is %+v, and the offer %v", name, wake, s.offerTo(s.author))
 			}
-			s.Finished(wake, waking.Result{IsAccepted: isAccepted || wake.IsDecoy})
+			s.Finished(wake, Result{IsAccepted: isAccepted || wake.IsDecoy})
 			if rings := s.offerTo(s.author).GetRinging().GetSeq() == 7; rings != isAccepted {
 				t.Errorf("%s: it rings: %v, and the service accepts: %v", name, rings, isAccepted)
 			}

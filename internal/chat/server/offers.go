@@ -27,11 +27,7 @@ type offer struct {
 	HasServed bool // keys that it may have taken stay taken
 	Answered  bool // by the user, or by another admin who accepted it
 
-	TakesChats  bool `json:",omitempty"`
-	SendsPushes bool `json:",omitempty"`
-
-	WakesForSteps bool `json:",omitempty"`
-	ShowsCards    bool `json:",omitempty"`
+	TakesChats bool `json:",omitempty"`
 
 	Warnings session.ServerWarnings `json:",omitzero"`
 	Calls    callRelay              `json:",omitzero"`
@@ -85,9 +81,7 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	}
 	last := o.all[from]
 	isSame := last.Relay == relay && last.ServesApp == m.GetServesApp() && last.TakesChats == m.GetTakesChats()
-	sendsPushes := len(m.GetPushBox()) > 0
-	hasSamePushes := last.SendsPushes == sendsPushes && last.WakesForSteps == m.GetWakesForSteps() && last.ShowsCards == m.GetShowsCards()
-	hasSameState := hasSamePushes && last.Warnings == warningsOf(m) && last.Calls == callRelayOf(m.GetCalls())
+	hasSameState := last.Warnings == warningsOf(m) && last.Calls == callRelayOf(m.GetCalls())
 	if last.isCurrent && isSame && hasSameState {
 		return nil
 	}
@@ -98,7 +92,6 @@ func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
 		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
-		SendsPushes: sendsPushes, WakesForSteps: m.GetWakesForSteps(), ShowsCards: m.GetShowsCards(),
 		Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()), Replaces: last.Replaces,
 	})
 	return nil
@@ -169,7 +162,7 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 	callPort, isCallPortClosed := one.shownCallPort()
 	return &demes.ServerView{
 		Keeper: keeper.String(), Origin: one.Origin, ServesApp: hasServed || o.isWebApp(one), InUse: one.isAmong(relays), TakesChats: one.TakesChats,
-		SendsPushes: one.SendsPushes, ShowsCards: one.ShowsCards, Room: one.Warnings.Room, CertificateEnds: one.certificateEnds(),
+		SendsPushes: true, ShowsCards: true, Room: one.Warnings.Room, CertificateEnds: one.certificateEnds(),
 		CallPort: callPort, CallPortClosed: isCallPortClosed,
 	}
 }

@@ -32,6 +32,7 @@ type Wish struct {
 	IsLimited    bool   // not for this chat's messages, calls and votes
 	AwaitsFirst  bool   // but for its next message
 	PreviewKey   []byte // encoded; nil: it wants no previews
+	IsOutdated   bool   // the page has yet to replace the subscription
 }
 
 // Awaited names the voters for whom a change of the members waits.
@@ -46,6 +47,8 @@ type pushBox struct {
 	Settings []byte   // the subscription and blocks that the server has, as an encoded note
 	Message  uint64   // this device's last message, while the server may not know of it
 	Earlier  []uint64 `json:",omitempty"` // those before it
+
+	Given demes.Hash `json:",omitzero"` // of the last subscription that the server got, also if that was withdrawn
 
 	PreviewKeys [][]byte `json:",omitempty"` // of the last offer, encoded and verified
 
@@ -70,6 +73,7 @@ type PushNotes struct {
 	mailbox *mailbox.Mailbox
 
 	wish     Wish
+	woken    demes.WakeState             // as of the last review
 	lapsed   demes.Hash                  // of a subscription that its push service has ended
 	boxes    map[demes.DeviceID]*pushBox // by keeper
 	held     marks                       // the messages that have arrived in this run
@@ -90,12 +94,16 @@ func (n *PushNotes) Restore(values journal.Values) {
 }
 
 func (n *PushNotes) persist() {
-	maps.DeleteFunc(n.boxes, func(d demes.DeviceID, _ *pushBox) bool { return n.facts.State().Keepers[d] == nil })
+	maps.DeleteFunc(n.boxes, func(d demes.DeviceID, b *pushBox) bool {
+		isReplaced := n.wish.Subscription != nil && b.Given != demes.Sum(n.wish.Subscription)
+		hasNoSubscription := b.Given == demes.Hash{} || isReplaced
+		return n.facts.State().Keepers[d] == nil && hasNoSubscription
+	})
 	value, _ := json.Marshal(n.boxes) // never fails
 	n.out.Put(valuePushBoxes, value)
 }
 
-// Step records what a valid offer says of pushes. That of version 0.0.6 says nothing.
+// Step records what a valid offer says of pushes.
 func (n *PushNotes) Step(keeper demes.DeviceID, m *wire.ServerOffer) {
 	if len(m.GetPushBox()) != len(demes.Hash{}) {
 		return
@@ -107,7 +115,7 @@ func (n *PushNotes) Step(keeper demes.DeviceID, m *wire.ServerOffer) {
 		n.persist()
 	}
 	var want demes.Hash
-	if own := n.wishFor(keeper).Subscription; own != nil && n.Pusher() == keeper {
+	if own := n.wish.Subscription; own != nil && n.Pusher() == keeper {
 		want = demes.Sum(own)
 	}
 	b.isOutOfStep = want != wire.HashOf(m.GetSubscription())
@@ -132,33 +140,40 @@ func (n *PushNotes) SetWish(w Wish) (hasChanged bool) {
 	old := n.wish
 	n.wish = w
 	hasSameKeys := bytes.Equal(old.Subscription, w.Subscription) && bytes.Equal(old.PreviewKey, w.PreviewKey)
-	return !hasSameKeys || old.IsLimited != w.IsLimited || old.AwaitsFirst != w.AwaitsFirst
+	hasSameLimits := old.IsLimited == w.IsLimited && old.AwaitsFirst == w.AwaitsFirst
+	return !hasSameKeys || !hasSameLimits || old.IsOutdated != w.IsOutdated
 }
 
-// wishFor returns the wish to tell a server. An earlier release would take a limited one for a full one.
-func (n *PushNotes) wishFor(keeper demes.DeviceID) Wish {
-	if n.wish.IsLimited && !n.offers.all[keeper].WakesForSteps {
-		return Wish{}
+// MustResubscribe reports whether this browser's subscription needs a new key. Either its push service has ended it, or a
+// server that has it is out of the chat, and could go on sending pushes.
+func (n *PushNotes) MustResubscribe() bool {
+	if n.wish.Subscription == nil {
+		return false
 	}
-	return n.wish
-}
-
-// HasLapsed reports whether the server has found that this browser's subscription has ended.
-func (n *PushNotes) HasLapsed() bool {
-	return n.wish.Subscription != nil && n.lapsed == demes.Sum(n.wish.Subscription)
-}
-
-// StepWaker returns the Pusher if it wakes guests and invited devices too, and otherwise zero.
-func (n *PushNotes) StepWaker() demes.DeviceID {
-	if d := n.Pusher(); n.offers.all[d].WakesForSteps {
-		return d
+	own := demes.Sum(n.wish.Subscription)
+	for d, b := range n.boxes {
+		if b.Given == own && n.facts.State().Keepers[d] == nil {
+			return true
+		}
 	}
-	return demes.DeviceID{}
+	return n.lapsed == own
+}
+
+// WakeState returns who wakes this browser for the chat's messages. It is empty unless the browser wants that, and its
+// subscription is current.
+func (n *PushNotes) WakeState() demes.WakeState {
+	switch {
+	case n.wish.Subscription == nil || n.wish.IsLimited || n.wish.IsOutdated:
+		return ""
+	case n.Pusher().IsZero():
+		return demes.WokenByNobody
+	}
+	return demes.WokenByServer
 }
 
 // Owes reports whether the server has yet to be asked to wake a device for a step of a dispatch.
 func (n *PushNotes) Owes(d demes.DeviceID, step string) bool {
-	b := n.boxes[n.StepWaker()]
+	b := n.boxes[n.Pusher()]
 	return b != nil && n.facts.State().Members[d].IsBrowser() && b.Told[stepKey(d, step)] == 0
 }
 
@@ -227,7 +242,10 @@ func (n *PushNotes) AddMessage(id demes.EventID) {
 // Review queues the notes that are due. awaited returns the voters for whom a join or removal waits.
 func (n *PushNotes) Review(awaited func() Awaited) {
 	pusher := n.Pusher()
-	n.mailbox.Waking().SetServed(!pusher.IsZero())
+	if woken := n.WakeState(); woken != n.woken {
+		n.woken = woken
+		n.out.Notify(session.Notice{Kind: session.NoticeMode})
+	}
 	n.ackAt, n.preview.isWanted = 0, false
 	for _, d := range demes.SortedDevices(n.boxes) {
 		b := n.boxes[d]
@@ -243,7 +261,7 @@ func (n *PushNotes) Review(awaited func() Awaited) {
 
 // update posts a note if the server lacks something.
 func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
-	note := n.settings(keeper)
+	note := n.settings()
 	settings, received := wire.Marshal(note), n.received
 	if n.peers.IsConnected(keeper) && n.peers.Peer(keeper).Holds()[n.facts.Self()] >= b.Message {
 		b.Message, b.Earlier = 0, nil
@@ -282,6 +300,10 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 			note.Held = append(note.Held, &wire.Mark{Device: d[:], Seq: n.held[d]})
 		}
 	}
+	if note.Subscription != nil && b.Given != demes.Sum(note.Subscription) {
+		b.Given = demes.Sum(note.Subscription)
+		n.persist()
+	}
 	n.post(keeper, b, note, func() {
 		b.Settings, b.isOutOfStep = settings, false
 		b.acked, b.awaited = received, awaited.Voters
@@ -296,16 +318,16 @@ func (n *PushNotes) update(keeper demes.DeviceID, b *pushBox, awaited Awaited) {
 }
 
 // settings returns a note with this browser's subscription, and the devices that must not wake it.
-func (n *PushNotes) settings(keeper demes.DeviceID) *wire.PushNote {
-	wish := n.wishFor(keeper)
+func (n *PushNotes) settings() *wire.PushNote {
+	wish := n.wish
 	if wish.Subscription == nil {
 		return &wire.PushNote{}
 	}
 	note := &wire.PushNote{Subscription: wish.Subscription, Limited: wish.IsLimited, AwaitsFirst: wish.AwaitsFirst, Lasting: true}
-	if !wish.IsLimited && n.offers.all[keeper].WakesForSteps {
+	if !wish.IsLimited {
 		note.ReturnKey = wire.ReturnKey(n.facts.Found())
 	}
-	if wish.PreviewKey != nil && n.offers.all[keeper].ShowsCards {
+	if wish.PreviewKey != nil {
 		note.PreviewKey = decodePreviewKey(wish.PreviewKey)
 	}
 	for _, d := range demes.SortedDevices(n.facts.State().Members) {

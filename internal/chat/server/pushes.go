@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -24,6 +23,13 @@ const (
 	mailedAckTimeout = 2_000 // that letter is posted
 	// linkedStepTimeout is how long a linked browser has for a step. One that is closed sooner gets a push.
 	linkedStepTimeout = 10_000
+)
+
+const (
+	// pushTTL is for how long after its reason a push is tried, in ms.
+	pushTTL = 24 * 3_600_000
+	// inviteInterval is the least time between two invitations that end a browser's pause, in ms.
+	inviteInterval = 5 * 60_000
 )
 
 // marks has a sequence number for each author.
@@ -47,7 +53,7 @@ type Pushes struct {
 	version        int // changes with Boxes and Lasting, apart from the log
 	resultsVersion int // changes with Results
 	elsewhere      func(demes.DeviceID) Lasting
-	due            []waking.Wake
+	due            []Wake
 
 	previews map[demes.DeviceID]*wire.Previews // each author's newest, while a push may need it
 	ringing  marks                             // each caller's last call that has rung
@@ -106,7 +112,7 @@ func (p *Pushes) invite(d demes.DeviceID, one invitation) {
 	if s == nil || s.blocks(p.facts.State().AccountOf(one.By)) {
 		return
 	}
-	if now-s.InvitedAt >= waking.Interval {
+	if now-s.InvitedAt >= inviteInterval {
 		s.InvitedAt, s.PausedUntil = now, 0
 	}
 	s.Invitations = slices.DeleteFunc(s.Invitations, func(old invitation) bool { return old.By == one.By })
@@ -204,7 +210,7 @@ func (p *Pushes) advance(d demes.DeviceID, s *subscriber) {
 	if isLinked && now >= s.OwedAt+linkedStepTimeout {
 		s.clearSteps()
 	}
-	isStale := now-s.OwedAt > waking.TTL || s.nextAt()-now > waking.TTL // or the clock was set back
+	isStale := now-s.OwedAt > pushTTL || s.nextAt()-now > pushTTL // or the clock was set back
 	isOut := p.roster.IsOut(d) && !s.IsAnswered
 	isUnreachable := isOut || subscription == nil
 	if isStale {
@@ -239,7 +245,7 @@ func (p *Pushes) Deadline() (at int64) {
 }
 
 // DrainWakes returns the pushes that should be sent now.
-func (p *Pushes) DrainWakes() []waking.Wake {
+func (p *Pushes) DrainWakes() []Wake {
 	due := p.due
 	p.due = nil
 	return due
@@ -248,7 +254,7 @@ func (p *Pushes) DrainWakes() []waking.Wake {
 // describe adds a device's push box to an offer, with the state of its subscription.
 func (p *Pushes) describe(d demes.DeviceID, offer *wire.ServerOffer) {
 	box := p.boxOf(d)
-	offer.PushBox, offer.WakesForSteps, offer.ShowsCards = box[:], true, true
+	offer.PushBox = box[:]
 	offer.PreviewKeys = p.previewKeysFor(d)
 	if seq := p.ringing[d]; seq != 0 {
 		offer.Ringing = wire.PutRef(demes.EventID{Device: d, Seq: seq})

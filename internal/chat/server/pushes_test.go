@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -21,7 +20,7 @@ func TestOnlyAMembersNoteWakesAValidSubscriber(t *testing.T) {
 		"a member who is out":    {isLeaving: true},
 		"an installed reader":    {isInstalled: true},
 		"a reader that holds it": {isAcked: true},
-		"a long subscription":    {padding: waking.MaxSubscriptionBytes},
+		"a long subscription":    {padding: maxSubscriptionBytes},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := sessiontest.Chat(t, 3)
@@ -81,10 +80,10 @@ func TestACallIsPushedAtOnceAndOnce(t *testing.T) {
 			p.Step(reader, wire.Marshal(note))
 			p.stored.Subscribers[reader].PausedUntil = d.Facts.Now().Wall + 1_000 // it has just had a push
 			p.AddMessage(call)
-			ring := func() []waking.Wake {
+			ring := func() []Wake {
 				p.Ring(caller, presence, func(demes.DeviceID) bool { return tc.isLinked })
 				p.Review()
-				return slices.DeleteFunc(p.DrainWakes(), func(w waking.Wake) bool { return w.IsDecoy })
+				return slices.DeleteFunc(p.DrainWakes(), func(w Wake) bool { return w.IsDecoy })
 			}
 			first := ring()
 			if len(first) != tc.want || tc.want == 1 && !first[0].Card.Rings() {

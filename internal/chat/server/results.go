@@ -8,7 +8,6 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -68,7 +67,7 @@ func cleanReason(text string) string {
 	return text[:min(len(text), maxReason)]
 }
 
-func (p *Pushes) recordResult(d demes.DeviceID, s *subscriber, result waking.Result) {
+func (p *Pushes) recordResult(d demes.DeviceID, s *subscriber, result Result) {
 	s.Last = LastPush{Reason: cleanReason(result.Reason), At: p.facts.Now().Wall}
 	switch {
 	case result.RetryInMs > 0:
@@ -94,7 +93,7 @@ func (p *Pushes) test(d demes.DeviceID) {
 		s.tests = rate.NewLimiter(rate.Every(testRefill), testBurst)
 	}
 	if to := s.decode(); to != nil && s.tests.AllowN(time.UnixMilli(p.facts.Now().Mono), 1) {
-		p.due = append(p.due, waking.Wake{To: d, Subscription: to, Card: waking.Card{Step: waking.StepTest}})
+		p.due = append(p.due, Wake{To: d, Subscription: to, Card: Card{Step: StepTest}})
 	}
 }
 
@@ -136,8 +135,8 @@ func (n *PushNotes) LastPush() *demes.PushResultView {
 
 // Tester returns the server that can send this browser a test now, or zero.
 func (n *PushNotes) Tester() demes.DeviceID {
-	if d := n.Pusher(); n.offers.all[d].ShowsCards && n.wish.Subscription != nil && n.mailbox.IsRead() {
-		return d
+	if n.wish.Subscription != nil && n.mailbox.IsRead() {
+		return n.Pusher()
 	}
 	return demes.DeviceID{}
 }

@@ -2,7 +2,6 @@ package server
 
 import (
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -19,7 +18,7 @@ type ring struct {
 	ID      demes.EventID
 	BeganAt int64
 	EndsAt  int64
-	End     waking.CallEnd
+	End     CallEnd
 
 	isAnswered bool  // by anybody
 	pushedAt   int64 // Mono ms
@@ -51,7 +50,7 @@ func (p *Pushes) Ring(from demes.DeviceID, presence *wire.CallPresence, isLinked
 		needsPush := isCalled && s.rung.ID != call && !isLinked(d)
 		if needsPush && !isTooSoon {
 			began := now.Wall - int64(presence.GetAgeMs())
-			p.startRing(d, s, ring{ID: call, BeganAt: began, EndsAt: began + ringTimeout, End: waking.CallMissed, pushedAt: now.Mono})
+			p.startRing(d, s, ring{ID: call, BeganAt: began, EndsAt: began + ringTimeout, End: CallMissed, pushedAt: now.Mono})
 		}
 	}
 }
@@ -63,17 +62,17 @@ func (p *Pushes) startRing(d demes.DeviceID, s *subscriber, r ring) {
 		return
 	}
 	s.rung = r
-	card := waking.Card{Chat: p.facts.ChatID().String(), CallBeganMs: r.BeganAt}
+	card := Card{Chat: p.facts.ChatID().String(), CallBeganMs: r.BeganAt}
 	isDecoy := s.IsLimited || s.blocks(p.facts.State().AccountOf(r.ID.Device))
-	if to.GetCards() && !isDecoy {
+	if !isDecoy {
 		card.From, s.Call = r.ID.Device.String(), &r
 		p.schedule(s, 0)
 	}
-	p.due = append(p.due, waking.Wake{To: d, Subscription: to, Card: card, IsDecoy: isDecoy})
+	p.due = append(p.due, Wake{To: d, Subscription: to, Card: card, IsDecoy: isDecoy})
 }
 
 // finishRing tells the caller that it rings, if the last push to the browser was accepted.
-func (p *Pushes) finishRing(s *subscriber, result waking.Result) {
+func (p *Pushes) finishRing(s *subscriber, result Result) {
 	if call := s.rung.ID; result.IsAccepted && s.Last.Outcome == wire.PushResult_ACCEPTED && p.ringing[call.Device] != call.Seq {
 		p.ringing[call.Device], p.outdated[call.Device] = call.Seq, true
 	}
@@ -94,7 +93,7 @@ func (p *Pushes) followCalls(from demes.DeviceID, presence *wire.CallPresence) {
 		isOver := role == wire.CallPresence_LEFT && (wasLast || hasGivenUp)
 		switch {
 		case hasResponded && state.AccountOf(from) == state.AccountOf(d):
-			r.End = waking.CallElsewhere
+			r.End = CallElsewhere
 		case !isOver:
 			continue
 		}

@@ -7,9 +7,11 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/mailbox/waking"
 	"github.com/demes-chat/demes/internal/wire"
 )
+
+// maxSubscriptionBytes bounds an encoded subscription.
+const maxSubscriptionBytes = 2200
 
 // subscriber is a browser that wants pushes. Times are Unix ms.
 type subscriber struct {
@@ -117,7 +119,7 @@ func (s *subscriber) hold(id demes.EventID, seen uint64) {
 // subscribe stores or deletes a device's subscription, and records what it holds.
 func (p *Pushes) subscribe(d demes.DeviceID, note *wire.PushNote, isBrowser bool) {
 	state, raw := p.facts.State(), note.GetSubscription()
-	if len(raw) == 0 || len(raw) > waking.MaxSubscriptionBytes || !isBrowser {
+	if len(raw) == 0 || len(raw) > maxSubscriptionBytes || !isBrowser {
 		p.unsubscribe(d)
 		return
 	}

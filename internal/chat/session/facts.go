@@ -43,7 +43,6 @@ type Mail struct {
 	On          bool   // the chat has relays, and this device uses them. They may be unreachable
 	Open        bool   // the mailbox has been read to its end and accepts letters
 	First, Last uint64 // range of this device's event sequence numbers stored at a relay
-	Unpushed    uint64 // the first of those for which a browser is still to be woken; 0: none
 	Rejoining   bool   // a member without keys has asked for help in a letter of this run
 	HoldMs      int64  // log time should not pass this Unix time yet, for a guest who asked in time; 0: none waits
 }
@@ -51,9 +50,6 @@ type Mail struct {
 // Has reports whether this device has uploaded its event with the given sequence number to a relay, where offline
 // members can fetch it later.
 func (m Mail) Has(seq uint64) bool { return m.First <= seq && seq <= m.Last }
-
-// IsDone reports whether a relay has an event of this device, and the browsers have been woken for it.
-func (m Mail) IsDone(seq uint64) bool { return m.Has(seq) && (m.Unpushed == 0 || seq < m.Unpushed) }
 
 func newFacts(cfg Config, now demes.Now, state *ledger.State) *Facts {
 	cfg.Timing, cfg.Rules = cfg.Timing.orDefaults(), cmp.Or(cfg.Rules, wire.Rules)

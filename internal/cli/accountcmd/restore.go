@@ -136,7 +136,7 @@ These did not come back. If you had them, set them up again:
   the profile's passphrase   demes node passphrase set
   automatic backups          demes account backup schedule daily FOLDER
   mailboxes on this device   demes node network --mailboxes on
-  choices about browsers     demes node network --wake-browsers on --web-app URL
+  the browser app's address  demes node network --web-app URL
   link previews              demes node link-previews on
 `
 	noImports = neverRestored + `  imports that you kept      demes chat import FILE

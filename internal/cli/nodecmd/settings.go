@@ -42,8 +42,7 @@ own server is not public, and stays in use: see demes chat server.
 
 With --web-app, invite links begin with this address, where a guest can join in a
 browser without installing DeMes. Whoever controls the address can take the keys
-of those guests. With --wake-browsers on, this device notifies such members of new
-messages through their push service, which sees your IP address but no content.
+of those guests.
 
 A chat's own address comes first: see demes chat settings. A chat gets this one
 when you create it, or invite to it as an admin before anybody has chosen one.`,
@@ -53,7 +52,6 @@ when you create it, or invite to it as an admin before anybody has chosen one.`,
 	command.Flags().Var(cmdline.OnOff(&change.DHT), "dht", "look for members in the BitTorrent network: `on|off`")
 	command.Flags().Var(cmdline.OnOff(&change.PortMapping), "port-mapping", "ask the router to open a port: `on|off`")
 	command.Flags().Var(cmdline.OnOff(&change.Mailboxes), "mailboxes", "use the mailboxes of chats: `on|off`")
-	command.Flags().Var(cmdline.OnOff(&change.WakeBrowsers), "wake-browsers", "notify members who use the browser app: `on|off`")
 	webApp := command.Flags().String("web-app", "", "name the browser app at this `ADDRESS` in invite links; off: none")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
 		if command.Flags().Changed("web-app") {
@@ -74,7 +72,6 @@ when you create it, or invite to it as an admin before anybody has chosen one.`,
 		t.PrintResultTable(now, [][]string{
 			{"dht", switchText(now.DHT, now.DHTFixed)}, {"port mapping", switchText(now.PortMapping, now.PortMappingFixed)},
 			{"mailboxes", switchText(now.Mailboxes, now.MailboxesFixed)}, {"web app", cmp.Or(now.WebApp, "off")},
-			{"wake browsers", switchText(now.WakeBrowsers, false)},
 		})
 		return nil
 	})

@@ -82,18 +82,3 @@ func TestALinkedBrowserHandsOverToAnInstalledDeviceOnlyOnRequest(t *testing.T) {
 		w.wantHost("Bo", web, bo)
 	})
 }
-
-func TestLinksLeaveNoClosedBrowserUnwoken(t *testing.T) {
-	longtest.OrRace(t)
-	inWakeWorld(t, func(w *wakeWorld) {
-		w.annAgrees()
-		w.addServer(w.ann)
-		w.wantPushes(w.tab, 1, "the host pushes for a linked browser")
-		w.web.Start()
-		w.tab.Kill()
-		time.Sleep(20 * time.Minute)
-		w.wantPushes(w.ann, 0, "it has the message by its link, and the letter is for another")
-		w.web.Kill()
-		w.wantPushes(w.ann, 1, "it is closed again")
-	})
-}

@@ -46,7 +46,7 @@ type Courier struct {
 	// Only the chat's goroutine uses these.
 	written       uint64 // this device's last sequence number
 	reconnectedAt time.Time
-	vouched       mailbox.Servers // the last result of serversOf
+	vouched       mailbox.Servers // the last result of Offers.Endpoints
 
 	// Only the courier's goroutine uses these.
 	boxes     []*openBox // of the chat, oldest first
@@ -105,7 +105,7 @@ func (ms *Mailboxes) Courier(id demes.ChatID, call Call, drive *replicate.Drive)
 // Prepare notifies the chat of the known servers, and whether it may use its relays. The chat's goroutine calls
 // it before each iteration of its event loop.
 func (co *Courier) Prepare(c *chat.Chat, now demes.Now) {
-	vouched := serversOf(c)
+	vouched := c.Servers().Endpoints()
 	co.ms.keepers.set(claimSource{chat: c.Facts().ChatID()}, keeperClaim{vouched, demes.SortedDevices(c.Facts().State().Keepers)})
 	if !slices.Equal(vouched, co.vouched) {
 		if len(co.vouched) > 0 { // a replacement has opened the mailbox again
@@ -125,7 +125,7 @@ func (co *Courier) isEnabled(c *chat.Chat) bool {
 
 // NeedsPrepare reports whether the chat has gained a server, or moved to or from one, since the last call of Prepare.
 func (co *Courier) NeedsPrepare(c *chat.Chat) bool {
-	return c.Mailbox().IsEnabled() != co.isEnabled(c) || !slices.Equal(serversOf(c), co.vouched)
+	return c.Mailbox().IsEnabled() != co.isEnabled(c) || !slices.Equal(c.Servers().Endpoints(), co.vouched)
 }
 
 // Update refreshes the Courier's cached copy of the chat's state, such as which relays to use and whether a post

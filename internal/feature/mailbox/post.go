@@ -97,10 +97,7 @@ func (co *Courier) composeAndPost(ctx context.Context) {
 // responses to join requests are posted, or ctx ends.
 func (co *Courier) flush(ctx context.Context) {
 	for len(co.snapshot().plan.Boxes) > 0 {
-		err := co.do(ctx, func(c *chat.Chat) {
-			c.Mailbox().Flush()
-			c.Mailbox().Waking().Flush()
-		})
+		err := co.do(ctx, func(c *chat.Chat) { c.Mailbox().Flush() })
 		if err != nil {
 			return
 		}

@@ -61,11 +61,6 @@ func (ms *Mailboxes) addServers(servers mailbox.Servers) {
 	ms.changed = make(chan struct{})
 }
 
-// serversOf returns the servers that a chat vouches for.
-func serversOf(c *chat.Chat) mailbox.Servers {
-	return slices.Concat(c.Servers().Endpoints(), c.Mailbox().LegacyServers())
-}
-
 // ForOwnDevice returns the relays to name to another device of the user, which trusts the servers among them. It omits
 // those that look like a server and that this device does not contact.
 func (ms *Mailboxes) ForOwnDevice(relays []string) []string {
@@ -105,8 +100,8 @@ func withoutPasses(relays []string) (out []string) {
 	return out
 }
 
-// checkOffered returns an error if a typed address looks like a server's, but is none of this chat. Members with
-// version 0.0.6 would contact it unasked.
+// checkOffered returns an error if a typed address looks like a server's, but is none of this chat. A guest whose
+// link names a keeper would contact it unasked.
 func (o Operations) checkOffered(c *chat.Chat, typed []string) error {
 	for _, one := range typed {
 		url, _ := o.ms.client.NormalizeURL(one) // checkNamed reports that

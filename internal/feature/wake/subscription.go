@@ -9,14 +9,13 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// maxEndpoint is the longest endpoint that the members accept.
+// maxEndpoint is the longest endpoint that a server accepts.
 const maxEndpoint = 2048
 
 // authSize is the length of a subscription's authentication secret.
 const authSize = 16
 
-// A browser makes its own signing key, and gives it to the members with its endpoint. Their pushes can then wake
-// it, and show no text of their own.
+// A browser makes its own signing key, and gives it to the servers of its chats with its endpoint.
 
 // Subscription returns the state of this browser's subscription. It creates the key at the first call.
 func (s *Service) Subscription() (demes.WakeView, error) {
@@ -27,11 +26,9 @@ func (s *Service) Subscription() (demes.WakeView, error) {
 	return demes.WakeView{On: now.On, Subscribed: now.isSubscribed(), Key: now.PublicKey, Previews: now.Previews, PreviewKey: now.previewKey()}, nil
 }
 
-// Subscribe asks the servers or members of all chats to wake this browser at an endpoint. Errors are user-facing.
-func (s *Service) Subscribe(endpoint string) error { return s.SubscribeWithKeys(endpoint, nil, nil) }
-
-// SubscribeWithKeys is Subscribe with the browser's keys of RFC 8291, which let a push have a body.
-func (s *Service) SubscribeWithKeys(endpoint string, p256dh, auth []byte) error {
+// Subscribe asks the servers of all chats to wake this browser at an endpoint. p256dh and auth are the browser's keys
+// of RFC 8291, which let a push have a body. Errors are user-facing.
+func (s *Service) Subscribe(endpoint string, p256dh, auth []byte) error {
 	if err := s.requireKey(); err != nil {
 		return err
 	}
@@ -50,7 +47,7 @@ func (s *Service) SubscribeWithKeys(endpoint string, p256dh, auth []byte) error 
 	})
 }
 
-// Unsubscribe withdraws the subscription, and replaces the key that the members know.
+// Unsubscribe withdraws the subscription, and replaces the key that the servers know.
 func (s *Service) Unsubscribe() error {
 	if err := s.requireKey(); err != nil {
 		return err
@@ -64,7 +61,7 @@ func (s *Service) Unsubscribe() error {
 // requireKey creates this browser's key unless it exists. It fails on an installed node.
 func (s *Service) requireKey() error {
 	if !s.cfg.Browser {
-		return demes.Problem(demes.CodeNotAllowed, "Only the browser app is woken by other members", "")
+		return demes.Problem(demes.CodeNotAllowed, "Only the browser app is notified by a server", "")
 	}
 	if s.current().PublicKey != "" {
 		return nil
@@ -87,7 +84,7 @@ func prepareNextKey(next *state) error {
 	if err != nil {
 		return err
 	}
-	next.NextKey = key.Bytes()
+	next.NextKey, next.IsForServers = key.Bytes(), true
 	next.PublicKey = base64.RawURLEncoding.EncodeToString(key.PublicKey().Bytes())
 	return nil
 }

@@ -1,8 +1,7 @@
-// Package wake lets servers and installed members wake a member's closed browser, by a Web Push that they cannot
-// put a text into (spec/members.md#waking). The users must have agreed.
+// Package wake lets a chat's server wake the closed browsers of its members, by Web Push (spec/server.md#pushes).
 //
-// Package chat/mailbox carries the subscriptions in letters, and decides whom to wake. This package stores the
-// user's choices, and sends the pushes.
+// Package chat/server carries the subscriptions, and decides whom to wake. In a browser, this package stores the
+// subscription and the user's choices. On a server, it sends the pushes.
 package wake
 
 import (
@@ -57,12 +56,8 @@ type Config struct {
 	Log            *slog.Logger
 }
 
-// state is what survives a restart.
+// state is what survives a restart of a browser.
 type state struct {
-	WakesOthers bool `json:"wakes_others,omitempty"`
-	WasAsked    bool `json:"was_asked,omitempty"`
-
-	// Only in a browser.
 	On         bool   `json:"on,omitempty"`
 	PrivateKey []byte `json:"private_key,omitempty"`
 	NextKey    []byte `json:"next_key,omitempty"`   // replaces PrivateKey when the page has subscribed with it
@@ -70,6 +65,8 @@ type state struct {
 	Endpoint   string `json:"endpoint,omitempty"`   // empty: the page has not subscribed with PrivateKey
 	P256dh     []byte `json:"p256dh,omitempty"`
 	Auth       []byte `json:"auth,omitempty"`
+	// IsForServers is false for a key that was stored up to release 0.0.8. Members may hold that, so Open replaces it.
+	IsForServers bool `json:"is_for_servers,omitempty"`
 	// Servers has those that got the key through a chat that the user has accepted.
 	Servers []demes.DeviceID `json:"servers,omitempty"`
 
@@ -105,7 +102,16 @@ func Open(cfg Config) *Service {
 	if err != nil || json.Unmarshal(raw, &s.state) != nil {
 		s.state = state{}
 	}
+	if s.state.PublicKey != "" && !s.state.IsForServers {
+		s.warnUnlessRenewed(s.persist(prepareNextKey))
+	}
 	return s
+}
+
+func (s *Service) warnUnlessRenewed(err error) {
+	if err != nil {
+		s.cfg.Log.Warn("the key of the push subscription was not replaced", "err", err)
+	}
 }
 
 // Close waits for the pushes in progress, and cancels them after closeTimeout. The chats must have stopped.
@@ -149,61 +155,32 @@ func (s *Service) persist(edit func(*state) error) error {
 	return nil
 }
 
-// WakesOthers reports whether the user has agreed that this device contacts the push services of other members.
-func (s *Service) WakesOthers() bool { return s.current().WakesOthers }
-
-// WasAsked reports whether the user has decided on that.
-func (s *Service) WasAsked() bool { return s.current().WasAsked || s.WakesOthers() }
-
-// CheckWakesOthers returns a user-facing error if this node cannot have that setting.
-func (s *Service) CheckWakesOthers(on bool) error {
-	if on && s.cfg.Browser {
-		return demes.Problem(demes.CodeNotAllowed, "A browser cannot notify other browsers", "")
-	}
-	return nil
-}
-
-// SetWakesOthers persists the user's choice, which CheckWakesOthers must have accepted.
-func (s *Service) SetWakesOthers(on bool) error {
-	return s.update(func(next *state) error {
-		next.WakesOthers, next.WasAsked = on, true
-		return nil
-	})
-}
-
-// Prepare gives a chat the user's choice and the outcomes of its pushes. In a browser it calls Resubscribe.
-// The chat's goroutine calls it before each iteration of its event loop.
+// Prepare calls Resubscribe in a browser. On a server, it gives a chat the outcomes of its pushes. The chat's goroutine
+// calls it before each iteration of its event loop.
 func (s *Service) Prepare(c *chat.Chat, isMuted func() bool) {
-	schedule, now := c.Mailbox().Waking(), s.current()
-	if !s.cfg.Browser {
-		schedule.SetWakes(now.WakesOthers && s.cfg.Pusher != nil)
-		if c.Facts().Config().Server.Origin != "" {
-			c.Pushes().SetElsewhere(s.directory.find)
-		}
-		for _, one := range s.drainOutcomes(c.Facts().ChatID()) {
-			senderOf(c).Finished(one.wake, one.result)
-		}
+	if s.cfg.Browser {
+		s.Resubscribe(c, isMuted)
 		return
 	}
-	s.Resubscribe(c, isMuted)
+	if c.Facts().Config().Server.Origin != "" {
+		c.Pushes().SetElsewhere(s.directory.find)
+	}
+	for _, one := range s.drainOutcomes(c.Facts().ChatID()) {
+		c.Pushes().Finished(one.wake, one.result)
+	}
 }
 
 // Update sends the pushes that a chat asks for, and replaces a subscription that is of no more use. The chat's
 // goroutine calls it after each iteration of its event loop.
 func (s *Service) Update(c *chat.Chat) {
-	isStale := c.Mailbox().Waking().MustResubscribe() || c.PushNotes().HasLapsed()
-	if isStale && s.current().isSubscribed() {
-		if err := s.update(prepareNextKey); err != nil {
-			s.cfg.Log.Warn("the key of the push subscription was not replaced", "err", err)
-		}
+	if c.PushNotes().MustResubscribe() && s.current().isSubscribed() {
+		s.warnUnlessRenewed(s.update(prepareNextKey))
 	}
-	if s.cfg.Pusher == nil {
+	if s.cfg.Pusher == nil || !c.Facts().IsKeeper() {
 		return
 	}
-	if c.Facts().IsKeeper() {
-		s.directory.update(c)
-	}
-	for _, wake := range senderOf(c).DrainWakes() {
+	s.directory.update(c)
+	for _, wake := range c.Pushes().DrainWakes() {
 		id := c.Facts().ChatID()
 		s.pushes.Go(func() { s.push(id, wake) })
 	}

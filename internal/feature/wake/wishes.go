@@ -20,7 +20,7 @@ func (now state) subscription() *wire.Subscription {
 	if now.Endpoint == "" {
 		return nil
 	}
-	return &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey, P256Dh: now.P256dh, Auth: now.Auth, Cards: len(now.P256dh) > 0}
+	return &wire.Subscription{Endpoint: now.Endpoint, Key: now.PrivateKey, P256Dh: now.P256dh, Auth: now.Auth}
 }
 
 // Resubscribe gives a chat this browser's current subscription, and reports whether that has changed. The page may be
@@ -42,15 +42,12 @@ func (s *Service) Resubscribe(c *chat.Chat, isMuted func() bool) bool {
 	case !c.HasMessage():
 		wish = server.Wish{Subscription: wire.Marshal(own), IsLimited: true, AwaitsFirst: true}
 	}
-	if wish.Subscription == nil || wish.IsLimited {
-		own = nil // members know no limits
-	}
+	wish.IsOutdated = now.NextKey != nil
 	if wish.Subscription != nil && !wish.AwaitsFirst {
 		wish.PreviewKey = now.PreviewKey // also for a muted or blocked chat, or its members could tell
 	}
 	hasNewWish := c.PushNotes().SetWish(wish)
-	hasNewWish = s.claimTest(c) || hasNewWish
-	return c.Mailbox().Waking().SetSubscription(own, now.NextKey != nil) || hasNewWish
+	return s.claimTest(c) || hasNewWish
 }
 
 func (s *Service) addServer(d demes.DeviceID) {

@@ -1434,8 +1434,6 @@ schema = {
     [13] = { name = "room", form = "enum", encoding = 0, names = { [0] = "ENOUGH", [1] = "LOW", [2] = "FULL", } },
     [14] = { name = "certificate_ends_ms", form = "int", encoding = 0 },
     [15] = { name = "calls", form = "message", encoding = 2, inner = "call_relay" },
-    [16] = { name = "wakes_for_steps", form = "bool", encoding = 0 },
-    [20] = { name = "shows_cards", form = "bool", encoding = 0 },
     [21] = { name = "preview_keys", form = "message", encoding = 2, repeated = true, inner = "preview_key" },
     [22] = { name = "last_push", form = "message", encoding = 2, inner = "push_result" },
     [23] = { name = "ringing", form = "message", encoding = 2, inner = "event_ref" },

@@ -143,7 +143,7 @@ func (f *familyWorld) subscribe(p *phone) {
 		f.pushed <- p
 		w.WriteHeader(http.StatusCreated)
 	})
-	f.must(p.Wake().SubscribeWithKeys(p.subscription.Endpoint, p.subscription.Key, p.subscription.Auth))
+	f.must(p.Wake().Subscribe(p.subscription.Endpoint, p.subscription.Key, p.subscription.Auth))
 }
 
 // screenOf describes all that a running page shows and a push may be about.

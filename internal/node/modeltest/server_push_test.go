@@ -33,7 +33,7 @@ func (f *family) subscribeAndClose(r *resident) *pushtest.Browser {
 	view, err := r.Wake().Subscription()
 	f.must(err)
 	b := f.pushes.Load().Subscribe(view.Key)
-	f.must(r.Wake().SubscribeWithKeys(b.Endpoint, b.Key, b.Auth))
+	f.must(r.Wake().Subscribe(b.Endpoint, b.Key, b.Auth))
 	f.pass(10 * time.Second)
 	if got := r.view().Woken; got != demes.WokenByServer {
 		f.fatalf("%s is woken by %q, want the server", r.name, got)
@@ -129,25 +129,67 @@ func TestServerPushesEndBothWaysWithARemoval(t *testing.T) {
 	})
 }
 
-func TestServerPushesToABrowserThatClosesBeforeItHasANewSubscription(t *testing.T) {
+func TestServerPushesKeepTheirKeyWhenAMemberIsRemoved(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {
-		old := f.subscribeAndClose(f.ana)
+		ana := f.subscribeAndClose(f.ana)
 		f.remove(f.ben, f.cy)
 		f.come(f.ana)
 		f.pass(time.Minute)
-		if view, _ := f.ana.Wake().Subscription(); view.Subscribed || f.ana.view().Woken != "" {
-			f.fatalf("nothing makes Ana's page subscribe again")
+		if view, _ := f.ana.Wake().Subscription(); !view.Subscribed {
+			f.fatalf("Ana's page has to subscribe again, although no member has her subscription")
 		}
 		f.ana.stop()
+		ana.Drain()
+		f.write(f.ben, 1, 10)
+		f.wantPushes(ana, pushAim, 1, "after the removal")
+	})
+}
+
+func TestServerPushesGetANewKeyWhenAServerIsRemoved(t *testing.T) {
+	longtest.Only(t)
+	withFamily(t, func(f *family) {
+		old := f.subscribeAndClose(f.cy)
+		f.come(f.cy)
+		f.server.stop()
+		f.pass(time.Minute)
+		f.addServerBySetupLink()
+		f.requireUse(f.chat, f.residents...)
+		f.pass(time.Minute)
+		if view, _ := f.cy.Wake().Subscription(); view.Subscribed || f.cy.view().Woken != "" {
+			f.fatalf("nothing makes Cy's page subscribe again")
+		}
+		f.cy.stop()
 		old.Drain()
 		f.write(f.ben, 1, 10)
 		f.wantPushes(old, pushAim, 1, "before the new subscription")
-		f.come(f.ana)
-		renewed := f.subscribeAndClose(f.ana)
+		f.come(f.cy)
+		renewed := f.subscribeAndClose(f.cy)
 		f.write(f.ben, 1, 10)
 		f.wantPushes(renewed, pushAim, 1, "to the new subscription")
 		f.wantPushes(old, 0, 0, "to the old subscription")
+	})
+}
+
+func TestServerPushesAreRetriedWithTheSameToken(t *testing.T) {
+	longtest.Only(t)
+	withFamily(t, func(f *family) {
+		cy := f.subscribeAndClose(f.cy)
+		cy.Answer(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) })
+		f.write(f.ana, 1, 10)
+		f.pass(time.Minute)
+		f.close()
+		f.world.pass(time.Hour) // the server keeps running
+		failed := cy.Drain()
+		cy.Answer(nil)
+		f.world.pass(3 * time.Hour)
+		got := cy.Drain()
+		if len(failed) < 3 || len(failed) > 20 || len(got) != 1 {
+			f.fatalf("%d attempts in the hour of the outage, and %d after it", len(failed), len(got))
+		}
+		if failed[0].Header.Get("Authorization") != got[0].Header.Get("Authorization") {
+			f.fatalf("the retry has another token")
+		}
 	})
 }
 
@@ -167,13 +209,12 @@ func TestServerPushesToTheVoterForAGuestWhoIsAlone(t *testing.T) {
 	})
 }
 
-func TestServerPushesInsteadOfAnInstalledMember(t *testing.T) {
+func TestServerPushesForAnInstalledMember(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		f.addResident(daily).stop() // the last name that has a browser
 		laptop := f.askToJoin(f.ben, f.makeLink(f.ben), daily)
 		f.waitUntil(time.Minute, laptop.isMember)
-		f.must(laptop.ChangeNetworkSettings(ctx, demes.NetworkChange{WakeBrowsers: new(true)}))
 		cy := f.subscribeAndClose(f.cy)
 		f.write(laptop, 1, 10)
 		f.wantPushes(cy, time.Minute, 1, "an installed member's message")

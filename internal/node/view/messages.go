@@ -48,7 +48,7 @@ func (m Messages) complete(c *chat.Chat, v demes.MessageView) demes.MessageView 
 	v.OnlyHere = v.Position != nil && v.Author.Device == c.Facts().Self().String() && c.Reads().IsOnlyHere(*v.Position)
 	if v.OnlyHere && !v.Mailed { // a member can have the event without its position, and the relays have it too
 		id, _ := demes.ParseEventID(v.ID) // this node wrote it
-		v.Mailed = c.Facts().Mail().IsDone(id.Seq)
+		v.Mailed = c.Facts().Mail().Has(id.Seq)
 	}
 	v.ReadAhead = (v.Position == nil || *v.Position > c.Outbox().ReadMarks().Read()) && c.Outbox().ReadMarks().HasReadAhead(parseValidEventID(v.ID))
 	isOpenList := v.Poll != nil && v.Poll.Limit > 0 && v.Poll.ClosedBy == nil

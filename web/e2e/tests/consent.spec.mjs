@@ -53,6 +53,6 @@ test('consent', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) =>
   const again = member(await nodes.restart('dora', ...flags))
   assert.deepEqual(await again.call('GET', '/network/settings'), {
     dht: false, dht_fixed: false, port_mapping: false, port_mapping_fixed: true, mailboxes: false, mailboxes_asked: false, mailboxes_fixed: true,
-    wake_browsers: false, wake_asked: false, web_app: '',
+    web_app: '',
   })
 })

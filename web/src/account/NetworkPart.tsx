@@ -90,18 +90,7 @@ export function NetworkPart() {
       <h3 id={id}>{canConnect ? t('Reaching other networks') : t('Mailbox')}</h3>
       <Switches {...state} />
       <HomeServerSwitch />
-      {canConnect && state.settings !== null && (
-        <>
-          <Switch
-            label="Wake members who use a browser"
-            hint="DeMes asks their browser’s maker, such as Apple or Google, to notify them. That company sees your IP address and when you write, but no names or texts."
-            on={state.settings.wake_browsers === true}
-            fixed={false}
-            onChange={(on) => state.change({ wake_browsers: on })}
-          />
-          <WebAppPart address={state.settings.web_app ?? ''} />
-        </>
-      )}
+      {canConnect && state.settings !== null && <WebAppPart address={state.settings.web_app ?? ''} />}
     </section>
   )
 }

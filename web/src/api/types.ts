@@ -26,7 +26,7 @@ export type Desktop = Omit<Schemas['Desktop'], '$schema'>
 /** How the node is connected, and who can reach it. */
 export type Network = Schemas['Network']
 export type NetworkSettings = Schemas['NetworkSettings']
-export type NetworkChange = Partial<Pick<NetworkSettings, 'dht' | 'port_mapping' | 'mailboxes' | 'web_app' | 'wake_browsers'>>
+export type NetworkChange = Partial<Pick<NetworkSettings, 'dht' | 'port_mapping' | 'mailboxes' | 'web_app'>>
 /** Whether installed members wake this browser by Web Push. */
 export type Wake = Schemas['Wake']
 export type PushResult = Schemas['PushResult']

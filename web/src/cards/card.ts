@@ -9,7 +9,7 @@ import { openPreview, type Preview } from './preview'
 const RINGS_MS = 90_000
 const MAX_COUNT = 1000
 
-/** `Card` in internal/chat/mailbox/waking. Whoever has the subscription can write it, so only a preview is trusted. */
+/** `Card` in internal/chat/server. Whoever has the subscription can write it, so only a preview is trusted. */
 interface Push {
   chat?: string
   from?: string

@@ -1,7 +1,6 @@
 import { type ReactNode, useState } from 'react'
 import { canPush } from '../installed/push'
 import { hasIcon, isRemote } from '../state/desktop'
-import { usesMailbox } from '../state/mailbox'
 import { storedAnswers } from '../state/storage'
 import { isOwn } from '../state/people'
 import type { State } from '../state/state'
@@ -15,24 +14,12 @@ import { canNotify } from './notify'
 
 const PushHint = later(async () => (await import('../installed/PushHint')).PushHint)
 const WakeHint = later(async () => (await import('../webapp/WakeHint')).WakeHint)
-const WakeOffer = later(async () => (await import('../webapp/WakeOffer')).WakeOffer)
-
-/** Returns a member in a browser, while the user has yet to say whether this device wakes such members. */
-function browserToAskAbout({ network, rooms }: State) {
-  const isUnasked = network?.wake_asked === false && !isWebapp()
-  const chats = isUnasked ? Object.values(rooms).map(({ chat }) => chat) : []
-  const mailed = chats.filter((chat) => network?.mailboxes === true || usesMailbox({ network }, chat))
-  const unserved = mailed.filter(({ members }) => !members.some(({ server }) => server?.in_use === true && server.sends_pushes === true))
-  return unserved.filter(({ phase }) => phase === 'live').flatMap(({ members }) => members).find(({ browser }) => browser === true)
-}
 
 const somebodyWrote = (state: State) =>
   Object.values(state.rooms).some(({ chat, last }) => last !== null && !isOwn(chat, chat.me, last))
 
-/** The hints about waking browsers. Where there is none, it shows its children. */
+/** The browser app’s hints about pushes. Where there is none, it shows its children. */
 export function WakingHint({ isInChat, children }: { isInChat?: boolean; children?: ReactNode }) {
-  const member = useStore(browserToAskAbout)
-  if (member !== undefined) return <WakeOffer member={member} />
   return isWebapp() && canPush() ? <WakeHint isInChat={isInChat}>{children}</WakeHint> : children
 }
 

@@ -15,8 +15,8 @@ export async function showCard(registration: ServiceWorkerRegistration, title: s
   for (const card of older) card.close()
 }
 
-/** Returns the chat of a notification. An earlier release has stored only that. */
-export const chatOf = ({ data }: Notification) => (typeof data === 'string' ? data : (data as CardData | null)?.chat)
+/** Returns the chat of a notification. */
+export const chatOf = ({ data }: Notification) => (data as CardData | null)?.chat
 
 /** Only an installed page has an icon. Zero removes the number. */
 export async function setBadge(count: number): Promise<void> {

@@ -18,7 +18,7 @@ function Offer() {
   return (
     <>
       <p><strong>{t('Get notified when you’re in, and about new messages?')}</strong></p>
-      <p className="hint">{t('A chat’s server then notifies you, and learns what you mute or block there. Without one, members with the installed DeMes can, if they agree. Your browser’s maker sees when and from where, but no names or texts.')}</p>
+      <p className="hint">{t('A chat’s server then notifies you, and learns what you mute or block there. Your browser’s maker sees when and from where, but no names or texts.')}</p>
       {isBlocked && <p>{t('This browser blocks notifications. Allow them in its settings for this page.')}</p>}
       <ProblemText problem={problem} />
       <Button look="primary" aria-busy={busy} onClick={() => busy || void run(() => turnWakeOn(session))}>{t('Notify me')}</Button>

@@ -10,7 +10,7 @@ import { t } from '../words/words'
 import { NobodyWakes, unwokenChats } from './NobodyWakes'
 import { SaveWords } from './SaveWords'
 import { turnWakeOff, turnWakeOn } from './wake'
-import { hasCards, hidesText, isSubscribed, useWake, useWakeState, type WakeState } from './wakeState'
+import { hidesText, isSubscribed, usesServer, useWake, useWakeState, type WakeState } from './wakeState'
 import { describeTrouble, WakeStatus } from './WakeStatus'
 
 /** After so many messages, an offer in the list that the user ignores gives way to the 24 words. */
@@ -41,7 +41,7 @@ function Offer({ onAnswer }: { onAnswer: () => void }) {
   const turnOn = () => run(() => turnWakeOn(session).then(onAnswer))
   return (
     <section className="list-hint" aria-label={t('Notifications')}>
-      <p><strong>{t('Get notified about new messages?')}</strong> {t('Your browser’s maker then sees when a server or member notifies you, and from where, but no names or texts.')}</p>
+      <p><strong>{t('Get notified about new messages?')}</strong> {t('Your browser’s maker then sees when a server notifies you, and from where, but no names or texts.')}</p>
       <ProblemText problem={problem} />
       <div className="account-buttons">
         <Button look="primary" aria-busy={busy} onClick={() => busy || void turnOn()}>{t('Turn on')}</Button>
@@ -60,7 +60,7 @@ function Trouble({ state, onDismiss }: { state: WakeState; onDismiss?: () => voi
       <WakeStatus state={state} />
       <ProblemText problem={problem} />
       <div className="account-buttons">
-        <Button look="primary" aria-busy={busy} onClick={() => busy || void run(() => turnWakeOn(session))}>{t('Try again')}</Button>
+        <Button look="primary" aria-busy={busy} onClick={() => busy || void run(() => turnWakeOn(session))}>{state.kind === 'stopped' ? t('Turn on') : t('Try again')}</Button>
         <Button look="quiet" onClick={onDismiss ?? (() => void run(() => turnWakeOff(session.api)))}>{onDismiss === undefined ? t('Turn off') : t('Dismiss')}</Button>
       </div>
     </section>
@@ -78,14 +78,14 @@ export function WakeHint({ isInChat = false, children }: { isInChat?: boolean; c
   const [wake, state] = [useWake(), useWakeState()]
   const canTurnOn = state?.kind === 'off'
   const [isTroubleShown, dismissTrouble] = useUnanswered(troubleOf(state))
-  const [hasServer, isTextHidden] = [useStore(hasCards), hidesText.useValue()]
+  const [hasServer, isTextHidden] = [useStore(usesServer), hidesText.useValue()]
   const canPreview = hasServer && !isTextHidden && state !== null && isSubscribed(state)
   const [isOffered, answerOffer] = useUnanswered('wake')
-  const [isWarned, answerWarning] = useUnanswered(`unwoken ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
+  const [isWarned, answerWarning] = useUnanswered(`serverless ${useStore((state) => unwokenChats(state).map(({ id }) => id).join())}`)
   const [isShared, isUnwoken] = [useStore(hasCompany), useStore((state) => unwokenChats(state).length > 0)]
   const unlessIgnored = (offer: ReactNode) => (isInChat ? offer : <SaveWords minMessages={IGNORED_AFTER}>{offer}</SaveWords>)
   if (canTurnOn && isOffered && isShared) return unlessIgnored(<Offer onAnswer={answerOffer} />)
-  if (state?.kind === 'revoked') return <Trouble state={state} />
+  if (state?.kind === 'revoked' || state?.kind === 'stopped') return <Trouble state={state} />
   if (state !== null && describeTrouble(state) !== null && isTroubleShown) return <Trouble state={state} onDismiss={dismissTrouble} />
   if (canPreview && wake !== null && wake.previews === undefined) return unlessIgnored(<PreviewQuestion />)
   if (!isUnwoken || !isWarned) return children

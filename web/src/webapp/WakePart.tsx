@@ -9,13 +9,13 @@ import { ProblemText } from '../ui/ProblemText'
 import { t } from '../words/words'
 import { NobodyWakes } from './NobodyWakes'
 import { turnWakeOff, turnWakeOn } from './wake'
-import { hasCards, hidesText, isSubscribed, useWake, useWakeState } from './wakeState'
+import { hidesText, isSubscribed, usesServer, useWake, useWakeState } from './wakeState'
 import { WakeStatus } from './WakeStatus'
 
 function Switch() {
   const session = useSession()
   const hint = useId()
-  const [wake, state, hasServer] = [useWake(), useWakeState(), useStore(hasCards)]
+  const [wake, state, hasServer] = [useWake(), useWakeState(), useStore(usesServer)]
   const isTextHidden = hidesText.useValue()
   const { problem, busy, run } = useRequest()
   if (wake === null || state === null) return null
@@ -27,7 +27,7 @@ function Switch() {
         <input type="checkbox" checked={on} aria-busy={busy} aria-describedby={hint} onChange={(event) => busy || void change(event.target.checked)} />
         <span>{t('Notify me')}</span>
       </label>
-      <p id={hint} className="hint">{t('A chat’s server then notifies you, and learns what you mute or block there. Without one, members with the installed DeMes can, if they agree. Your browser’s maker sees when and from where, but no names or texts.')}</p>
+      <p id={hint} className="hint">{t('A chat’s server then notifies you, and learns what you mute or block there. Your browser’s maker sees when and from where, but no names or texts.')}</p>
       {problem === null && <WakeStatus state={state} />}
       {on && <NobodyWakes />}
       <ProblemText problem={problem} />

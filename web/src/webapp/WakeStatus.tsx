@@ -5,6 +5,7 @@ import type { WakeState } from './wakeState'
 export function describeTrouble(state: WakeState): string | null {
   if (state.kind === 'revoked') return t('This browser no longer allows notifications from DeMes.')
   if (state.kind === 'unsubscribed') return t('This browser can’t reach its push service')
+  if (state.kind === 'stopped') return t('Notifications have stopped. Turn them on again to keep getting them.')
   if (state.kind === 'unanswered') return t('The test notification got no answer. Try again later.')
   if (state.kind !== 'failing') return null
   const { service, outcome, reason = '' } = state.push

@@ -8,6 +8,7 @@ import { withApi } from '../testing/withApi'
 import { JoinProgress } from '../welcome/JoinProgress'
 import { Returning } from '../welcome/Returning'
 import { WaitingJoins } from '../welcome/WaitingJoins'
+import { renewWake } from './wake'
 import { WakePart } from './WakePart'
 
 afterEach(() => {
@@ -54,20 +55,24 @@ it('subscribes with one tap, before anybody has written, and then says that nobo
   await screen.findByText('another hint')
   expect(subscribeToWake).toHaveBeenCalledWith('https://push.example/1', '+/8=', 'AQ==')
   becomes('nobody')
-  await screen.findByText(/Nobody in .?Family.? notifies you yet/)
-  becomes('members')
+  await screen.findByText(/you get no notifications from .?Family/)
+  becomes('server')
   await screen.findByText('another hint')
 })
 
-it.each([['Turn on', true], ['No, thanks', false]])('asks an installed member once, when a browser is in a chat: %s', async (name, on) => {
-  const changeNetwork = vi.fn(async () => ({ mailboxes: true, wake_asked: true }))
-  const { session } = withApi({ changeNetwork }, hint, [chat()])
-  act(() => session.store.dispatch({ type: 'network', settings: { mailboxes: true, wake_asked: false } as never }))
+it('asks for a tap if the browser renews a subscription only after one', async () => {
+  onPhone()
+  await Notification.requestPermission()
+  const { pushManager } = await navigator.serviceWorker.ready
+  vi.spyOn(pushManager, 'subscribe').mockRejectedValueOnce(new DOMException('', 'NotAllowedError'))
+  const api = wakeRoutes(true)
+  const { session } = withApi(api, hint, [family()])
+  await act(() => renewWake(session.api).catch(() => undefined))
+  await screen.findByText(/Notifications have stopped/)
+  expect(api.wake.subscribe).not.toHaveBeenCalled()
+  fireEvent.click(screen.getByRole('button', { name: 'Turn on' }))
   await screen.findByText('another hint')
-  act(() => session.store.dispatch({ type: 'opened', node, chats: [family()], asOf: 1, at: 0 }))
-  fireEvent.click(await screen.findByRole('button', { name }))
-  await screen.findByText('another hint')
-  expect(changeNetwork).toHaveBeenCalledWith({ wake_browsers: on })
+  expect(api.wake.subscribe).toHaveBeenCalledOnce()
 })
 
 it('takes an answer in a narrow chat for the hint in the list too', async () => {
@@ -135,7 +140,7 @@ it.each([['iPhone', /only DeMes on the Home Screen/], ['A phone', /has no push n
 })
 
 const served = (lastPush?: object) => {
-  const server = member('box', { keeper: true, server: { keeper: 'box', origin: 'https://chat.example', serves_app: true, in_use: true, shows_cards: true } })
+  const server = member('box', { keeper: true, server: { keeper: 'box', origin: 'https://chat.example', serves_app: true, in_use: true } })
   return chat({ title: 'Family', members: [member('alice'), member('bob'), server], last_push: lastPush as never })
 }
 

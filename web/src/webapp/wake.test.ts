@@ -32,7 +32,7 @@ function setUp(permission: NotificationPermission) {
   return { api, node, endpoints: () => [...live.keys()] }
 }
 
-it('subscribes only once it is turned on, and ends the endpoint that a removed member knows', async () => {
+it('subscribes only once it is turned on, and ends the endpoint that a removed server knows', async () => {
   const { api, node, endpoints } = setUp('granted')
   await renewWake(api)
   expect(endpoints()).toEqual([])

@@ -1,4 +1,4 @@
-/** This browser's Web Push subscription, through which servers and installed members wake it. The node gives it to them. */
+/** This browser's Web Push subscription, through which the servers of its chats wake it. The node gives it to them. */
 import type { Api } from '../api/client'
 import { ApiError } from '../api/request'
 import type { Wake } from '../api/types'
@@ -10,7 +10,7 @@ import { closeByTag } from '../notifications/notify'
 import type { Session } from '../state/session'
 import type { State } from '../state/state'
 import { onLanguageChange, t } from '../words/words'
-import { cannotSubscribe, countWakeChange, hasCards, newestAnswerAt, openTest, wakeChanges } from './wakeState'
+import { countWakeChange, newestAnswerAt, openTest, subscribeFailure, usesServer, wakeChanges } from './wakeState'
 
 /** The service worker may still be caching the site, and a browser that cannot reach its push service may never respond. */
 const SUBSCRIBE_TIMEOUT_MS = 60_000
@@ -22,23 +22,24 @@ const refusal = (title: string, detail: string) => new ApiError({ code: 'push', 
 
 const toBase64 = (base64url: string) => btoa(atob(base64url.replaceAll('-', '+').replaceAll('_', '/')))
 
-/** Subscribes with the node's current key, and hands the endpoint to the node. */
-async function subscribe(api: Api, { key }: Wake): Promise<void> {
+/** Subscribes with the node's current key, and hands the endpoint to the node. An iPhone may refuse that unless it follows a tap. */
+async function subscribe(api: Api, { key }: Wake, followsTap: boolean): Promise<void> {
   const timeout = new Promise<never>((_, reject) => void setTimeout(reject, SUBSCRIBE_TIMEOUT_MS))
   const subscribed = navigator.serviceWorker.ready.then(({ pushManager }) => subscribeWith(pushManager, key))
-  const { endpoint, keys } = await Promise.race([subscribed, timeout]).catch(() => {
-    cannotSubscribe.set(true)
+  const { endpoint, keys } = await Promise.race([subscribed, timeout]).catch((error: unknown) => {
+    const needsTap = !followsTap && error instanceof DOMException && error.name === 'NotAllowedError'
+    subscribeFailure.set(needsTap ? 'stopped' : 'unsubscribed')
     throw refusal(t('This browser can’t reach its push service'), t('Check your connection. Private windows and some browsers have push turned off.'))
   })
   await api.wake.subscribe(endpoint, toBase64(keys.p256dh), toBase64(keys.auth))
-  cannotSubscribe.set(false)
+  subscribeFailure.set(null)
 }
 
 let endTest = (): void => undefined
 
 /** Has each server send a push. The chats then report the answer. */
 async function sendTest({ api, store }: Session): Promise<void> {
-  if (!hasCards(store.get())) return void (await api.wake.test()) // the node waits for a chat that is still connecting
+  if (!usesServer(store.get())) return void (await api.wake.test()) // the node waits for a chat that is still connecting
   const before = newestAnswerAt(store.get())
   endTest()
   const timer = setTimeout(() => openTest.set('unanswered'), TEST_TIMEOUT_MS)
@@ -57,14 +58,14 @@ export async function turnWakeOn(session: Session): Promise<void> {
   try {
     const permission = await Notification.requestPermission()
     if (permission !== 'granted') throw refusal(t('Notifications aren’t allowed'), t('Allow them for DeMes in the settings of your browser or phone.'))
-    await subscribe(session.api, await session.api.wake.get())
+    await subscribe(session.api, await session.api.wake.get(), true)
     await sendTest(session)
   } finally {
     countWakeChange()
   }
 }
 
-/** Also ends the subscription at the push service, because members keep its endpoint until they hear of this. */
+/** Also ends the subscription at the push service, because servers keep its endpoint until they hear of this. */
 export async function turnWakeOff(api: Api): Promise<void> {
   await api.wake.unsubscribe()
   endTest()
@@ -74,18 +75,18 @@ export async function turnWakeOff(api: Api): Promise<void> {
   await subscription?.unsubscribe()
 }
 
-/** Renews the subscription if it is on. The node changes its key when a member leaves, and a browser may change the endpoint. */
+/** Renews the subscription if it is on. The node changes its key when a server is removed, and a browser may change the endpoint. */
 export async function renewWake(api: Api): Promise<void> {
   if (!canPush() || Notification.permission !== 'granted') return
   const wake = await api.wake.get()
-  if (wake.on) await subscribe(api, wake)
+  if (wake.on) await subscribe(api, wake, false)
 }
 
 /** Changes whenever the node may have replaced its key. */
 const occasionIn = ({ rooms }: State) => Object.values(rooms).map(({ chat }) => `${chat.woken} ${chat.members.map(({ device }) => device).join()}`).join()
 
-/** The tags of the notifications that name no chat. The second is that of a call in release 0.0.7. */
-const CHATLESS_TAGS = ['demes', 'demes-call']
+/** The tag of the notifications that name no chat. */
+const CHATLESS_TAG = 'demes'
 
 const closeCard = (tag: string) => void closeByTag(tag).catch(() => undefined) // the user can dismiss it
 
@@ -141,7 +142,7 @@ export function keepWakeCurrent(session: Session): void {
   const onVisible = () => {
     if (document.hidden) return
     renew()
-    CHATLESS_TAGS.forEach(closeCard)
+    closeCard(CHATLESS_TAG)
   }
   document.addEventListener('visibilitychange', onVisible)
   onVisible()

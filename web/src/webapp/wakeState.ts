@@ -10,8 +10,8 @@ export const wakeChanges = shared(0)
 
 export const countWakeChange = () => wakeChanges.set(wakeChanges.get() + 1)
 
-/** Whether the last attempt to subscribe has failed. */
-export const cannotSubscribe = shared(false)
+/** Why the last attempt to subscribe has failed. `stopped` means that the browser wants a tap for it. */
+export const subscribeFailure = shared<'unsubscribed' | 'stopped' | null>(null)
 
 /** Whether the user's setting leaves the text out of all notifications. Previews are then no choice. */
 export const hidesText = shared(false)
@@ -22,7 +22,7 @@ export const openTest = shared<'testing' | 'unanswered' | null>(null)
 export type WakeState =
   | { kind: 'off' | 'denied' }
   /** The user wants it, and the browser has withdrawn the permission or has no subscription. */
-  | { kind: 'revoked' | 'unsubscribed' }
+  | { kind: 'revoked' | 'unsubscribed' | 'stopped' }
   | { kind: 'testing' | 'unanswered' }
   | { kind: 'failing'; push: PushResult }
   | { kind: 'on'; push?: PushResult }
@@ -31,10 +31,10 @@ export const isSubscribed = ({ kind }: WakeState) => kind === 'on' || kind === '
 
 const chatsIn = ({ rooms }: State) => Object.values(rooms).map(({ chat }) => chat)
 
-const hasCardServer = ({ members, phase }: Chat) => phase === 'live' && members.some(({ server }) => server?.shows_cards === true && server.in_use)
+const hasServer = ({ members, phase }: Chat) => phase === 'live' && members.some(({ server }) => server?.in_use === true)
 
-/** Whether a server can send a test, and previews. */
-export const hasCards = (state: State) => chatsIn(state).some(hasCardServer)
+/** Whether some chat has a server, which can send a test, and previews. */
+export const usesServer = (state: State) => chatsIn(state).some(hasServer)
 
 /** Returns each server's newest answer, oldest first. */
 function answersIn(state: State): PushResult[] {
@@ -64,12 +64,12 @@ export function useWake(): (Wake & { permission: NotificationPermission }) | nul
 
 export function useWakeState(): WakeState | null {
   const wake = useWake()
-  const [hasFailed, test] = [cannotSubscribe.useValue(), openTest.useValue()]
+  const [failure, test] = [subscribeFailure.useValue(), openTest.useValue()]
   const push = useStore(decisiveAnswer)
   if (wake === null) return null
   if (!wake.on) return { kind: wake.permission === 'denied' ? 'denied' : 'off' }
   if (wake.permission !== 'granted') return { kind: 'revoked' }
-  if (hasFailed) return { kind: 'unsubscribed' }
+  if (failure !== null) return { kind: failure }
   if (test !== null) return { kind: test }
   return push === undefined || push.outcome === 'accepted' ? { kind: 'on', push } : { kind: 'failing', push }
 }

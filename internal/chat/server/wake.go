@@ -1,4 +1,4 @@
-package waking
+package server
 
 import (
 	"github.com/demes-chat/demes"
@@ -12,11 +12,9 @@ type Wake struct {
 	Card         Card
 	// IsDecoy means that nothing is sent, and the result takes as long as a push. A caller thus learns of no mute or block.
 	IsDecoy bool
-
-	hash demes.Hash // of the encoded subscription
 }
 
-// Card is the body of a push, as JSON (spec/server.md#cards). The zero value says that there is a message.
+// Card is the body of a push, as JSON (spec/server.md#cards).
 type Card struct {
 	Chat    string `json:"chat,omitempty"`
 	From    string `json:"from,omitempty"`  // the device of the author, caller or inviter
