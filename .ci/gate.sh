@@ -13,14 +13,13 @@ run_gate() {
 
 describe_gate() {
   echo "Left out, wholly or in part: $(remaining). \"bash .ci/run all\" has them, and the skipped tests."
-  echo "So not tried: packages, other systems, Firefox, WebKit, programs before the last release, Spin, planted bugs," \
+  echo "So not tried: packages, other systems, Firefox, WebKit, Spin, planted bugs," \
     "other seeds, the search of four and five devices, and most scenes with processes or a browser."
 }
 
-step_compat() { # the samples and interfaces of all releases, and the program of the last
+step_compat() { # the samples of all releases, and the interfaces and the program of the last
   need last_release
-  DEMES_LONG=1 go_test compat -count=1 -vet=off ./internal/compat/sample ./internal/compat/surface \
-    -skip "$(tests_in internal/compat/sample/older_test.go)|^TestGoProgramsPrintTheSameWithTheirReleases\$|^TestDescriptionsAreThoseOfTheReleases\$"
+  DEMES_LONG=1 go_test compat -count=1 -vet=off ./internal/compat/sample ./internal/compat/surface
   DEMES_LONG=1 go_test compat-upgrades -count=1 -vet=off ./internal/store ./internal/cli \
     -run "$(tests_in internal/store/upgrade_test.go internal/cli/releases_test.go)"
   forbid_skips

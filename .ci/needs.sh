@@ -1,4 +1,4 @@
-# What the steps need: programs, modules and old releases. Only this file uses the network.
+# What the steps need: programs, modules and the last release. Only this file uses the network.
 
 retry() { # a module or a package may be refused once and served a moment later
   local n
@@ -43,12 +43,11 @@ get_reader() {
   retry npm install --prefix spec/reader --no-save --ignore-scripts --no-audit --no-fund
 }
 
-get_releases() {
+get_last_release() {
   [ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --unshallow || true # the next line says what is missing
-  retry roomy go run ./.ci/releases "$@"
+  retry roomy go run ./.ci/releases
 }
 
-get_last_release() { get_releases -last; }
 get_program() { roomy go build -o "$work/demes" ./cmd/demes; }
 get_site() { roomy go run ./cmd/demes-web -out "$work/site"; }
 

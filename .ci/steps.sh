@@ -43,13 +43,13 @@ step_reader() { # the second implementation of the specification
 # The README's command.
 step_short() {
   need relay
-  if [ "$mode" = all ]; then need tools releases collector; fi # or some tests skip
+  if [ "$mode" = all ]; then need tools last_release collector; fi # or some tests skip
   go_test short ./... ./.ci/tally
 }
 
 # Never from the cache: it does not see a variable that a package reads before its tests begin.
 step_long() {
-  need tools releases collector relay
+  need tools last_release collector relay
   if [ "$mode" = all ]; then export DEMES_RACED=1; fi # without the tests that race and racemail repeat
   DEMES_LONG=1 go_test long -count=1 -vet=off $(packages_but "$(pure)|test|internal/sim|docs/models|internal/node/modeltest" | with_long_tests)
 }
@@ -75,7 +75,7 @@ step_nodes() { # whole nodes in virtual time
 
 # These wait for real time, so no other test competes with them.
 step_processes() {
-  need tools releases collector relay page
+  need tools last_release collector relay page
   DEMES_LONG=1 DEMES_TORTURE=60 go_test processes ./test
 }
 
@@ -95,7 +95,7 @@ tests_in() { echo "^($(sed -nE 's/^func (Test\w+)\(\w+ \*testing\.T\).*/\1/p' "$
 mail_tests() { tests_in internal/feature/featuretest/mailbox_*_test.go; }
 
 step_race() {
-  need tools releases relay
+  need tools last_release relay
   # Left out: what has one goroutine (the packages that docs/packages.md calls pure, and the
   # simulator), and tests whose work is done by other programs.
   local features='internal/feature/(featuretest|mailbox|imports|linkpreview)$' # their tests have virtual time

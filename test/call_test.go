@@ -267,7 +267,7 @@ func TestACallGoesOnWhenItsForwarderIsKilled(t *testing.T) {
 	hearEachOther(callers...)
 	forwarder := forwarderOf(g, callers...)
 	prints(t, g, forwarder, " forwards.", "call")
-	prints(t, g, forwarder, "this device is in it", "calls")
+	prints(t, g, forwarder, "this device is in it", "call", "list")
 	prints(t, g, g.Nodes[1], "Call (going on)", "tail", "--once")
 
 	forwarder.Kill()
@@ -375,7 +375,7 @@ func TestCommandsFindTheChatOfTheirCall(t *testing.T) {
 	ann, bo := g.Nodes[0], g.Nodes[1]
 	cli(t, bo, "new", "Another chat")
 	calling := joinCall(t, g, ann, nil)
-	prints(t, g, bo, "ringing", "calls")
+	prints(t, g, bo, "ringing", "call", "list")
 	cli(t, bo, "call", "decline")
 	calling.ends(1, "the call was declined")
 }

@@ -22,12 +22,12 @@ func TestNothingReadableLies(t *testing.T) {
 	host.Send("the canary sings")
 	g.UntilEqual()
 	rest := g.Others(host)[0]
-	cli(t, rest, "react", "1", "🐤")
-	cli(t, g.Running()[0], "retitle", "canary club") // the founder
+	cli(t, rest, "message", "react", "1", "🐤")
+	cli(t, g.Running()[0], "chat", "rename", "canary club") // the founder
 	rest.Send("a second canary")
 	g.UntilEqual()
 	link := host.Invite()
-	words := strings.Fields(cli(t, host, "words"))
+	words := strings.Fields(cli(t, host, "account", "words"))
 	canaries := [][]byte{[]byte("canary"), []byte("🐤"), []byte(strings.TrimPrefix(link, "demes://join#"))}
 	if n := len(words); n >= 24 {
 		canaries = append(canaries, []byte(strings.Join(words[n-3:], " ")))

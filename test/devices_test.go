@@ -156,9 +156,9 @@ func TestALostComputerIsReplacedFromAFile(t *testing.T) {
 	lost, other := rest[0], rest[1]
 	lost.Send("from the lost computer")
 	g.UntilEqual()
-	cli(t, g.Nodes[0], "retitle", "Summer trip")
+	cli(t, g.Nodes[0], "chat", "rename", "Summer trip")
 	file := filepath.Join(t.TempDir(), "account")
-	cliIn(t, lost.Dir, "a good passphrase\n", "export", "--account", file, "-")
+	cliIn(t, lost.Dir, "a good passphrase\n", "account", "export", file, "-")
 	lost.Kill()
 	cliIn(t, g.Folder(len(g.Nodes)), "a good passphrase\n", "import", file, "-")
 	fresh := g.Add()

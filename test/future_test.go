@@ -84,7 +84,7 @@ func TestTodaysProgramMeetsTheNextRelease(t *testing.T) {
 		t.Fatalf("a content of a newer kind is shown as %+v (%v)", kept, err)
 	}
 	export := filepath.Join(t.TempDir(), "minutes.html")
-	if out, err := exec.Command(next, "export", "--data", ann.Dir, export).CombinedOutput(); err != nil {
+	if out, err := exec.Command(next, "chat", "export", "--data", ann.Dir, export).CombinedOutput(); err != nil {
 		t.Fatalf("export: %v\n%s", err, out)
 	}
 	if out, err := exec.Command(binary, "verify", export).CombinedOutput(); err == nil || !strings.Contains(string(out), "needs a newer version") {

@@ -97,10 +97,10 @@ func TestThreePeopleAndAKeeperWhoAreSeldomOnlineTogether(t *testing.T) {
 	}
 	ann.Start()
 	cli(t, ann, "send", "Who feeds them?")
-	cli(t, ann, "poll", "When?", "Saturday", "Sunday")
+	cli(t, ann, "message", "poll", "When?", "Saturday", "Sunday")
 	cli(t, ann, "send", "--file", dir+"/pond.png", "The pond")
-	cli(t, ann, "pin-message", nameInTail(t, g, ann, "Who feeds them?"))
-	cli(t, ann, "retitle", "Geese")
+	cli(t, ann, "message", "pin", nameInTail(t, g, ann, "Who feeds them?"))
+	cli(t, ann, "chat", "rename", "Geese")
 	g.Until(group.WaitTimeout, "the keeper to have the photo", func() error {
 		if _, unsettled, _, err := ann.Log(g.Chat); err != nil || unsettled[2].Files[0].Keepers != 1 {
 			return fmt.Errorf("%+v (%v)", unsettled, err)
@@ -116,8 +116,8 @@ func TestThreePeopleAndAKeeperWhoAreSeldomOnlineTogether(t *testing.T) {
 	bo.Start()
 	sees(g, bo, "what Ann has done", func(v demes.ChatView) bool { return v.Title == "Geese" && len(v.Pins) == 1 && v.Desk.Unread == 4 })
 	question := nameInTail(t, g, bo, "Who feeds them?")
-	cli(t, bo, "thread", question, "I do")
-	cli(t, bo, "claim", nameInTail(t, g, bo, "When?"), "Sunday")
+	cli(t, bo, "message", "thread", question, "I do")
+	cli(t, bo, "message", "vote", nameInTail(t, g, bo, "When?"), "Sunday")
 	_, unsettled, _, _ := bo.Log(g.Chat)
 	bo.Must("POST", "/chats/"+g.Chat+"/read", map[string]any{"position": 0, "message": unsettled[3].ID}, nil)
 	leavesWhenSent(g, bo, "See you")
@@ -126,16 +126,16 @@ func TestThreePeopleAndAKeeperWhoAreSeldomOnlineTogether(t *testing.T) {
 
 	cy.Start()
 	sees(g, cy, "what both have done", func(v demes.ChatView) bool { return v.Title == "Geese" && v.Desk.Unread == 6 && v.Position == 0 })
-	untilPrinted(t, g, cy, "pins", question, "Who feeds them?")
-	untilPrinted(t, g, cy, "thread "+question, "I do")
+	untilPrinted(t, g, cy, "message pins", question, "Who feeds them?")
+	untilPrinted(t, g, cy, "message thread "+question, "I do")
 	untilPrinted(t, g, cy, "tail --once", "Sunday ["+bo.Name)
 	untilPrinted(t, g, cy, "search feeds", question)
-	cli(t, cy, "get", unsettled[2].Files[0].ID, "-o", dir+"/got.png")
+	cli(t, cy, "file", "save", unsettled[2].Files[0].ID, "-o", dir+"/got.png")
 	if got, _ := os.ReadFile(dir + "/got.png"); !bytes.Equal(got, photo.Bytes()) {
 		t.Errorf("the photo has %d other bytes", len(got))
 	}
 	early := filepath.Join(dir, "early.html")
-	for _, out := range []string{cli(t, cy, "export", early), cli(t, cy, "verify", early)} {
+	for _, out := range []string{cli(t, cy, "chat", "export", early), cli(t, cy, "verify", early)} {
 		if !strings.Contains(out, "messages that have no place in the chat's order yet: 6.") || !strings.Contains(out, "changes that have no place in the chat's order yet: 3.") {
 			t.Errorf("the export does not say what it cannot prove:\n%s", out)
 		}
@@ -150,8 +150,8 @@ func TestThreePeopleAndAKeeperWhoAreSeldomOnlineTogether(t *testing.T) {
 	for n, unread := range map[*group.Node]int{ann: 2, bo: 0, cy: 6} {
 		sees(g, n, "the same after it has settled", func(v demes.ChatView) bool { return v.Title == "Geese" && len(v.Pins) == 1 && v.Desk.Unread == unread })
 	}
-	untilPrinted(t, g, ann, "thread "+question, "I do")
-	if out := cli(t, ann, "export", filepath.Join(dir, "whole.html")); strings.Contains(out, "Not proven") {
+	untilPrinted(t, g, ann, "message thread "+question, "I do")
+	if out := cli(t, ann, "chat", "export", filepath.Join(dir, "whole.html")); strings.Contains(out, "Not proven") {
 		t.Errorf("the export still lacks something:\n%s", out)
 	}
 }

@@ -68,7 +68,7 @@ func TestTsharkShowsFramesButNoContents(t *testing.T) {
 		settled, _, _, err := dave.Log(g.Chat)
 		return errors.Join(err, notYetUnless(len(settled) == 1 && settled[0].Text == text))
 	})
-	cli(t, carol, "power", "asleep")
+	cli(t, carol, "node", "power", "asleep")
 	g.Until(group.WaitTimeout, "a relayed link", func() error {
 		return notYetUnless(slices.ContainsFunc(carol.View().Members, func(m demes.MemberView) bool { return m.Path != nil && *m.Path == demes.PathRelayed }))
 	})
@@ -76,7 +76,7 @@ func TestTsharkShowsFramesButNoContents(t *testing.T) {
 	g.UntilEqual()
 	stopCapture()
 
-	script, err := exec.Command(binary, "dissector").Output()
+	script, err := exec.Command(binary, "node", "dissector").Output()
 	if err == nil {
 		err = os.WriteFile(filepath.Join(dir, "demes.lua"), script, 0o600)
 	}
@@ -156,7 +156,7 @@ func startUntil(t *testing.T, program *exec.Cmd, words string) (said string, cam
 func watchFrames(t *testing.T, n *group.Node, args ...string) func() []byte {
 	t.Helper()
 	var out bytes.Buffer
-	frames := exec.Command(binary, append([]string{"frames", "--verbose", "--data", n.Dir}, args...)...)
+	frames := exec.Command(binary, append([]string{"node", "frames", "--verbose", "--data", n.Dir}, args...)...)
 	frames.Stdout = &out
 	if said, came := startUntil(t, frames, "waiting for frames"); !came {
 		t.Fatalf("demes node frames: %s", said)

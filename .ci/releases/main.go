@@ -1,9 +1,8 @@
-// Releases builds the earlier releases and downloads their modules, so that the tests which
-// use them need no network.
+// Releases builds the last release and downloads its modules, so that the tests which
+// use it need no network.
 package main
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,19 +11,11 @@ import (
 )
 
 func main() {
-	onlyLast := flag.Bool("last", false, "build only the last release")
-	flag.Parse()
-	releases := compat.All()
-	if *onlyLast {
-		releases = []compat.Release{compat.Last()}
+	if err := prepare(compat.Last()); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
 	}
-	for _, r := range releases {
-		if err := prepare(r); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		fmt.Println("release", r, "is ready")
-	}
+	fmt.Println("release", compat.Last(), "is ready")
 }
 
 func prepare(r compat.Release) error {

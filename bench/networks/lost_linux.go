@@ -59,7 +59,7 @@ func (s *stage) export(n *node) (file string) {
 
 // imports makes the folder of a node from such a file.
 func (s *stage) imports(file, dir string) {
-	command := exec.Command(s.binary, "import", file, "-", "--data", dir)
+	command := exec.Command(s.binary, "account", "import", file, "-", "--data", dir)
 	command.Stdin, command.Env = strings.NewReader(passphrase+"\n"), append(os.Environ(), "DEMES_KEYCHAIN=off")
 	if out, err := command.CombinedOutput(); err != nil {
 		s.must(fmt.Errorf("import: %w: %s", err, out))

@@ -79,11 +79,7 @@ func (p *program) ensureNode(ctx context.Context, folder desktop.Folder) (node *
 // an environment and an owner of its own, so the user is only notified.
 func (p *program) replaces(ctx context.Context, node *client.Client) bool {
 	state, err := client.Get[api.DesktopView](ctx, node, "/desktop")
-	if err != nil { // 2b75ff3 does not have this call
-		about, _ := client.Get[demes.NodeView](ctx, node, "/node")
-		state.Version = about.Version
-	}
-	if !isNewer(p.Version, state.Version) {
+	if err != nil || !isNewer(p.Version, state.Version) {
 		return false
 	}
 	if !state.Background {

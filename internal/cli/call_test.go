@@ -41,7 +41,7 @@ func TestAFileThatCannotBePlayedStartsNoCall(t *testing.T) {
 			refuses("song cannot be played: "+want, "", "--play", file)
 		}
 		refuses("song cannot be written", "", "--record", file)
-		if got := s.run("tail", "--once") + s.run("calls"); got != "There is no call in any of your chats.\n" {
+		if got := s.run("tail", "--once") + s.run("call", "list"); got != "There is no call in any of your chats.\n" {
 			t.Errorf("afterwards, the chat has\n%s", got)
 		}
 	})

@@ -24,7 +24,7 @@ func TestChangesStandBetweenTheMessages(t *testing.T) {
 			"tail --once -n 1":   "Cy quack Di",
 			"tail --once -n 0":   "",
 			"tail --once --json": "",
-			"changes":            "Bo Cy Di",
+			"chat changes":       "Bo Cy Di",
 		} {
 			text := s.run(strings.Fields(command)...)
 			if strings.HasSuffix(command, "--json") {

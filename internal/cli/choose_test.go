@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"os"
 	"strings"
 	"testing"
 
@@ -37,23 +36,23 @@ func TestOthersDoNotChangeWhichChatIsMeant(t *testing.T) {
 		s.says(`not the request "Hike"`, "send", "-c", "hike", "boots")
 		s.says("boots", "tail", "--once", "-c", "saturday")
 		s.says("boots", "tail", "--once")
-		s.says("Hike", "settings", "-c", wording.Short(id))
-		s.says("Which chat", "delete-chat", "--yes", "-c", "Hike")
-		s.says("Which chat", "leave", "--yes")
-		if got := s.run("accept") + s.run("chats"); strings.Contains(got, "request") {
+		s.says("Hike", "chat", "settings", "-c", wording.Short(id))
+		s.says("Which chat", "chat", "delete", "--yes", "-c", "Hike")
+		s.says("Which chat", "chat", "leave", "--yes")
+		if got := s.run("chat", "accept") + s.run("chats"); strings.Contains(got, "request") {
 			t.Errorf("after demes chat accept:\n%s", got)
 		}
-		s.says("Hike", "settings", "-c", "hike")
+		s.says("Hike", "chat", "settings", "-c", "hike")
 
-		cy.run("retitle", "-c", id, "Saturday")
+		cy.run("chat", "rename", "-c", id, "Saturday")
 		s.says("Which chat", "send", "-c", "saturday", "the door code")
-		cy.says(id, "settings", "--json", "-c", "saturday") // he chose that title
-		cy.run("retitle", "-c", id, "Chess")
+		cy.says(id, "chat", "settings", "--json", "-c", "saturday") // he chose that title
+		cy.run("chat", "rename", "-c", id, "Chess")
 		s.Group("Chess club", cy.ann, s.ann) // "chess" has never meant this one
-		s.says(id, "settings", "--json", "-c", "chess")
+		s.says(id, "chat", "settings", "--json", "-c", "chess")
 
 		s.run("new", "--with", "Cy")
-		cy.run("rename", "Hike")
+		cy.run("account", "rename", "Hike")
 		s.says("Which chat", "send", "-c", "hike", "the door code")
 	})
 }
@@ -75,18 +74,15 @@ func TestAnArgumentWithTwoReadingsIsRefused(t *testing.T) {
 	longtest.OrRace(t)
 	t.Chdir(t.TempDir())
 	inScene(t, func(t *testing.T, s *scene) {
-		s.Group("Ducks", s.ann, s.Add("minutes"))
-		s.run("poll", "How many nights?", "2", "3", "7", "opera", "5")
-		s.says("--text", "claim", "1", "2")
+		s.Group("Ducks", s.ann, s.Add("Bo"))
+		s.run("message", "poll", "How many nights?", "2", "3", "7", "opera", "5")
+		s.says("--text", "message", "vote", "1", "2")
 		s.says("2 3: Ann", "tail", "--once")
 		for option, want := range map[string]string{"7": "3 7", "1": "1 2", "2 --text": "1 2", "2 --number": "2 3", "Opera": "4 opera", "5": "5 5"} {
-			s.run(words("claim 1 " + option)...)
+			s.run(words("message vote 1 " + option)...)
 			s.says(want+": Ann", "tail", "--once")
-			s.run(words("claim --back 1 " + option)...)
+			s.run(words("message vote --back 1 " + option)...)
 		}
-		s.says("no message 99", "export", "m.html", "--hide", "99")
-		s.must(os.Rename("m.html", "minutes"))
-		s.says("both a member and an export", "verify", "minutes")
-		s.says("complete", "verify", "./minutes")
+		s.says("no message 99", "chat", "export", "m.html", "--hide", "99")
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/demes-chat/demes/internal/cli/callcmd"
 	"github.com/demes-chat/demes/internal/cli/chatcmd"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
-	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/devicecmd"
 	"github.com/demes-chat/demes/internal/cli/exportcmd"
 	"github.com/demes-chat/demes/internal/cli/filecmd"
@@ -40,22 +39,19 @@ var everyday = []maker{
 // others are about the program itself.
 var others = []maker{desktopCommand, serveCommand, func(p *program) *cobra.Command { return labcmd.Lab(&p.Program, p.browse) }, versionCommand}
 
-// verb is a command below a noun. Unless it is nounOnly, it also works without the noun, unlisted, under the name
-// that its maker gives it.
+// unlisted are not in the help. Only the Android app runs "demes phone". Every saved page says "run: demes verify FILE",
+// and that sentence is a part of what is verified.
+var unlisted = []maker{phoneCommand, limited(exportcmd.Verify)}
+
+// verb is a command below a noun.
 type verb struct {
-	name     string
-	make     maker
-	words    []string // synonyms from the UI and from other programs, for which a hint suggests this verb
-	nounOnly bool     // without the noun, the name belongs to another verb
+	name  string
+	make  maker
+	words []string // synonyms from the UI and from other programs, for which a hint suggests this verb
 }
 
 func is(name string, make func(*task.Program) *cobra.Command, words ...string) verb {
 	return verb{name: name, make: limited(make), words: words}
-}
-
-// nounOnly returns a verb that has no spelling without its noun.
-func nounOnly(name string, make func(*task.Program) *cobra.Command) verb {
-	return verb{name: name, make: limited(make), nounOnly: true}
 }
 
 // nouns are all other commands, as the help lists them.
@@ -67,36 +63,36 @@ var nouns = []struct {
 	{noun("message", "Reply to, edit, delete, star or pin a message, or make a poll"), []verb{
 		is("thread", messagecmd.Thread, "reply"), is("edit", messagecmd.Edit), is("delete", messagecmd.Delete), is("react", messagecmd.React),
 		is("star", messagecmd.Star), is("stars", messagecmd.Stars, "starred"), is("pin", messagecmd.Pin), is("pins", messagecmd.Pins),
-		is("poll", messagecmd.Poll), is("vote", messagecmd.Vote), is("close-poll", messagecmd.ClosePoll), is("trace", messagecmd.Trace),
+		is("poll", messagecmd.Poll), is("vote", messagecmd.Vote, "claim"), is("close-poll", messagecmd.ClosePoll), is("trace", messagecmd.Trace),
 		is("receipts", messagecmd.Receipts), is("scheduled", messagecmd.Scheduled, "later", "schedule"),
 	}, []verb{is("send", messagecmd.Send), is("list", messagecmd.Tail), is("search", messagecmd.Search)}},
 	{noun("file", "List and save the files of a chat"), []verb{
-		is("list", filecmd.List), is("save", filecmd.Save, "download"), is("gallery", filecmd.Gallery),
+		is("list", filecmd.List), is("save", filecmd.Save, "download", "get"), is("gallery", filecmd.Gallery),
 	}, []verb{is("verify", exportcmd.Verify)}},
 	{limited(messagecmd.App), nil, nil},
 	{limited(callcmd.Call), []verb{is("list", callcmd.List)}, nil},
 	{noun("chat", "Change, mute, archive, export or leave a chat"), []verb{
-		is("accept", chatcmd.Accept), is("start", chatcmd.Start), is("settings", chatcmd.Settings), is("mailbox", chatcmd.Mailbox, "relays"), is("server", chatcmd.Server), is("rename", chatcmd.Rename),
+		is("accept", chatcmd.Accept), is("start", chatcmd.Start), is("settings", chatcmd.Settings), is("mailbox", chatcmd.Mailbox, "relays"), is("server", chatcmd.Server), is("rename", chatcmd.Rename, "retitle"),
 		is("describe", chatcmd.Describe), is("picture", filecmd.ChatPicture), is("save-picture", filecmd.SavePicture),
 		is("notify", chatcmd.Notify, "mute", "unmute"), is("pin", chatcmd.Pin), is("archive", chatcmd.Archive), is("unread", chatcmd.Unread), is("folder", chatcmd.Folder, "folders"),
 		is("invites", invitecmd.Invites), is("joins", invitecmd.Joins), is("changes", chatcmd.Changes),
-		is("export", exportcmd.Export), nounOnly("verify", exportcmd.VerifyExport), is("import", importcmd.Import), is("imports", importcmd.Imports),
-		is("handover", chatcmd.Handover), is("continue", chatcmd.Continue), is("join-them", chatcmd.JoinThem), nounOnly("anew", chatcmd.Anew),
+		is("export", exportcmd.Export), is("verify", exportcmd.Verify), is("import", importcmd.Import), is("imports", importcmd.Imports),
+		is("handover", chatcmd.Handover), is("continue", chatcmd.Continue), is("join-them", chatcmd.JoinThem), is("anew", chatcmd.Anew),
 		is("clear", chatcmd.Clear), is("leave", chatcmd.Leave), is("delete", chatcmd.Delete),
 	}, []verb{is("new", chatcmd.New), is("list", chatcmd.List), is("invite", invitecmd.Invite), is("join", invitecmd.Join), is("pins", messagecmd.Pins)}},
 	{noun("member", "List, add, remove, block or verify people"), []verb{
 		is("list", membercmd.List), is("add", membercmd.Add), is("remove", membercmd.Remove, "kick"), is("role", membercmd.Role, "admin"),
 		is("block", membercmd.Block), is("unblock", membercmd.Unblock), is("knocks", membercmd.Knocks),
-		is("safety", membercmd.Safety), is("verify", exportcmd.Verify), is("ping", membercmd.Ping),
+		is("safety", membercmd.Safety), is("verify", membercmd.Verify), is("ping", membercmd.Ping),
 	}, nil},
 	{limited(accountcmd.Account), []verb{
 		is("rename", accountcmd.Rename), is("picture", filecmd.OwnPicture), is("privacy", accountcmd.Privacy), is("words", accountcmd.Words),
 		is("backup", accountcmd.Backup), is("server-file", accountcmd.ServerFile), is("recover", accountcmd.Recover),
-		nounOnly("export", exportcmd.ExportAccount), is("import", accountcmd.Import, "restore"),
+		is("export", exportcmd.ExportAccount), is("import", accountcmd.Import, "restore"),
 	}, nil},
 	{limited(devicecmd.Device), []verb{is("list", devicecmd.List), is("pair", devicecmd.Pair), is("browsers", devicecmd.Browsers), is("push", devicecmd.Push)}, nil},
 	{noun("node", "Check, set up, lock or stop this node"), []verb{
-		is("doctor", nodecmd.Doctor), is("setup-link", nodecmd.SetupLink), nounOnly("home-chat", nodecmd.HomeChat), is("renew-certificate", nodecmd.RenewCertificate),
+		is("doctor", nodecmd.Doctor), is("setup-link", nodecmd.SetupLink), is("home-chat", nodecmd.HomeChat), is("renew-certificate", nodecmd.RenewCertificate),
 		is("storage", nodecmd.Storage), is("network", nodecmd.Network), is("power", nodecmd.Power), is("link-previews", nodecmd.LinkPreviews),
 		is("notifications", nodecmd.Notifications), {name: "autostart", make: autostartCommand},
 		is("lock", nodecmd.Lock), is("unlock", nodecmd.Unlock), is("passphrase", nodecmd.Passphrase),
@@ -121,15 +117,11 @@ func (p *program) addCommands(root *cobra.Command) {
 			root.AddCommand(command)
 		}
 	}
-	unlisted := []*cobra.Command{phoneCommand(p)} // only the Android app runs it
 	var all []*cobra.Command
 	for _, n := range nouns {
 		command := n.make(p)
 		for _, v := range n.verbs {
 			command.AddCommand(p.below(v, false))
-			if !v.nounOnly {
-				unlisted = append(unlisted, withHints(v.make(p), command, v.name))
-			}
 		}
 		for _, v := range n.also {
 			command.AddCommand(p.below(v, true))
@@ -139,7 +131,7 @@ func (p *program) addCommands(root *cobra.Command) {
 	group("Everyday:", p.makeAll(everyday)...)
 	group("By subject:", all...)
 	group("The program:", p.makeAll(others)...)
-	for _, command := range unlisted {
+	for _, command := range p.makeAll(unlisted) {
 		command.Hidden = true
 		root.AddCommand(command)
 	}
@@ -158,33 +150,6 @@ func (p *program) below(v verb, hidden bool) *cobra.Command {
 	command := v.make(p)
 	command.Use = v.name + strings.TrimPrefix(command.Use, command.Name())
 	command.SuggestFor, command.Hidden = v.words, hidden
-	return command
-}
-
-// withHints lets a command without its noun say which other one its arguments would fit: "demes pin 1"
-// is meant for a message, and "demes devices add" for the noun.
-func withHints(command, own *cobra.Command, name string) *cobra.Command {
-	check := command.Args
-	if check == nil {
-		return command
-	}
-	command.Args = func(cmd *cobra.Command, args []string) error {
-		err := check(cmd, args)
-		if err == nil || len(args) == 0 {
-			return err
-		}
-		for _, n := range cmd.Root().Commands() {
-			for _, other := range n.Commands() {
-				isVerb := n == own && name == "list" && other.Name() == args[0]
-				otherNoun := n != own && !n.Hidden
-				fits := otherNoun && other.Name() == cmd.Name() && other.ValidateArgs(args) == nil
-				if isVerb || fits {
-					return console.Usagef("%w; or did you mean: %s", err, other.CommandPath())
-				}
-			}
-		}
-		return err
-	}
 	return command
 }
 

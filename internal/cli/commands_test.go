@@ -9,10 +9,10 @@ import (
 func TestAHintLeadsToTheCommandThatWasMeant(t *testing.T) {
 	for typed, want := range map[string]string{
 		"vote 1 a": "did you mean message vote?", "reply 1 x": "did you mean message thread?", "mute": "chat notify?",
-		"unpin": "did you mean message pin --off or chat pin --off?", "pin 1": "did you mean: demes message pin", "devices add": "did you mean: demes device add",
+		"unpin": "did you mean message pin --off or chat pin --off?", "pin 1": "did you mean message pin or chat pin?", "devices add": "did you mean device?",
 		"membres": "did you mean member?", "chat mute": "did you mean notify?", "sedn hi": "did you mean send?",
 		"unstar": "message star --off?", "unarchive": "chat archive --off?", "starred": "message stars?", "device link": "did you mean add?", "add-device": "device add?",
-		"archive Trip": "name a chat with -c", "chat rename Trip Hike": "name a chat with -c",
+		"stop": "did you mean node stop?", "get a.txt": "did you mean file save?", "chat archive Trip": "name a chat with -c", "chat rename Trip Hike": "name a chat with -c",
 	} {
 		term := newTerminal()
 		if code := term.execute(t.Context(), append(words(typed), "--data", t.TempDir())); code != exitUsage || !strings.Contains(term.err.String(), want) {
@@ -56,7 +56,7 @@ func TestVerbsWorkAndOffUndoes(t *testing.T) {
 func TestACommandThatMayBeAWrongGuessSaysWhatItHasDone(t *testing.T) {
 	inScene(t, func(t *testing.T, s *scene) {
 		s.Group("Ducks", s.ann, s.Add("Bo"))
-		for typed, want := range map[string]string{"rename Hike": "demes chat rename", "poll vote 3 1": "demes message vote", "account rename Ann": "", "poll Tea? yes no": ""} {
+		for typed, want := range map[string]string{"message poll vote 3 1": "demes message vote", "message poll Tea? yes no": ""} {
 			term := s.terminal()
 			code := term.execute(t.Context(), append(words(typed), "--data", s.dir))
 			if said := term.err.String(); code != 0 || !strings.Contains(said, want) || want == "" && said != "" {

@@ -28,20 +28,20 @@ func TestTheUserIsToldAndCanSayNo(t *testing.T) {
 		return stdout, stderr
 	}
 	want(exitOK, "", "new", "Ducks")
-	want(exitOK, "dht on port mapping off, by a flag", "network")
+	want(exitOK, "dht on port mapping off, by a flag", "node", "network")
 	if out, _ := want(exitOK, "demes node network --dht off", "invite"); !strings.HasPrefix(out, "demes://") || strings.Count(out, "\n") != 1 {
 		t.Errorf("standard output is more than the link: %q", out)
 	}
-	want(exitError, "bad search The search for members in the BitTorrent network does not work", "doctor")
-	want(exitUsage, "on or off", "network", "--dht", "maybe")
-	want(exitError, "Nothing was changed", "network", "--dht", "off", "--port-mapping", "on")
-	want(exitOK, "dht on", "network")
-	want(exitOK, "dht off", "network", "--dht", "off")
+	want(exitError, "bad search The search for members in the BitTorrent network does not work", "node", "doctor")
+	want(exitUsage, "on or off", "node", "network", "--dht", "maybe")
+	want(exitError, "Nothing was changed", "node", "network", "--dht", "off", "--port-mapping", "on")
+	want(exitOK, "dht on", "node", "network")
+	want(exitOK, "dht off", "node", "network", "--dht", "off")
 
 	_ = node.Process.Kill()
 	_ = node.Wait()
 	h.start(flags...)
-	want(exitOK, "dht off", "network")
+	want(exitOK, "dht off", "node", "network")
 	if _, errs := want(exitOK, "demes://", "invite"); strings.Contains(errs, "BitTorrent") {
 		t.Errorf("it is off, but: %s", errs)
 	}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -161,7 +160,6 @@ func openWindow(ctx context.Context, node *client.Client, window desktop.Window,
 	if err != nil {
 		return err
 	}
-	made.Entrance = cmp.Or(made.Entrance, localPage(node.Port))
 	switch err := window.Open(ctx, redirectTo(made, what)); {
 	case errors.Is(err, desktop.ErrNoBrowser):
 		return &demes.Error{Code: demes.CodeUnreachable, Title: "DeMes is running, but no browser could be started to show it", Cause: err,

@@ -48,7 +48,7 @@ func TestAFullDiskIsEmptiedByDeleting(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := h.start("--port", "0")
-	ways := map[string][]string{"Ducks": {"delete", "--for-me", "1"}, "Geese": {"delete", "1"}, "Swans": {"clear", "--yes"}, "Coots": {"delete-chat", "--yes"}}
+	ways := map[string][]string{"Ducks": {"message", "delete", "--for-me", "1"}, "Geese": {"message", "delete", "1"}, "Swans": {"chat", "clear", "--yes"}, "Coots": {"chat", "delete", "--yes"}}
 	for chat := range ways {
 		h.wants(exitOK, "", "", "new", chat)
 		h.wants(exitOK, "", "", "send", "--chat", chat, "--file", film)
@@ -57,7 +57,7 @@ func TestAFullDiskIsEmptiedByDeleting(t *testing.T) {
 	fill()
 	p = h.start("--port", "0")
 	h.wants(exitOK, "Free some space", "", "status")
-	h.wants(exitOK, "", "", "storage", "--limit", "2GB")
+	h.wants(exitOK, "", "", "node", "storage", "--limit", "2GB")
 	for chat, args := range ways {
 		fill()
 		h.wants(exitError, "Free some space", "", "send", "--chat", chat, "--file", film)

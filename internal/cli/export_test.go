@@ -20,10 +20,10 @@ func TestAChatIsSavedAndChecked(t *testing.T) {
 		}
 		for _, kind := range []string{"html", "jsonl"} {
 			file := filepath.Join(t.TempDir(), "minutes."+kind)
-			if text := s.run("export", file, "--from", "1", "--hide", "2,3"); !strings.Contains(text, file) {
+			if text := s.run("chat", "export", file, "--from", "1", "--hide", "2,3"); !strings.Contains(text, file) {
 				t.Fatalf("export says %q", text)
 			}
-			if text := s.run("export", file); !strings.Contains(text, "already exists") {
+			if text := s.run("chat", "export", file); !strings.Contains(text, "already exists") {
 				t.Errorf("a second export says %q", text)
 			}
 			if text := command1(t, t.TempDir(), []string{"verify", file}, ""); !strings.Contains(text, "Ducks: ") || !strings.Contains(text, "The title is not proven") {
@@ -40,7 +40,7 @@ func TestAChatIsSavedAndChecked(t *testing.T) {
 				t.Errorf("verify of a changed file says %q", text)
 			}
 		}
-		if text := s.run("export", "minutes.pdf"); !strings.Contains(text, ".html or .jsonl") {
+		if text := s.run("chat", "export", "minutes.pdf"); !strings.Contains(text, ".html or .jsonl") {
 			t.Errorf("export of another kind says %q", text)
 		}
 		s.wantShown("chat verify .", "no export of DeMes", "exit 1")
@@ -79,7 +79,7 @@ func TestAnExportIsCheckedUnderAnyName(t *testing.T) {
 		chat, folder := s.ann.Found("Ducks"), t.TempDir()
 		s.Settle(chat, s.ann.Say(chat, "we meet at eight"), s.ann)
 		file := filepath.Join(folder, "M.HTML")
-		s.run("export", `"`+file+`"`)
+		s.run("chat", "export", `"`+file+`"`)
 		page, err := os.ReadFile(file)
 		s.must(err)
 		for _, name := range []string{"m.htm", "m.html.txt", "minutes"} {
@@ -96,7 +96,7 @@ func TestAnExportIsCheckedUnderAnyName(t *testing.T) {
 		if text := s.run("verify", file); !strings.Contains(text, "messages after 1 may have been cut off") {
 			t.Errorf("verify of a file without signatures says %q", text)
 		}
-		if text := s.run("verify", "Bo"); !strings.Contains(text, "only member") {
+		if text := s.run("member", "verify", "Bo"); !strings.Contains(text, "only member") {
 			t.Errorf("verify of a name says %q", text)
 		}
 	})
@@ -112,7 +112,7 @@ func TestEverySpellingVerifiesAnExport(t *testing.T) {
 		page, err := os.ReadFile("m.html")
 		s.must(err)
 		s.must(os.WriteFile("changed.html", []byte(strings.ReplaceAll(string(page), "at eight", "at nine")), 0o600))
-		for _, spelling := range []string{"chat verify", "member verify", "file verify", "verify"} {
+		for _, spelling := range []string{"chat verify", "file verify", "verify"} {
 			for arguments, want := range map[string]string{
 				"m.html": "Ducks: messages 1 to 1", "-": "Ducks: messages 1 to 1", "m.html --json": `"title":"Ducks"`,
 				"changed.html": "not as it was", "none.html": "cannot be read",
@@ -134,7 +134,7 @@ func TestAnAccountIsNotSavedUnderAMistakenName(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inScene(t, func(t *testing.T, s *scene) {
 		for want, lines := range map[string][][]string{
-			"name the file to create": {{"account", "export", "-"}, {"chat", "export", "--account", "--help", "-"}},
+			"name the file to create": {{"account", "export", "-"}},
 			"name is empty":           {{"account", "export", "", "-"}},
 			". is a folder":           {{"account", "export", ".", "-"}},
 			"in quotes":               {{"account", "export", "my", "account"}},
@@ -152,27 +152,25 @@ func TestAnAccountIsNotSavedUnderAMistakenName(t *testing.T) {
 	})
 }
 
-func TestEverySpellingExportsTheAccount(t *testing.T) {
+func TestAnExportedAccountCanBeImported(t *testing.T) {
 	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
 		const passphrase = "of the file\n"
-		for _, spelling := range []string{"account export", "chat export --account", "export --account"} {
-			file := filepath.Join(t.TempDir(), "ann.sealed")
-			export := func(last string) string {
-				return s.terminal().shows(t, s.dir, append(words(spelling), file, last), passphrase)
-			}
-			if got := export("secret"); !strings.Contains(got, "does not take secrets as arguments") {
-				t.Errorf("demes %s with a passphrase as argument says %q", spelling, got)
-			}
-			if got := export("-"); got != file+"\n" {
-				t.Fatalf("demes %s says %q, want the file's name", spelling, got)
-			}
-			if got := export("-"); !strings.Contains(got, "already exists") {
-				t.Errorf("a second demes %s says %q", spelling, got)
-			}
-			if got := command1(t, t.TempDir(), []string{"account", "import", file, "-"}, passphrase); !strings.Contains(got, "demes run") || strings.Contains(got, "exit ") {
-				t.Errorf("importing the file of demes %s says %q", spelling, got)
-			}
+		file := filepath.Join(t.TempDir(), "ann.sealed")
+		export := func(last string) string {
+			return s.terminal().shows(t, s.dir, []string{"account", "export", file, last}, passphrase)
+		}
+		if got := export("secret"); !strings.Contains(got, "does not take secrets as arguments") {
+			t.Errorf("with a passphrase as argument, it says %q", got)
+		}
+		if got := export("-"); got != file+"\n" {
+			t.Fatalf("it says %q, want the file's name", got)
+		}
+		if got := export("-"); !strings.Contains(got, "already exists") {
+			t.Errorf("a second export says %q", got)
+		}
+		if got := command1(t, t.TempDir(), []string{"account", "import", file, "-"}, passphrase); !strings.Contains(got, "demes run") || strings.Contains(got, "exit ") {
+			t.Errorf("importing the file says %q", got)
 		}
 	})
 }
@@ -190,7 +188,7 @@ func TestMembersSignAnExport(t *testing.T) {
 		h.eventually("all messages have their number", func(out string) bool { return strings.Contains(out, "  3  ") }, append(person, "tail", "--once")...)
 	}
 	file := filepath.Join(h.dir, "minutes.html")
-	h.must(append(ann, "export", file, "--hide", "2", "--signed")...)
+	h.must(append(ann, "chat", "export", file, "--hide", "2", "--signed")...)
 	stranger := newHome(t)
 	said := stranger.must("verify", file)
 	for _, want := range []string{"messages 1 to 3, complete", "Blacked out or deleted: 1", "ann signed all of it", "bo signed all of it"} {
@@ -203,9 +201,9 @@ func TestMembersSignAnExport(t *testing.T) {
 		t.Errorf("the file has a message that is blacked out: %v", err)
 	}
 	bo, kept := people[1], filepath.Join(h.dir, "kept.html")
-	h.must(append(bo, "leave", "--yes")...)
+	h.must(append(bo, "chat", "leave", "--yes")...)
 	h.eventually("bo has left", func(out string) bool { return strings.Contains(out, "left") }, append(bo, "chats")...)
-	h.must(append(bo, "export", kept)...)
+	h.must(append(bo, "chat", "export", kept)...)
 	if said := stranger.must("verify", kept); !strings.Contains(said, "messages 1 to 3, complete") {
 		t.Errorf("of the chat that bo has left, verify says:\n%s", said)
 	}

@@ -49,9 +49,9 @@ func (h home) group(names ...string) (nodes []*process, people [][]string) {
 			how = []string{"--port", "0", "--join", "localhost:" + nodes[0].port}
 		}
 		nodes, people = append(nodes, h.start(append(person, how...)...)), append(people, person)
-		h.eventually(name+" is there", func(out string) bool { return strings.Contains(out, name) }, append(people[0], "members")...)
+		h.eventually(name+" is there", func(out string) bool { return strings.Contains(out, name) }, append(people[0], "member", "list")...)
 	}
-	h.must(append(people[0], "start")...)
+	h.must(append(people[0], "chat", "start")...)
 	for _, person := range people {
 		h.eventually("the chat is live", func(out string) bool { return strings.Contains(out, "live") }, append(person, "chats")...)
 	}
@@ -82,19 +82,19 @@ func TestALargeFileIsCopiedAgainWhenAMemberLeaves(t *testing.T) {
 	names := []string{"ann", "bo", "cy"}
 	nodes, people := h.group(names...)
 	ann := people[0]
-	h.must(append(ann, "settings", "--copies", "2")...)
+	h.must(append(ann, "chat", "settings", "--copies", "2")...)
 	path, content := h.file("film.bin", 6<<20)
 	h.must(append(ann, "send", "--file", path)...)
-	h.eventually("there are two copies", func(out string) bool { return strings.Contains(out, "2 of 3") }, append(ann, "files")...)
+	h.eventually("there are two copies", func(out string) bool { return strings.Contains(out, "2 of 3") }, append(ann, "file", "list")...)
 	first, second := 1, 2
 	if h.kept(names[first]) == 0 {
 		first, second = second, first
 	}
-	h.must(append(people[first], "leave", "--yes")...)
-	h.eventually("there are two copies again", func(out string) bool { return strings.Contains(out, "2 of 2") }, append(ann, "files")...)
+	h.must(append(people[first], "chat", "leave", "--yes")...)
+	h.eventually("there are two copies again", func(out string) bool { return strings.Contains(out, "2 of 2") }, append(ann, "file", "list")...)
 	nodes[0].stop(h, people[0]...)
 	target := filepath.Join(h.dir, "got.bin")
-	h.must(append(people[second], "get", "film.bin", "-o", target)...)
+	h.must(append(people[second], "file", "save", "film.bin", "-o", target)...)
 	if got, err := os.ReadFile(target); err != nil || !bytes.Equal(got, content) {
 		t.Errorf("%s has %d bytes after the sender has gone: %v", names[second], len(got), err)
 	}
@@ -109,17 +109,17 @@ func TestAKeeperHasFilesForSomebodyWhoIsAway(t *testing.T) {
 	link := strings.TrimSpace(h.must(append(ann, "invite", "--keeper")...))
 	h.start("--profile", "keeper", "--port", "0", "--keeper", "--join", link)
 	for _, person := range people {
-		h.eventually("the keeper is connected", func(out string) bool { return strings.Contains(out, "direct") && strings.Contains(out, "keeper") }, append(person, "members")...)
+		h.eventually("the keeper is connected", func(out string) bool { return strings.Contains(out, "direct") && strings.Contains(out, "keeper") }, append(person, "member", "list")...)
 	}
 	nodes[1].stop(h, people[1]...)
 	path, content := h.file("duck.bin", 600_000)
 	h.must(append(ann, "send", "--file", path)...)
-	h.eventually("the keeper has the file", func(out string) bool { return strings.Contains(out, "1 of 2 + 1 server") }, append(ann, "files")...)
+	h.eventually("the keeper has the file", func(out string) bool { return strings.Contains(out, "1 of 2 + 1 server") }, append(ann, "file", "list")...)
 	nodes[0].stop(h, people[0]...)
 	h.start(append(bo, "--port", "0")...)
-	h.eventually("Bo knows of the file", func(out string) bool { return strings.Contains(out, "duck.bin") }, append(bo, "files")...)
+	h.eventually("Bo knows of the file", func(out string) bool { return strings.Contains(out, "duck.bin") }, append(bo, "file", "list")...)
 	target := filepath.Join(h.dir, "got.bin")
-	h.must(append(bo, "get", "duck.bin", "-o", target)...)
+	h.must(append(bo, "file", "save", "duck.bin", "-o", target)...)
 	if got, err := os.ReadFile(target); err != nil || !bytes.Equal(got, content) {
 		t.Errorf("Bo got %d bytes from the keeper: %v", len(got), err)
 	}
@@ -139,7 +139,7 @@ func TestAFileGoesFromOneNodeToTheOther(t *testing.T) {
 		t.Fatal(err)
 	}
 	h.must(append(ann, "send", "--file", path, "--file", second, "our", "duck")...)
-	h.eventually("both have it", func(out string) bool { return strings.Contains(out, "duck.bin") && strings.Count(out, "2 of 2") == 2 }, append(bo, "files")...)
+	h.eventually("both have it", func(out string) bool { return strings.Contains(out, "duck.bin") && strings.Count(out, "2 of 2") == 2 }, append(bo, "file", "list")...)
 	if out := h.must(append(bo, "tail", "--once")...); !strings.Contains(out, "[duck.bin, 600 KB] [lake.txt, 4 bytes] our duck") {
 		t.Errorf("tail shows %q", out)
 	}
@@ -148,24 +148,24 @@ func TestAFileGoesFromOneNodeToTheOther(t *testing.T) {
 		t.Errorf("a search by the name of a file shows %q", out)
 	}
 
-	id, _, _ := strings.Cut(strings.Split(h.must(append(bo, "files")...), "\n")[1], " ")
+	id, _, _ := strings.Cut(strings.Split(h.must(append(bo, "file", "list")...), "\n")[1], " ")
 	target := filepath.Join(h.dir, "got.bin")
 	if err := os.WriteFile(target+"."+id+".part", content[:250_000], 0o600); err != nil { // an interrupted get
 		t.Fatal(err)
 	}
-	h.must(append(bo, "get", "duck.bin", "-o", target)...)
+	h.must(append(bo, "file", "save", "duck.bin", "-o", target)...)
 	if got, err := os.ReadFile(target); err != nil || !bytes.Equal(got, content) {
 		t.Errorf("got %d bytes, or others: %v", len(got), err)
 	}
-	if _, errs, code := h.said(append(bo, "get", "duck.bin", "-o", target)...); code != exitError || !strings.Contains(errs, "exists already") {
+	if _, errs, code := h.said(append(bo, "file", "save", "duck.bin", "-o", target)...); code != exitError || !strings.Contains(errs, "exists already") {
 		t.Errorf("a file was overwritten: %s", errs)
 	}
 
-	if out := h.must(append(bo, "get", "lake.txt", "-o", "-")...); out != "lake" {
+	if out := h.must(append(bo, "file", "save", "lake.txt", "-o", "-")...); out != "lake" {
 		t.Errorf("the file was printed as %q", out)
 	}
 	folder := t.TempDir()
-	h.must(append(bo, "get", "lake.txt", "-o", folder)...)
+	h.must(append(bo, "file", "save", "lake.txt", "-o", folder)...)
 	if got, err := os.ReadFile(filepath.Join(folder, "lake.txt")); err != nil || string(got) != "lake" {
 		t.Errorf("the folder has %q: %v", got, err)
 	}
@@ -190,9 +190,9 @@ func TestAFileGoesFromOneNodeToTheOther(t *testing.T) {
 		t.Error(err)
 	}
 
-	h.must(append(ann, "delete", "1")...)
+	h.must(append(ann, "message", "delete", "1")...)
 	for _, who := range [][]string{ann, bo} {
-		h.eventually("the file is gone", func(out string) bool { return !strings.Contains(out, "duck.bin") && !strings.Contains(out, "lake.txt") }, append(who, "files")...)
+		h.eventually("the file is gone", func(out string) bool { return !strings.Contains(out, "duck.bin") && !strings.Contains(out, "lake.txt") }, append(who, "file", "list")...)
 	}
 	for _, folder := range []string{"ann", "bo"} {
 		if left, _ := filepath.Glob(filepath.Join(h.dir, "data", "demes", folder, "files", "*")); len(left) > 0 {

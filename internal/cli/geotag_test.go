@@ -42,11 +42,11 @@ func TestAPhotoIsSentWithoutItsPlace(t *testing.T) {
 		if code != exitOK || (errs != "") != c.warns || c.warns && !strings.Contains(errs, "may tell where it was taken") {
 			t.Errorf("%s: exit code %d, %q", c.name, code, errs)
 		}
-		got := h.must(append(ann, "get", c.name, "-o", "-")...)
+		got := h.must(append(ann, "file", "save", c.name, "-o", "-")...)
 		if c.changed && (strings.Contains(got, "Berlin") || !strings.HasSuffix(got, plain.String()[2:])) || !c.changed && got != c.content {
 			t.Errorf("%s arrived as %.40q", c.name, got)
 		}
-		preview, _, code := h.said(append(ann, "get", c.name, "--preview", "-o", "-")...)
+		preview, _, code := h.said(append(ann, "file", "save", c.name, "--preview", "-o", "-")...)
 		if _, err := jpeg.Decode(strings.NewReader(preview)); (err == nil) != (c.content == photo) || (code == exitOK) != (err == nil) || strings.Contains(preview, "Berlin") {
 			t.Errorf("%s has the preview %.40q, with exit code %d", c.name, preview, code)
 		}

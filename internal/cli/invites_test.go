@@ -9,12 +9,12 @@ func TestLinksAreListedAndCancelledFromTheTerminal(t *testing.T) {
 	inScene(t, func(t *testing.T, s *scene) {
 		s.ann.Found("Ducks")
 		s.run("invite", "--uses", "3", "--history")
-		lines := strings.Split(strings.TrimSpace(s.run("invites")), "\n")
+		lines := strings.Split(strings.TrimSpace(s.run("chat", "invites")), "\n")
 		if len(lines) != 2 || !strings.Contains(lines[1], "Ann") || !strings.Contains(lines[1], "3 people") || !strings.HasSuffix(lines[1], "  shared") {
 			t.Fatalf("the list is %q", lines)
 		}
-		s.run("invites", "cancel", strings.Fields(lines[1])[0])
-		if text := s.run("invites"); strings.Contains(text, "Ann") {
+		s.run("chat", "invites", "cancel", strings.Fields(lines[1])[0])
+		if text := s.run("chat", "invites"); strings.Contains(text, "Ann") {
 			t.Errorf("after cancelling, the list is\n%s", text)
 		}
 	})
@@ -58,7 +58,7 @@ func TestTheListOfLinksSaysThatTheFirstGuestSeesAll(t *testing.T) {
 		s.Group("Together", s.ann, s.Add("Bo"))
 		for title, warns := range map[string]bool{"Alone": true, "Together": false} {
 			s.run("invite", "-c", title)
-			if list := s.run("invites", "-c", title); strings.Contains(list, warning) != warns {
+			if list := s.run("chat", "invites", "-c", title); strings.Contains(list, warning) != warns {
 				t.Errorf("the links of %s are\n%s", title, list)
 			}
 		}

@@ -22,12 +22,12 @@ func TestAJoinThatNobodyAnswersGoesOnInTheNode(t *testing.T) {
 				t.Fatalf("after %s, join says\n%s", time.Since(began), said)
 			}
 		}
-		lines := strings.Split(strings.TrimSpace(s.run("joins")), "\n")
+		lines := strings.Split(strings.TrimSpace(s.run("chat", "joins")), "\n")
 		if len(lines) != 2 || !strings.HasSuffix(lines[1], "waiting for Bo") {
 			t.Fatalf("the list is %q", lines)
 		}
-		s.run("joins", "cancel", strings.ToLower(strings.Fields(lines[1])[0]))
-		if said := s.run("joins"); strings.Contains(said, "Bo") {
+		s.run("chat", "joins", "cancel", strings.ToLower(strings.Fields(lines[1])[0]))
+		if said := s.run("chat", "joins"); strings.Contains(said, "Bo") {
 			t.Errorf("after cancelling, the list is\n%s", said)
 		}
 		time.AfterFunc(10*time.Minute, bo.Start)

@@ -32,7 +32,7 @@ func (h home) wants(code int, say, input string, args ...string) string {
 }
 
 func (p *process) stop(h home, args ...string) {
-	h.wants(exitOK, "", "", append([]string{"stop"}, args...)...)
+	h.wants(exitOK, "", "", append([]string{"node", "stop"}, args...)...)
 	_ = p.Wait()
 }
 
@@ -45,14 +45,14 @@ func TestLifeOfAPassphrase(t *testing.T) {
 	if !strings.Contains(before, "a key file") {
 		t.Errorf("account says %q", before)
 	}
-	h.wants(exitError, "DeMes can only be locked with a passphrase\n  Set one: demes node passphrase set\n", "", "lock")
-	h.wants(exitUsage, "no terminal", "", "passphrase", "set")
-	h.wants(exitUsage, "does not take secrets", "", "passphrase", "set", "secret")
-	h.wants(exitError, "too short", "short\n", "passphrase", "set", "-")
-	h.wants(exitOK, "is set", "correct horse\n", "passphrase", "set", "-")
-	h.wants(exitError, "already", "correct horse\n", "passphrase", "set", "-")
-	h.wants(exitError, "wrong", "x\nanother horse\n", "passphrase", "change", "-")
-	h.wants(exitOK, "is changed", "correct horse\nanother horse\n", "passphrase", "change", "-")
+	h.wants(exitError, "DeMes can only be locked with a passphrase\n  Set one: demes node passphrase set\n", "", "node", "lock")
+	h.wants(exitUsage, "no terminal", "", "node", "passphrase", "set")
+	h.wants(exitUsage, "does not take secrets", "", "node", "passphrase", "set", "secret")
+	h.wants(exitError, "too short", "short\n", "node", "passphrase", "set", "-")
+	h.wants(exitOK, "is set", "correct horse\n", "node", "passphrase", "set", "-")
+	h.wants(exitError, "already", "correct horse\n", "node", "passphrase", "set", "-")
+	h.wants(exitError, "wrong", "x\nanother horse\n", "node", "passphrase", "change", "-")
+	h.wants(exitOK, "is changed", "correct horse\nanother horse\n", "node", "passphrase", "change", "-")
 	if _, err := os.Stat(filepath.Join(h.dir, "data", "demes", "default", "key")); !os.IsNotExist(err) {
 		t.Errorf("the key file is still there: %v", err)
 	}
@@ -60,19 +60,19 @@ func TestLifeOfAPassphrase(t *testing.T) {
 
 	p = h.start("--port", "0")
 	h.wants(exitError, "locked", "", "chats")
-	h.wants(exitError, "locked", "another horse\n", "words", "-")
+	h.wants(exitError, "locked", "another horse\n", "account", "words", "-")
 	if res, err := http.Get("http://127.0.0.1:" + p.port + "/healthz"); err != nil || res.StatusCode != 200 {
 		t.Errorf("healthz of a locked node: %v, %v", res, err)
 	}
 	h.wants(exitError, "already running", "", "run", "--port", "0", "--no-browser")
-	h.wants(exitError, "wrong", "correct horse\n", "unlock", "-")
-	h.wants(exitOK, "unlocked", "another horse\n", "unlock", "-")
-	h.wants(exitOK, "", "", "unlock")
+	h.wants(exitError, "wrong", "correct horse\n", "node", "unlock", "-")
+	h.wants(exitOK, "unlocked", "another horse\n", "node", "unlock", "-")
+	h.wants(exitOK, "", "", "node", "unlock")
 	h.wants(exitUsage, "after that of the profile", "another horse\n", "account", "backup", "save", filepath.Join(h.dir, "backup"), "-")
 	h.wants(exitOK, "", "", "new", "Ducks")
-	h.wants(exitOK, "locked", "", "lock")
+	h.wants(exitOK, "locked", "", "node", "lock")
 	h.wants(exitError, "locked", "", "chats")
-	h.wants(exitOK, "unlocked", "another horse\n", "unlock", "-")
+	h.wants(exitOK, "unlocked", "another horse\n", "node", "unlock", "-")
 	h.wants(exitOK, "Ducks", "", "chats")
 	p.stop(h)
 	for _, secret := range []string{"another horse", "correct horse"} {
@@ -86,7 +86,7 @@ func TestLifeOfAPassphrase(t *testing.T) {
 	h.wants(exitUsage, "takes only -", "", "run", "--passphrase", "secret")
 	p = h.startTold("another horse\n", "--port", "0", "--passphrase", "-")
 	h.wants(exitOK, "Ducks", "", "chats")
-	h.wants(exitOK, "is removed", "another horse\n", "passphrase", "remove", "-")
+	h.wants(exitOK, "is removed", "another horse\n", "node", "passphrase", "remove", "-")
 	p.stop(h)
 	p = h.start("--port", "0")
 	h.wants(exitOK, "Ducks", "", "chats")
@@ -112,28 +112,28 @@ func TestAccountComesBack(t *testing.T) {
 	h := newHome(t)
 	p := h.start("--port", "0", "--name", "Ann")
 	account := h.wants(exitOK, "", "", "account", "--json")
-	words := h.wants(exitOK, "24.", "", "words")
+	words := h.wants(exitOK, "24.", "", "account", "words")
 	h.wants(exitOK, "written down", "", "account")
 	file := filepath.Join(h.dir, "ann.sealed")
 	h.wants(exitUsage, "needs a file", "", "account", "export")
-	h.wants(exitError, "too short", "x\n", "export", "--account", file, "-")
-	h.wants(exitOK, "ann.sealed", "of the file\n", "export", "--account", file, "-")
-	h.wants(exitError, "already", "of the file\n", "export", "--account", file, "-")
+	h.wants(exitError, "too short", "x\n", "account", "export", file, "-")
+	h.wants(exitOK, "ann.sealed", "of the file\n", "account", "export", file, "-")
+	h.wants(exitError, "already", "of the file\n", "account", "export", file, "-")
 	p.stop(h)
 
-	h.wants(exitError, "--profile NAME", words, "recover", "-")
-	h.wants(exitError, "These are 2 words", "abandon art", "recover", "--profile", "new", "-")
-	h.wants(exitError, "not one of the words", "frobnicate", "recover", "--profile", "new", "-")
+	h.wants(exitError, "--profile NAME", words, "account", "recover", "-")
+	h.wants(exitError, "These are 2 words", "abandon art", "account", "recover", "--profile", "new", "-")
+	h.wants(exitError, "not one of the words", "frobnicate", "account", "recover", "--profile", "new", "-")
 	if _, err := os.Stat(filepath.Join(h.dir, "data", "demes", "new")); !os.IsNotExist(err) {
 		t.Errorf("wrong words made a profile: %v", err)
 	}
-	h.wants(exitOK, "demes run --profile new", words, "recover", "--profile", "new", "--name", "Ann B", "-")
-	h.wants(exitError, "--profile NAME", words, "recover", "--profile", "new", "-")
-	h.wants(exitOK, "your login\nname, unless you change it: demes account rename NAME\n"+afterRecovery, words, "recover", "--profile", "nameless", "-")
-	h.wants(exitError, "wrong", "another\n", "import", file, "--profile", "third", "-")
-	h.wants(exitError, "not a file that DeMes has saved", "x\n", "import", filepath.Join(h.dir, "data", "demes", "default", "profile.txt"), "--profile", "third", "-")
-	h.wants(exitError, "cannot be read", "x\n", "import", h.dir+"/none", "--profile", "third", "-")
-	h.wants(exitOK, "demes run --profile third", "of the file\n", "import", file, "--profile", "third", "-")
+	h.wants(exitOK, "demes run --profile new", words, "account", "recover", "--profile", "new", "--name", "Ann B", "-")
+	h.wants(exitError, "--profile NAME", words, "account", "recover", "--profile", "new", "-")
+	h.wants(exitOK, "your login\nname, unless you change it: demes account rename NAME\n"+afterRecovery, words, "account", "recover", "--profile", "nameless", "-")
+	h.wants(exitError, "wrong", "another\n", "account", "import", file, "--profile", "third", "-")
+	h.wants(exitError, "not a file that DeMes has saved", "x\n", "account", "import", filepath.Join(h.dir, "data", "demes", "default", "profile.txt"), "--profile", "third", "-")
+	h.wants(exitError, "cannot be read", "x\n", "account", "import", h.dir+"/none", "--profile", "third", "-")
+	h.wants(exitOK, "demes run --profile third", "of the file\n", "account", "import", file, "--profile", "third", "-")
 	devices := map[string]bool{field(account, "device"): true}
 	for profile, name := range map[string]string{"new": "Ann B", "third": "Ann"} {
 		p := h.start("--port", "0", "--profile", profile)

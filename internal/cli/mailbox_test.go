@@ -54,7 +54,7 @@ func TestAScriptContactsNoRelayUntilItsUserAgrees(t *testing.T) {
 			t.Errorf("the relay was dialled %d times", dials)
 		}
 
-		s.run("network", "--mailboxes", "on")
+		s.run("node", "network", "--mailboxes", "on")
 		s.wantShown("invite --message", "while one of us is online") // it is not the first invite
 		s.ann.Found("Geese")
 		s.wantShown("invite --message -c Geese", "paste this whole message.", "Guests can open this link while you are offline")
@@ -80,7 +80,7 @@ func TestTheShellJoinsAndWritesByMail(t *testing.T) {
 		s.rest()
 		bo.Kill()
 
-		s.run("network", "--mailboxes", "on")
+		s.run("node", "network", "--mailboxes", "on")
 		s.wantShown("join "+link, "you will join when Bo next opens DeMes", "exit 1")
 		s.wantShown("chat joins", "you will join when Bo next opens DeMes")
 
@@ -93,12 +93,12 @@ func TestTheShellJoinsAndWritesByMail(t *testing.T) {
 		})
 		s.wantShown("send quack", "Waiting for Bo. You can close DeMes")
 		s.wantShown("chat mailbox", "Waiting for Bo. You can close DeMes.", "ready: It may keep messages for ever.")
-		s.wantShown("doctor", relayURL+" takes and returns messages")
+		s.wantShown("node doctor", relayURL+" takes and returns messages")
 
 		relay.SetDown(true)
 		s.wantShown("send hello?", "Not sent yet. Keep DeMes open", "No server of the mailbox works")
 		s.wantShown("chat mailbox", "unreachable", "Not sent yet. Keep DeMes open.")
-		s.wantShown("doctor", relayURL+" does not work", "exit 1")
+		s.wantShown("node doctor", relayURL+" does not work", "exit 1")
 	})
 }
 
@@ -159,7 +159,7 @@ func TestTheShellShowsARefusalByMailUntilItIsDismissed(t *testing.T) {
 		s.rest()
 		bo.Kill()
 
-		s.run("network", "--mailboxes", "on")
+		s.run("node", "network", "--mailboxes", "on")
 		s.wantShown("join "+link, "you will join when Bo next opens DeMes")
 		bo.Start()
 		s.Until("Ann is refused", func() bool { return len(s.ann.FailedJoins(ctx)) == 1 })
@@ -212,11 +212,11 @@ func TestTheDoctorAcceptsADeadRelayWhileASpareWorks(t *testing.T) {
 		s.run("chat", "mailbox", "on", relayURL, "--spare", spareURL)
 		time.Sleep(5 * time.Second)
 		relay.SetDown(true)
-		if shown := s.run("doctor"); !strings.Contains(shown, "Its chats use another server") || strings.Contains(shown, "choose others") {
-			s.t.Errorf("while the spare works, demes doctor says:\n%s", shown)
+		if shown := s.run("node", "doctor"); !strings.Contains(shown, "Its chats use another server") || strings.Contains(shown, "choose others") {
+			s.t.Errorf("while the spare works, demes node doctor says:\n%s", shown)
 		}
 		spare.SetDown(true)
-		s.wantShown("doctor", "choose others", "exit 1")
+		s.wantShown("node doctor", "choose others", "exit 1")
 	}, func(c *node.Config) {
 		c.Mail = mailbox.Options{Possible: true, Client: nostr.Config{Dial: network.Dial}}
 	})
@@ -237,7 +237,7 @@ func TestTheShellSaysFirstThatALinkHasExpired(t *testing.T) {
 func TestAnInvitePromisesNothingWhileItsRelaysAreDown(t *testing.T) {
 	withRelay(t, func(s *scene, relay *relaytest.Relay, _ func(*node.Config)) {
 		s.ann.Found("Ducks")
-		s.run("network", "--mailboxes", "on")
+		s.run("node", "network", "--mailboxes", "on")
 		s.wantShown("invite", "Guests can open this link while you are offline")
 		relay.SetDown(true)
 		time.Sleep(time.Second)
@@ -251,7 +251,7 @@ func TestATextPromisesNothingWhileAnEarlierFileIsUnposted(t *testing.T) {
 		bo := s.Add("Bo", canMail)
 		s.must(bo.ChangeNetworkSettings(s.t.Context(), demes.NetworkChange{Mailboxes: new(true)}))
 		s.Group("Ducks", s.ann, bo)
-		s.run("network", "--mailboxes", "on")
+		s.run("node", "network", "--mailboxes", "on")
 		s.run("chat", "mailbox", "on")
 		time.Sleep(5 * time.Second)
 		bo.Stop()

@@ -24,7 +24,7 @@ func TestInMemoryLeavesNoTrace(t *testing.T) {
 			t.Fatalf("%v: %s", args, errs)
 		}
 	}
-	if _, errs, code := h.said("stop", "--profile", name); code != exitOK {
+	if _, errs, code := h.said("node", "stop", "--profile", name); code != exitOK {
 		t.Errorf("stop: %s", errs)
 	}
 	_ = node.Wait()

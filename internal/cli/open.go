@@ -76,7 +76,6 @@ func (p *program) openPage(ctx context.Context, node *client.Client, link string
 	if err != nil {
 		return err
 	}
-	made.Entrance = cmp.Or(made.Entrance, localPage(node.Port)) // 2b75ff3 has none
 	if ok, _ := desktop.CanBrowse(p.Env); show || !ok {
 		p.Printf("%s\n", pageAddress(cmp.Or(made.Origin, made.Entrance), made.Code, pageTarget{Link: link}))
 		return nil

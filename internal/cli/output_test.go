@@ -28,32 +28,35 @@ func (f *fullOutput) Write(text []byte) (int, error) {
 func TestEveryCommandPrintsJSONAndReportsLostOutput(t *testing.T) {
 	longtest.OrRace(t)
 	arguments := map[string]string{
-		"new": "--notes", "join": "localhost:x", "send": "hi", "thread": "1", "search": "quack", "star": "1", "trace": "1", "receipts": "1", "react": "1 👍",
-		"pin-message": "1", "edit": "1 quacks", "delete": "4", "clear": "--yes", "get": "a.txt -o new.txt", "poll": "Tea? yes no", "claim": "2 1",
-		"close-poll": "2", "app send": "checklist", "app updates": "5", "app update": "5 {}", "export": "new.html", "retitle": "Geese",
-		"chat-picture": "a.txt", "save-picture": "new.png", "continue": "--yes", "join-them": "--yes", "delete-chat": "--yes", "add": "Bo", "remove": "Bo", "unblock": "Bo",
-		"invites cancel": "none", "joins cancel": "none", "knocks admit": "Bo", "knocks refuse": "Bo", "role": "Bo admin", "verify": "m.html",
-		"device": "add", "passphrase": "remove -", // alone, they print their help
-		"notify": "all", "rename": "Anna", "picture": "a.txt", "device rename": "none x", "device revoke": "none", "browsers forget": "none", "push off": "none",
-		"backup save": "a.txt -", "backup schedule": "daily a.txt -",
-		"chat verify": "m.html", "account export": "a.txt -",
-		"import-chat": "a.txt",
-		"call join":   "-c none", // a call needs real sockets
+		"new": "--notes", "join": "localhost:x", "send": "hi", "search": "quack", "verify": "m.html",
+		"message thread": "1", "message star": "1", "message trace": "1", "message receipts": "1", "message react": "1 👍", "message pin": "1",
+		"message edit": "1 quacks", "message delete": "4", "message poll": "Tea? yes no", "message vote": "2 1", "message close-poll": "2",
+		"file save": "a.txt -o new.txt", "app send": "checklist", "app updates": "5", "app update": "5 {}",
+		"chat export": "new.html", "chat verify": "m.html", "chat import": "a.txt", "chat rename": "Geese", "chat picture": "a.txt", "chat save-picture": "new.png",
+		"chat continue": "--yes", "chat join-them": "--yes", "chat clear": "--yes", "chat delete": "--yes", "chat notify": "all",
+		"chat invites cancel": "none", "chat joins cancel": "none",
+		"member add": "Bo", "member remove": "Bo", "member unblock": "Bo", "member knocks admit": "Bo", "member knocks refuse": "Bo",
+		"member role": "Bo admin", "member verify": "Bo",
+		"account rename": "Anna", "account picture": "a.txt", "account export": "a.txt -", "account import": "a.txt -",
+		"account backup save": "a.txt -", "account backup schedule": "daily a.txt -",
+		"device rename": "none x", "device revoke": "none", "device browsers forget": "none", "device push off": "none",
+		"device": "add", "node passphrase": "remove -", // alone, they print their help
+		"call join": "-c none", // a call needs real sockets
 	}
-	last := []string{"clear", "remove", "leave", "delete-chat", "device renew", "stop"} // they take away what others need
+	last := []string{"chat clear", "member remove", "chat leave", "chat delete", "device renew", "node stop"} // they take away what others need
 	t.Chdir(t.TempDir())
 	inScene(t, func(t *testing.T, s *scene) {
 		s.Group("Ducks", s.ann, s.Add("Bo"))
 		s.must(os.WriteFile("a.txt", []byte("a"), 0o600))
-		for _, line := range []string{"send quack", "poll Lunch? yes no", "send --file a.txt", "send oops", "app send checklist", "export m.html"} {
+		for _, line := range []string{"send quack", "message poll Lunch? yes no", "send --file a.txt", "send oops", "app send checklist", "chat export m.html"} {
 			s.run(words(line)...)
 		}
 		var names []string
-		var all []*cobra.Command // a verb is the same command as its spelling without a noun
+		var all []*cobra.Command
 		for _, top := range new(program).command().Commands() {
 			all = append(append(all, top), below(top)...)
 		}
-		for _, command := range slices.DeleteFunc(all, isVerb) {
+		for _, command := range all {
 			if name := strings.TrimPrefix(command.CommandPath(), "demes "); command.Flag("json") != nil && !slices.Contains(last, name) {
 				names = append(names, name)
 			}
@@ -87,26 +90,15 @@ func TestEveryCommandPrintsJSONAndReportsLostOutput(t *testing.T) {
 	})
 }
 
-// isVerb reports whether a command is a verb that also works without its noun, or is below such a verb.
-func isVerb(command *cobra.Command) bool {
-	path := strings.Fields(command.CommandPath())
-	for _, n := range nouns {
-		if len(path) > 2 && n.make(new(program)).Name() == path[1] {
-			return slices.ContainsFunc(n.verbs, func(v verb) bool { return v.name == path[2] && !v.nounOnly })
-		}
-	}
-	return false
-}
-
 func TestACommandStopsWhenItsOutputIsLost(t *testing.T) {
 	inScene(t, func(t *testing.T, s *scene) {
 		s.ann.Say(s.ann.Found("Ducks"), "quack")
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		for _, name := range []string{"words", "dissector", "help", "tail"} {
+		for _, name := range []string{"account words", "node dissector", "help", "tail"} {
 			term := s.terminal()
 			term.Stdout = new(fullOutput)
-			if code := term.execute(ctx, []string{name, "--data", s.dir}); code != exitError || ctx.Err() != nil {
+			if code := term.execute(ctx, append(words(name), "--data", s.dir)); code != exitError || ctx.Err() != nil {
 				t.Errorf("%s ends with %d: %v", name, code, ctx.Err())
 			}
 		}

@@ -21,7 +21,7 @@ func TestFilesAreSavedUnderNearNames(t *testing.T) {
 			s.must(err)
 			s.rest()
 			defer func() { // when all are sent
-				path := strings.TrimSpace(s.run("get", strings.ReplaceAll(name, "e\u0301", "é"), "-o", `"`+folder+`"`))
+				path := strings.TrimSpace(s.run("file", "save", strings.ReplaceAll(name, "e\u0301", "é"), "-o", `"`+folder+`"`))
 				if got, err := os.ReadFile(path); string(got) != name || filepath.Ext(path) != filepath.Ext(name) {
 					t.Errorf("%s is saved as %s, with %q, %v", name, path, got, err)
 				}
@@ -43,7 +43,7 @@ func TestNothingIsUploadedIfOneFileCannotBeSent(t *testing.T) {
 		if got := s.run("send", "--file", small, "--file", large); !strings.Contains(got, "too large: it has 3 GB") {
 			t.Errorf("send says %q", got)
 		}
-		if got := s.run("storage"); !strings.Contains(got, " 0 bytes") {
+		if got := s.run("node", "storage"); !strings.Contains(got, " 0 bytes") {
 			t.Errorf("storage says %q", got)
 		}
 	})

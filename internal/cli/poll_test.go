@@ -8,12 +8,12 @@ import (
 func TestAPollFromTheTerminal(t *testing.T) {
 	inScene(t, func(t *testing.T, s *scene) {
 		s.ann.Found("Ducks")
-		s.run("poll", "Three tickets", "opera", "cinema", "--places", "3")
-		s.run("claim", "1", "2")
+		s.run("message", "poll", "Three tickets", "opera", "cinema", "--places", "3")
+		s.run("message", "vote", "1", "2")
 		if text := s.run("tail", "--once"); !strings.Contains(text, "1 opera (0 of 3)") || !strings.Contains(text, "2 cinema (1 of 3): ") {
 			t.Errorf("tail shows\n%s", text)
 		}
-		s.run("claim", "1", "cinema", "--back")
+		s.run("message", "vote", "1", "cinema", "--back")
 		if text := s.run("tail", "--once"); !strings.Contains(text, "2 cinema (0 of 3)") {
 			t.Errorf("tail shows\n%s", text)
 		}

@@ -210,7 +210,7 @@ func TestKilledNodeStartsAgainAndFindsItsChat(t *testing.T) {
 	if out, errs, _ := h.said("tail", "--once"); !strings.Contains(out, "Ann: quack") {
 		t.Errorf("after the restart: %s%s", out, errs)
 	}
-	if _, errs, code := h.said("stop"); code != exitOK {
+	if _, errs, code := h.said("node", "stop"); code != exitOK {
 		t.Errorf("stop: %s", errs)
 	}
 	h.start("--port", "0") // nothing is in use once stop is back

@@ -24,7 +24,6 @@ const referenceHead = `<!-- Made by "go generate ./internal/cli" from the comman
 'demes COMMAND --help' says more about each. The [guide](guide.md) is ordered by task.
 
 - '--off' undoes: a pin, a star, a vote, a picture.
-- The spellings of earlier releases are not listed, and keep working.
 - A person or a device is given by name, or by the start of its id.
 - 'MESSAGE' is the number that 'demes tail' shows before a message.
 - '-' in place of a text, a link or a secret reads it from standard input. Other users of the machine can see arguments, but not input.

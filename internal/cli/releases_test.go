@@ -11,16 +11,13 @@ import (
 	"github.com/demes-chat/demes/internal/compat/surface"
 )
 
-func TestCommandsOfEveryReleaseStay(t *testing.T) {
-	today := surface.Commands(new(program).command())
-	for _, r := range compat.All() {
-		old, err := surface.ReadFacts(filepath.Join("..", "..", surface.Dir(r), surface.CommandsFile))
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, problem := range surface.Unexplained(r, surface.CommandsFile, old.Breaks(today)) {
-			t.Errorf("since %s: %s", r, problem)
-		}
+func TestCommandsOfTheLastReleaseStay(t *testing.T) {
+	old, err := surface.ReadFacts(filepath.Join("..", "..", surface.Dir(compat.Last()), surface.CommandsFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, problem := range surface.Unexplained(surface.CommandsFile, old.Breaks(surface.Commands(new(program).command()))) {
+		t.Error(problem)
 	}
 }
 

@@ -70,7 +70,7 @@ func TestStopCommandEndsTheNode(t *testing.T) {
 		ended <- term.execute(t.Context(), []string{"run", "--data", dir, "--port", "0", "--no-browser"})
 	}()
 	<-ready
-	if said := command1(t, dir, []string{"stop"}, ""); said != "" {
+	if said := command1(t, dir, []string{"node", "stop"}, ""); said != "" {
 		t.Errorf("stop says %q", said)
 	}
 	if hold, err := store.HoldProfile(dir); err != nil || hold.Release() != nil {
@@ -355,8 +355,8 @@ func TestJoinFromTheStart(t *testing.T) {
 	_, term := runNode(t, "--data", bo, "--no-browser", "--name", "Bo", "--join", address)
 	waitFor(t, "Bo waits", "waiting for the other node", term.err.String)
 	command1(t, ann, []string{"new", "Ducks", "--lobby"}, "")
-	waitFor(t, "Ann sees the knock", "Bo", func() string { return command1(t, ann, []string{"knocks"}, "") })
-	if said := command1(t, ann, []string{"knocks", "admit", "Bo"}, ""); strings.Contains(said, "exit") {
+	waitFor(t, "Ann sees the knock", "Bo", func() string { return command1(t, ann, []string{"member", "knocks"}, "") })
+	if said := command1(t, ann, []string{"member", "knocks", "admit", "Bo"}, ""); strings.Contains(said, "exit") {
 		t.Fatal(said)
 	}
 	waitFor(t, "Bo joins", "state=joined", term.err.String)

@@ -104,7 +104,7 @@ func TestServeRunsOnWithABrokenLinkAndTakenPorts(t *testing.T) {
 	if said := command1(t, dir, []string{"status"}, ""); !strings.HasPrefix(said, "server (a server:") || first.self.Device == second.self.Device {
 		t.Errorf("status says %q", said)
 	}
-	if said := command1(t, dir, []string{"doctor"}, ""); !strings.Contains(said, "A server has no key") || strings.Contains(said, "passphrase") {
+	if said := command1(t, dir, []string{"node", "doctor"}, ""); !strings.Contains(said, "A server has no key") || strings.Contains(said, "passphrase") {
 		t.Errorf("doctor says %q", said)
 	}
 }

@@ -49,7 +49,7 @@ func isUnlisted(command *cobra.Command, words []string) bool {
 
 func TestUnlistedSpellingsAreFound(t *testing.T) {
 	for text, want := range map[string]int{
-		"run demes network --mailboxes on": 1, "`demes chat export --account FILE`": 1, "see demes\nimport": 1, "demes file verify": 1,
+		"run demes chat list --json": 1, "`demes serve --no-browser`": 1, "see demes\nverify": 1, "demes file verify": 1,
 		"run demes node network --mailboxes on": 0, "demes account export FILE": 0, "demes send verify": 0, "demes is a word": 0,
 	} {
 		if got := unlistedSpellings(Root(), text); len(got) != want {

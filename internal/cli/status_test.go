@@ -11,22 +11,22 @@ import (
 func TestCommandsSayWhatWaitsOrIsMissing(t *testing.T) {
 	longtest.OrRace(t)
 	inScene(t, func(t *testing.T, s *scene) {
-		s.says("You share no chat with anybody", "block", "fred")
+		s.says("You share no chat with anybody", "member", "block", "fred")
 		bo, cy := s.Add("Bo"), s.Add("Cy")
 		s.Group("Ducks", s.ann, bo, cy)
 		link := bo.Link(bo.Found("Geese"))
-		s.run("settings", "--disappear", "90m")
-		s.says("disappear after 1h30m\n", "settings")
+		s.run("chat", "settings", "--disappear", "90m")
+		s.says("disappear after 1h30m\n", "chat", "settings")
 		time.Sleep(time.Minute)
 		bo.Kill()
 		cy.Kill()
 		time.Sleep(time.Minute)
-		s.says(`In "Ducks", this waits for`, "rename", "Anna")
+		s.says(`In "Ducks", this waits for`, "account", "rename", "Anna")
 		_, err := s.ann.Join(t.Context(), link, "", "")
 		s.must(err)
 		s.says("demes chat joins", "status")
 		s.says(`"joins":[{`, "status", "--json")
-		if got := s.run("remove", "Cy"); strings.Contains(got, "?") || !strings.Contains(got, "is being removed") {
+		if got := s.run("member", "remove", "Cy"); strings.Contains(got, "?") || !strings.Contains(got, "is being removed") {
 			t.Errorf("without input, remove shows\n%s", got)
 		}
 	})

@@ -122,7 +122,7 @@ func TestTailShowsWhatItMissedBeforeAReset(t *testing.T) {
 			if got := term.out.String(); strings.Count(got, "missed") != 6 || strings.Count(got, "before") != c.lines {
 				t.Errorf("%+v: want each message once, got\n%s", c, got)
 			}
-			s.run("edit", fmt.Sprint(s.ann.View(chat).Position), "amended")
+			s.run("message", "edit", fmt.Sprint(s.ann.View(chat).Position), "amended")
 			tell("reset")
 			if got := term.out.String(); strings.Count(got, "amended") != 1 {
 				t.Errorf("%+v: want the edit once, got\n%s", c, got)

@@ -250,11 +250,6 @@ func (c *Client) unreachableError(cause error) error {
 		Detail: "Start it: demes run"}
 }
 
-// IsUnknownRoute reports whether an error says that the node lacks a route, as one of an earlier release does.
-func IsUnknownRoute(err error) bool {
-	return errors.Is(err, &demes.Error{Code: "not-found"}) || errors.Is(err, Status(http.StatusMethodNotAllowed))
-}
-
 // responseError converts an error response into a *demes.Error. After a node has exited, something else may listen
 // at its port: another program, or a node with another token. That is reported as an unreachable node.
 func (c *Client) responseError(status int, raw []byte) error {

@@ -72,9 +72,6 @@ func Rename(p *task.Program) *cobra.Command {
 			t.PrintResult(node, "")
 			t.WarnOfWaitingChats(ctx)
 		}
-		if err == nil && command.Parent() == command.Root() {
-			t.Warn("Your own name has changed", "To rename a chat: demes chat rename TITLE")
-		}
 		return err
 	})
 }

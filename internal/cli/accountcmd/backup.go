@@ -115,7 +115,9 @@ func saveBackupCommand(p *task.Program) *cobra.Command {
 		if err := backup.WriteFile(name, func(file io.Writer) error { return copyBackup(ctx, t, file, passphrases) }); err != nil {
 			return err
 		}
-		_ = t.Node.Call(ctx, "POST", "/backup/saved", nil, nil) // an earlier release lacks the route, and has counted the backup
+		if err := t.Node.Call(ctx, "POST", "/backup/saved", nil, nil); err != nil {
+			return err
+		}
 		return backupMade(ctx, t, name)
 	})
 }

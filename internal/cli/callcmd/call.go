@@ -105,7 +105,7 @@ type callList struct {
 
 // List makes "demes call list".
 func List(p *task.Program) *cobra.Command {
-	return p.NodeCommand(&cobra.Command{Use: "calls", Short: "List the calls that are going on in your chats"}, func(ctx context.Context, t *task.Task) error {
+	return p.NodeCommand(&cobra.Command{Use: "list", Short: "List the calls that are going on in your chats"}, func(ctx context.Context, t *task.Task) error {
 		list, err := client.Get[callList](ctx, t.Node, "/calls")
 		if err != nil {
 			return err

@@ -57,13 +57,7 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 		if err != nil {
 			return err
 		}
-		body := map[string]any{"title": strings.Join(t.Args, " "), "lobby": lobby, "with": people}
-		if notes { // a node of an earlier release refuses the field
-			body["notes"] = true
-		}
-		if noServer {
-			body["no_server"] = true
-		}
+		body := map[string]any{"title": strings.Join(t.Args, " "), "lobby": lobby, "with": people, "notes": notes, "no_server": noServer}
 		if command.Flags().Changed("history") {
 			body["history"] = history
 		}
@@ -233,7 +227,7 @@ messages of yours that are not sent yet are still sent. This cannot be undone.`,
 // Delete makes "demes chat delete".
 func Delete(p *task.Program) *cobra.Command {
 	command := &cobra.Command{
-		Use:         "delete-chat",
+		Use:         "delete",
 		Annotations: map[string]string{task.RequestRule: task.RequestsEqual},
 		Short:       "Delete a chat from this device",
 		Long: `Delete a chat from this device, with all its messages and files. If you are still

@@ -12,9 +12,9 @@ import (
 )
 
 // homeServer returns the server that takes the user's new chats, or nil.
-func homeServer(ctx context.Context, t *task.Task) *demes.HomeServerView {
-	home, _ := client.Get[struct{ Server *demes.HomeServerView }](ctx, t.Node, "/home-server") // a node of an earlier release has none
-	return home.Server
+func homeServer(ctx context.Context, t *task.Task) (*demes.HomeServerView, error) {
+	home, err := client.Get[struct{ Server *demes.HomeServerView }](ctx, t.Node, "/home-server")
+	return home.Server, err
 }
 
 // addServer adds the server of a setup link, or without one the user's home server.
@@ -47,7 +47,11 @@ func findServerToAdd(ctx context.Context, t *task.Task, link string, hasLink boo
 	if hasLink {
 		return client.Post[demes.ServerView](ctx, t.Node, "/setup-link/check", map[string]string{"link": link})
 	}
-	if home := homeServer(ctx, t); home != nil {
+	home, err := homeServer(ctx, t)
+	if err != nil {
+		return demes.ServerView{}, err
+	}
+	if home != nil {
 		return home.ServerView, nil
 	}
 	return demes.ServerView{}, demes.Problem(demes.CodeBadInput, "This needs the server's setup link", "To get one, run demes node setup-link on the server.")
@@ -88,7 +92,8 @@ func warnOfServer(ctx context.Context, t *task.Task, chat demes.ChatView) {
 		t.Warn(console.Plain(wording.ServerRequest(chat)), "")
 		return
 	}
-	if home := homeServer(ctx, t); home != nil && home.Use == nil && len(serversOf(chat)) == 0 {
+	home, _ := homeServer(ctx, t) // the chat is made, and this is only a hint
+	if home != nil && home.Use == nil && len(serversOf(chat)) == 0 {
 		t.Warn(console.Plain(home.Origin)+" can also serve the chats that you start", wording.HomeServerTrust(home.ServerView)+
 			" For this chat: demes chat server add -c "+wording.Short(chat.ID)+". For all new ones: demes chat server always -c "+wording.Short(home.Chat))
 	}

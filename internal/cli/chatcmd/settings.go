@@ -22,7 +22,7 @@ import (
 // Rename makes "demes chat rename".
 func Rename(p *task.Program) *cobra.Command {
 	return p.ChatCommand(&cobra.Command{
-		Use:   "retitle TITLE",
+		Use:   "rename TITLE",
 		Short: "Change the title of a chat",
 		Long:  "Change the title of a chat. Only the founder and admins can do that.",
 		Args:  cmdline.Needs("a title"),

@@ -22,7 +22,7 @@ const devicesPath = "/account/devices"
 
 // List makes "demes device list".
 func List(p *task.Program) *cobra.Command {
-	return p.NodeCommand(&cobra.Command{Use: "devices", Short: "List your devices"}, func(ctx context.Context, t *task.Task) error {
+	return p.NodeCommand(&cobra.Command{Use: "list", Short: "List your devices"}, func(ctx context.Context, t *task.Task) error {
 		view, err := client.Get[demes.DevicesView](ctx, t.Node, devicesPath)
 		if view.Unmailed > 0 && !t.JSON {
 			defer t.Warn(wording.RevocationSign, "")

@@ -1,4 +1,4 @@
-// Package exportcmd has the commands that export a chat or an account, and that verify an export or a member.
+// Package exportcmd has the commands that export a chat or an account, and that verify an export.
 package exportcmd
 
 import (
@@ -34,9 +34,8 @@ type part struct {
 	format, zone, language, clock string
 }
 
-// Export makes "demes chat export". Its hidden flag --account is the earlier spelling of "demes account export".
+// Export makes "demes chat export".
 func Export(p *task.Program) *cobra.Command {
-	var account string
 	var part part
 	command := &cobra.Command{
 		Use:   "export FILE",
@@ -53,16 +52,9 @@ be proven are marked. --from 1 leaves out the imported ones.`,
 		Example: `  demes chat export family.zip --format pages --language de
   demes chat export minutes.html --from 41 --to 57 --hide 44,45 --signed
   demes chat verify minutes.html`,
-		Args: func(cmd *cobra.Command, args []string) error {
-			if account == "" {
-				return cmdline.Needs("a file")(cmd, args)
-			}
-			return cmdline.OptionalDash(cmd, args)
-		},
+		Args: cmdline.Needs("a file"),
 	}
 	flags := command.Flags()
-	flags.StringVar(&account, "account", "", "the `FILE` to create for your account")
-	flags.Lookup("account").Hidden = true
 	flags.StringVarP(&part.chat, "chat", "c", "", "the `CHAT`: a part of its title, or the start of its id; not needed if you have only one")
 	flags.Uint64Var(&part.from, "from", 0, "begin with the message that has this `NUMBER`")
 	flags.Uint64Var(&part.to, "to", 0, "end with the message that has this `NUMBER`")
@@ -74,9 +66,6 @@ be proven are marked. --from 1 leaves out the imported ones.`,
 	flags.StringVar(&part.language, "language", "", "the `LANGUAGE` of the pages, such as de or zh-Hans; without it, that of your shell, or English")
 	flags.StringVar(&part.clock, "clock", "", "the `HOURS` of the pages' clock, 12 or 24; without it, 24")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
-		if account != "" {
-			return exportAccount(ctx, t, account)
-		}
 		return exportChat(ctx, t, localfile.Path(t.Args[0]), part)
 	})
 }
@@ -174,7 +163,7 @@ func kindOf(file string) string {
 
 // exportAccount saves the account to an encrypted file.
 func exportAccount(ctx context.Context, t *task.Task, file string) error {
-	if file == console.FromInput || file == "--help" {
+	if file == console.FromInput {
 		return console.Usagef("name the file to create first; see: demes account export --help")
 	}
 	if err := localfile.RequireFree(file); err != nil {

@@ -1,28 +1,23 @@
 package exportcmd
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/cli/choose"
 	"github.com/demes-chat/demes/internal/cli/cmdline"
 	"github.com/demes-chat/demes/internal/cli/console"
 	"github.com/demes-chat/demes/internal/cli/localfile"
 	"github.com/demes-chat/demes/internal/cli/task"
-	"github.com/demes-chat/demes/internal/cli/wording"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
 )
 
-// VerifyExport makes "demes chat verify".
-func VerifyExport(p *task.Program) *cobra.Command {
+// Verify makes "demes chat verify".
+func Verify(p *task.Program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Check that an exported chat is unchanged",
@@ -36,71 +31,6 @@ an unpacked ZIP. "-" reads the file from standard input.`,
 	}
 	p.AddJSONFlag(command)
 	return command
-}
-
-// Verify makes "demes member verify". It also accepts a file, as the earlier spelling of "demes chat verify".
-func Verify(p *task.Program) *cobra.Command {
-	var undo bool
-	command := &cobra.Command{
-		Use:   "verify NAME",
-		Short: "Mark a member as verified",
-		Long: `Mark a member as verified. First compare the safety number that you share: see
-demes member safety.`,
-		Args: cmdline.Needs("a name"),
-	}
-	command.Flags().BoolVar(&undo, "undo", false, "remove the mark")
-	p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
-		who, err := choose.Person(t.Chat, t.Args[0])
-		if err != nil {
-			return err
-		}
-		if isExport(localfile.Path(t.Args[0])) {
-			return console.Usagef("%s is both a member and an export; put ./ before the file, or use the member's id, %s", console.InQuotes(t.Args[0]), wording.Short(who.Account))
-		}
-		var safety demes.SafetyView
-		if err := t.Node.Call(ctx, "PUT", t.InChat("safety", who.Account), map[string]bool{"verified": !undo}, &safety); err != nil {
-			return err
-		}
-		t.PrintResult(safety, "%s: %s\n", console.Plain(safety.Name), wording.Verification(safety))
-		return nil
-	})
-	member := command.RunE
-	command.RunE = func(cmd *cobra.Command, args []string) error {
-		return verifyMemberOrFile(&p.Console, args[0], func() error { return member(cmd, args) })
-	}
-	return command
-}
-
-// verifyMemberOrFile checks the file that a word names, unless it names a member whom mark marks.
-func verifyMemberOrFile(c *console.Console, word string, mark func() error) error {
-	path := localfile.Path(word)
-	if path == console.FromInput || kindOf(path) != "" {
-		return checkTranscript(c, path)
-	}
-	noMember := mark()
-	if noMember == nil || console.IsUsage(noMember) {
-		return noMember
-	}
-	info, missing := os.Stat(path)
-	hasFolder, isFile := filepath.Base(path) != path, missing == nil && !info.IsDir()
-	if err := checkTranscript(c, path); err == nil || hasFolder || isFile {
-		return err
-	}
-	return noMember
-}
-
-// isExport reports whether there is an export at a path, genuine or not.
-func isExport(path string) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return false
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = file.Close() }()
-	_, err = transcript.Verify(file)
-	return !errors.Is(err, transcript.ErrNoExport)
 }
 
 // readTranscript verifies a file, a folder, or standard input.

@@ -32,7 +32,7 @@ import (
 // List makes "demes file list".
 func List(p *task.Program) *cobra.Command {
 	return p.ChatCommand(&cobra.Command{
-		Use:   "files",
+		Use:   "list",
 		Short: "List the files of a chat",
 		Long:  "List the files of a chat, the newest first, with how many members' devices keep them.",
 	}, func(ctx context.Context, t *task.Task) error {
@@ -79,7 +79,7 @@ func Save(p *task.Program) *cobra.Command {
 	var target string
 	var preview bool
 	command := &cobra.Command{
-		Use:   "get FILE",
+		Use:   "save FILE",
 		Short: "Save a file of a chat",
 		Long: `Save a file of a chat in this folder, or where -o says. If it is interrupted,
 the same command goes on where it stopped. With -o -, the file is printed.

@@ -37,7 +37,7 @@ func OwnPicture(p *task.Program) *cobra.Command {
 // ChatPicture makes "demes chat picture".
 func ChatPicture(p *task.Program) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "chat-picture FILE",
+		Use:   "picture FILE",
 		Short: "Set or remove the picture of a chat",
 		Long:  "Set the picture of a chat. Only the founder and admins can do that." + aboutPhoto,
 	}

@@ -41,7 +41,7 @@ type flags struct {
 func Import(p *task.Program) *cobra.Command {
 	var f flags
 	command := &cobra.Command{
-		Use:   "import-chat FILE",
+		Use:   "import FILE",
 		Short: "Bring in the past of a WhatsApp, Telegram or saved chat",
 		Long: `Show the messages of another messenger above the beginning of a chat, marked as
 imported by you. FILE is WhatsApp's export, the result.json of Telegram Desktop,

@@ -21,7 +21,7 @@ import (
 // List makes "demes member list".
 func List(p *task.Program) *cobra.Command {
 	return p.ChatCommand(&cobra.Command{
-		Use:   "members",
+		Use:   "list",
 		Short: "List the members of a chat",
 		Long: `List the members of a chat: how you are connected with them, up to which message
 they have received and read the chat, and the order in which they host it.
@@ -316,7 +316,9 @@ func removeKeeper(ctx context.Context, t *task.Task, keeper demes.MemberView) er
 			"Unless a new server takes its name, also run: "+wording.LeaveServer(t.Chat, keeper.Server.Origin))
 	}
 	if keeper.Server != nil && !isReplaced(t.Chat, keeper) && !t.JSON {
-		warnOfDependents(ctx, t)
+		if err := warnOfDependents(ctx, t); err != nil {
+			return err
+		}
 	}
 	sure, err := t.ConfirmUnlessScript(ctx, fmt.Sprintf("Remove the server %s?", console.Plain(keeper.Name)))
 	if err != nil || !sure {
@@ -331,12 +333,13 @@ func removeKeeper(ctx context.Context, t *task.Task, keeper demes.MemberView) er
 }
 
 // warnOfDependents names the user's other chats that share this chat's mailbox at its server.
-func warnOfDependents(ctx context.Context, t *task.Task) {
-	others, _ := client.Get[struct{ Titles []string }](ctx, t.Node, t.InChat("server", "dependents")) // a node of an earlier release names none
+func warnOfDependents(ctx context.Context, t *task.Task) error {
+	others, err := client.Get[struct{ Titles []string }](ctx, t.Node, t.InChat("server", "dependents"))
 	if len(others.Titles) > 0 {
 		t.Warn("These chats lose their mailbox too: "+console.Plain(strings.Join(others.Titles, ", ")),
 			"So may chats of other members. To prevent that, first run in each: demes chat server add")
 	}
+	return err
 }
 
 // hasOnlyMailbox reports whether the chat's mailbox is at a keeper that has no replacement.

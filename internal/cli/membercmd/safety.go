@@ -79,3 +79,28 @@ func inLines(digits string) string {
 	}
 	return out + "  " + digits + "\n"
 }
+
+// Verify makes "demes member verify".
+func Verify(p *task.Program) *cobra.Command {
+	var undo bool
+	command := &cobra.Command{
+		Use:   "verify NAME",
+		Short: "Mark a member as verified",
+		Long: `Mark a member as verified. First compare the safety number that you share: see
+demes member safety.`,
+		Args: cmdline.Needs("a name"),
+	}
+	command.Flags().BoolVar(&undo, "undo", false, "remove the mark")
+	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
+		who, err := choose.Person(t.Chat, t.Args[0])
+		if err != nil {
+			return err
+		}
+		var safety demes.SafetyView
+		if err := t.Node.Call(ctx, "PUT", t.InChat("safety", who.Account), map[string]bool{"verified": !undo}, &safety); err != nil {
+			return err
+		}
+		t.PrintResult(safety, "%s: %s\n", console.Plain(safety.Name), wording.Verification(safety))
+		return nil
+	})
+}

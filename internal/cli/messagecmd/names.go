@@ -93,13 +93,16 @@ func wholeID(ctx context.Context, t *task.Task, short string) (string, error) {
 // that have written its latest messages, and its imports.
 func authors(ctx context.Context, t *task.Task) (devices []string, _ error) {
 	page, err := t.Node.Messages(ctx, t.Chat.ID, fmt.Sprint("limit=", pageLimit))
+	if err != nil {
+		return nil, err
+	}
 	for _, m := range page.Messages {
 		devices = append(devices, m.Author.Device)
 	}
 	for _, m := range t.Chat.Members {
 		devices = append(devices, m.Device)
 	}
-	imports, _ := t.Imports(ctx) // an older node has none
+	imports, err := t.Imports(ctx)
 	for _, one := range imports {
 		device, _, _ := strings.Cut(one.LastMessage, "/")
 		devices = slices.Concat(devices, one.KeepsIDs, []string{device})

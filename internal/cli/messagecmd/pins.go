@@ -17,7 +17,7 @@ import (
 func Pin(p *task.Program) *cobra.Command {
 	var off bool
 	command := &cobra.Command{
-		Use:   "pin-message MESSAGE",
+		Use:   "pin MESSAGE",
 		Short: "Pin a message for everyone in a chat",
 		Long: fmt.Sprintf(`Pin a message for everyone, or unpin it with --off. The founder and admins can do
 that, and everyone in a chat that began without a title. A chat has up to %d

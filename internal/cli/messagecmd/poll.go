@@ -59,7 +59,7 @@ order of the chat decides, and everybody sees the same names.`,
 func Vote(p *task.Program) *cobra.Command {
 	var back, byText, byNumber bool
 	command := &cobra.Command{
-		Use:   "claim MESSAGE OPTION",
+		Use:   "vote MESSAGE OPTION",
 		Short: "Answer a poll, or claim something from a list",
 		Long: `Answer a poll, or claim something from a list. OPTION is its text or its number.
 If it is the text of one option and the number of another, the number counts and

@@ -353,9 +353,9 @@ func checkKey(dir string) check {
 		Advice: "Set a passphrase: demes node passphrase set", onKeeper: &checkWords{detail: "A server has no key that opens messages"}}
 }
 
-// unchecked returns the result of a check whose request has failed. A node of an earlier release that lacks the route has nothing to check.
+// unchecked returns the result of a check whose request has failed.
 func unchecked(what string, err error) []check {
-	if err == nil || client.IsUnknownRoute(err) {
+	if err == nil {
 		return nil
 	}
 	why := demes.Problem(demes.CodeInternal, err.Error(), "Try again.")

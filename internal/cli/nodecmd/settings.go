@@ -120,7 +120,7 @@ only files that you open. Files that are here stay.`,
 		t.PrintResultTable(view, [][]string{
 			{"files", humanparse.SizeText(view.Used)}, {"limit", humanparse.SizeText(view.Limit)},
 			{"imports", humanparse.SizeText(view.Imports)}, {"database, with its reserve", humanparse.SizeText(view.Database)},
-			{"total", humanparse.SizeText(max(view.Total, view.Used))}, // an older node reports no total
+			{"total", humanparse.SizeText(view.Total)},
 			{"free on the disk", humanparse.SizeText(view.Free)},
 		})
 		showChatStorage(ctx, t, view)

@@ -15,7 +15,7 @@ func (t *Task) Imports(ctx context.Context) ([]demes.ImportView, error) {
 	return all.Imports, err
 }
 
-// WholeOf describes all messages of an import, also if a node of an earlier release has listed it.
+// WholeOf describes all messages of an import, or only those that it has added if the node cannot read its export.
 func WholeOf(v demes.ImportView) demes.ImportExtent {
 	if v.Whole != nil {
 		return *v.Whole

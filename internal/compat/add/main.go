@@ -72,10 +72,16 @@ func add(name string) error {
 	return os.WriteFile(listFile, []byte(strings.Join(commits, "\n")+"\n"), 0o644)
 }
 
-// describe saves what the release offers to programs.
+// describe makes the newest release the baseline of package surface, in place of the one before.
 func describe(r compat.Release) error {
+	if r.Format < compat.Last().Format {
+		return nil
+	}
 	source, err := r.Source()
 	if err != nil {
+		return err
+	}
+	if err := os.RemoveAll(surface.Dir(compat.Last())); err != nil {
 		return err
 	}
 	return surface.Write(source, surface.Dir(r))

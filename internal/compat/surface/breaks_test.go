@@ -11,8 +11,6 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
-
-	"github.com/demes-chat/demes/internal/compat"
 )
 
 // edit changes a text in one place. It is a break if want, a part of the report, is not empty.
@@ -165,12 +163,11 @@ func TestCommandBreaksAreFound(t *testing.T) {
 	}
 }
 
-func TestOnlyKnownDifferencesPass(t *testing.T) {
-	k := known[0]
-	all := compat.All()
-	r := all[slices.IndexFunc(all, func(r compat.Release) bool { return r.String() == k.release })]
-	if got := Unexplained(r, k.file, []string{k.difference, "new"}); slices.Contains(got, k.difference) || !slices.Contains(got, "new") {
-		t.Errorf("of a known and a new difference, %q are reported", got)
+func TestOnlyKnownBreaksPass(t *testing.T) {
+	changes := []deliberate{{file: CommandsFile, names: []string{"demes pin"}}, {file: GoFile, names: []string{"demes pins"}}}
+	got := unexplained(changes, CommandsFile, []string{"demes pin: gone", "demes pin --off: gone", "demes pins: gone"})
+	if want := []string{"demes pins: gone"}; !slices.Equal(got, want) {
+		t.Errorf("it reports %q, want %q", got, want)
 	}
-	checkBreaks(t, "no difference", Unexplained(r, k.file, nil), "but not found: "+k.difference)
+	checkBreaks(t, "no difference", unexplained(changes, CommandsFile, nil), "but not broken: demes pin")
 }

@@ -1,6 +1,6 @@
 package surface
 
-// This file is also compiled into the command of each release (see commandsOf), so it uses
+// This file is also compiled into the command of a release (see commandsOf), so it uses
 // nothing else of this package.
 
 import (

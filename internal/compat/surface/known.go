@@ -2,49 +2,61 @@ package surface
 
 import (
 	"slices"
-
-	"github.com/demes-chat/demes/internal/compat"
+	"strings"
 )
 
-// Script stands in place of a file for what scripts see of a running node.
-const Script = "script"
-
-// known are the differences that cannot be avoided, by file and release. docs/compatibility.md
-// tells users of each. A new one needs a reason as good as these.
-var known = []struct{ file, release, difference, reason string }{
-	{
-		GoFile, "bb69c40",
-		"(*mls.Group).Propose: was func(mls.Proposal, mls.Envelope) ([]byte, error), is func(mls.Proposal, mls.Envelope, ...time.Time) ([]byte, error)",
-		"only a variadic parameter takes the calls of both releases",
-	},
-	{
-		GoFile, "2b75ff3",
-		"(*mls.Group).Propose: was func(mls.Proposal, mls.Envelope, time.Time) ([]byte, error), is func(mls.Proposal, mls.Envelope, ...time.Time) ([]byte, error)",
-		"only a variadic parameter takes the calls of both releases",
-	},
-	{
-		GoFile, "bb69c40", "demes.Head.Generation: was field uint64, is field uint64 json:,omitempty",
-		"the JSON of a head with a Line must not claim generation 0",
-	},
-	{
-		RoutesFile, "bb69c40", "answer SessionOutput.token: may be missing",
-		"only in the answer to a browser that asks for a question, which 2b75ff3 added; a code always gets a token",
-	},
+// deliberate is a change that takes something away from programs.
+type deliberate struct {
+	file string // the description that it breaks
+	step string // words of its upgrade step, under "Before you update" in CHANGELOG.md
+	// names are what is gone or has changed, as the reports begin. A name covers its parts: a command
+	// covers its flags and verbs, and a route its parameters.
+	names []string
 }
 
-// Unexplained returns the breaks of a release's file that are not known, and the known ones
-// that are no breaks any more.
-func Unexplained(r compat.Release, file string, breaks []string) []string {
-	breaks = slices.Clone(breaks)
-	for _, k := range known {
-		if k.file != file || k.release != r.String() {
+// known are the deliberate breaks since the last release. The next release empties the list.
+var known = []deliberate{
+	{CommandsFile, "Commands need their noun", commands(`
+		accept add archive autostart backup block browsers calls changes chat-picture claim clear close-poll continue delete delete-chat
+		describe devices dissector doctor edit export files folder frames gallery get handover import import-chat imports invites
+		join-them joins knocks leave link-previews lock mailbox members network notifications notify pair passphrase picture pin
+		pin-message ping pins poll power privacy push react receipts recover remove rename renew-certificate retitle role safety
+		save-picture scheduled server server-file settings setup-link star stars start stop storage thread trace unblock unlock unread
+		words`)},
+	{CommandsFile, "has no flag `--account`", []string{"demes chat export --account"}},
+	{CommandsFile, "checks only members", []string{
+		"demes verify --chat", "demes verify -c", "demes verify --undo",
+		"demes file verify --chat", "demes file verify -c", "demes file verify --undo",
+	}},
+	{CommandsFile, "--wake-browsers", []string{"demes node network --wake-browsers"}},
+}
+
+// commands returns the full names of top-level commands.
+func commands(words string) (names []string) {
+	for word := range strings.FieldsSeq(words) {
+		names = append(names, "demes "+word)
+	}
+	return names
+}
+
+// Unexplained returns the breaks of a file that are not known, and the known names that nothing breaks.
+func Unexplained(file string, breaks []string) []string { return unexplained(known, file, breaks) }
+
+func unexplained(changes []deliberate, file string, breaks []string) []string {
+	problems := slices.Clone(breaks)
+	for _, change := range changes {
+		if change.file != file {
 			continue
 		}
-		if i := slices.Index(breaks, k.difference); i >= 0 {
-			breaks = slices.Delete(breaks, i, i+1)
-		} else {
-			breaks = append(breaks, "listed as known ("+k.reason+"), but not found: "+k.difference)
+		for _, name := range change.names {
+			covers := func(report string) bool {
+				return strings.HasPrefix(report, name+":") || strings.HasPrefix(report, name+" ")
+			}
+			problems = slices.DeleteFunc(problems, covers)
+			if !slices.ContainsFunc(breaks, covers) {
+				problems = append(problems, "listed in known.go, but not broken: "+name)
+			}
 		}
 	}
-	return breaks
+	return problems
 }

@@ -34,22 +34,31 @@ func todaysRoutes(t *testing.T) *Routes {
 	return must(ReadRoutes(filepath.Join(root, "internal", "api", RoutesFile)))(t)
 }
 
-func TestGoNamesOfEveryReleaseStay(t *testing.T) {
+// baseline returns the path of a description of the last release.
+func baseline(name string) string { return filepath.Join(root, Dir(compat.Last()), name) }
+
+func TestGoNamesOfTheLastReleaseStay(t *testing.T) {
 	longtest.Only(t)
-	today := must(GoAPI(root))(t)
-	for _, r := range compat.All() {
-		old := must(ReadFacts(filepath.Join(root, Dir(r), GoFile)))(t)
-		for _, problem := range Unexplained(r, GoFile, old.Breaks(today)) {
-			t.Errorf("since %s: %s", r, problem)
-		}
+	old := must(ReadFacts(baseline(GoFile)))(t)
+	for _, problem := range Unexplained(GoFile, old.Breaks(must(GoAPI(root))(t))) {
+		t.Error(problem)
 	}
 }
 
-func TestRoutesOfEveryReleaseStay(t *testing.T) {
-	for _, r := range compat.All() {
-		old := must(ReadRoutes(filepath.Join(root, Dir(r), RoutesFile)))(t)
-		for _, problem := range Unexplained(r, RoutesFile, old.Breaks(todaysRoutes(t))) {
-			t.Errorf("since %s: %s", r, problem)
+func TestRoutesOfTheLastReleaseStay(t *testing.T) {
+	old := must(ReadRoutes(baseline(RoutesFile)))(t)
+	for _, problem := range Unexplained(RoutesFile, old.Breaks(todaysRoutes(t))) {
+		t.Error(problem)
+	}
+}
+
+func TestEachKnownBreakHasItsUpgradeStep(t *testing.T) {
+	changelog := string(must(os.ReadFile(filepath.Join(root, "CHANGELOG.md")))(t))
+	_, steps, _ := strings.Cut(changelog, "\n### Before you update\n")
+	steps, _, _ = strings.Cut(steps, "\n#")
+	for _, change := range known {
+		if change.step == "" || !strings.Contains(steps, change.step) {
+			t.Errorf("the coming release's \"Before you update\" lacks %q, for %s", change.step, change.names[0])
 		}
 	}
 }
@@ -62,29 +71,24 @@ func TestVersionOfTheAPIGrowsWithIt(t *testing.T) {
 		}
 		return out
 	}
-	today := todaysRoutes(t)
-	for _, r := range compat.All() {
-		old := must(ReadRoutes(filepath.Join(root, Dir(r), RoutesFile)))(t)
-		if added := today.Breaks(old); len(added) > 0 && slices.Compare(numbers(today), numbers(old)) <= 0 {
-			t.Errorf("the API has version %s, and %s has %s, although a step back breaks %q: raise api.Version", today.Info.Version, r, old.Info.Version, added[0])
-		}
+	today, old := todaysRoutes(t), must(ReadRoutes(baseline(RoutesFile)))(t)
+	changes := slices.Concat(today.Breaks(old), old.Breaks(today))
+	if len(changes) > 0 && slices.Compare(numbers(today), numbers(old)) <= 0 {
+		t.Errorf("the API has version %s, and the last release has %s, although they differ in %q: raise route.Version", today.Info.Version, old.Info.Version, changes[0])
 	}
 }
 
-func TestDescriptionsAreThoseOfTheReleases(t *testing.T) {
+func TestTheBaselineDescribesTheLastRelease(t *testing.T) {
 	if os.Getenv("DEMES_LONG") == "" {
-		t.Skip("builds every release: DEMES_LONG=1")
+		t.Skip("builds the last release: DEMES_LONG=1")
 	}
-	for _, r := range compat.All() {
-		dir := t.TempDir()
-		if err := Write(must(r.Source())(t), dir); err != nil {
-			t.Fatal(err)
-		}
-		for _, name := range []string{GoFile, RoutesFile, CommandsFile} {
-			file := filepath.Join(Dir(r), name)
-			if !bytes.Equal(must(os.ReadFile(filepath.Join(dir, name)))(t), must(os.ReadFile(filepath.Join(root, file)))(t)) {
-				t.Errorf("%s is not what the release says", file)
-			}
+	dir := t.TempDir()
+	if err := Write(must(compat.Last().Source())(t), dir); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{GoFile, RoutesFile, CommandsFile} {
+		if !bytes.Equal(must(os.ReadFile(filepath.Join(dir, name)))(t), must(os.ReadFile(baseline(name)))(t)) {
+			t.Errorf("%s is not what the release says", baseline(name))
 		}
 	}
 }

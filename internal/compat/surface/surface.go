@@ -1,8 +1,8 @@
-// Package surface describes what a release offers to programs, and finds what a later version
+// Package surface describes what the last release offers to programs, and finds what today's code
 // takes away: Go names, routes and commands (docs/compatibility.md).
 //
-// Write makes the descriptions from a release's own source. They are committed, so that the
-// comparison needs neither git nor an old binary.
+// Write makes the descriptions from the release's own source. They are committed as the baseline, so
+// that the comparison needs neither git nor an old binary.
 package surface
 
 import (
@@ -27,7 +27,7 @@ const (
 	CommandsFile = "commands.txt"
 )
 
-// Dir returns the folder of a release's descriptions, from the root of the module.
+// Dir returns the folder of a release's descriptions, from the root of the module. Only the last release has one.
 func Dir(r compat.Release) string {
 	return filepath.Join("testdata", "releases", r.String(), "programs")
 }
@@ -127,12 +127,11 @@ func commandsOf(source string) (facts Facts, err error) {
 		return nil, err
 	}
 	defer os.RemoveAll(work)
-	dir, clause := commandsPackage(source)
 	files := map[string]string{"zz_commands.go": commandsSource, "zz_print.go": printCommands}
 	replace := map[string]string{}
 	for name, text := range files {
-		files[name] = strings.Replace(text, "package surface", clause, 1)
-		replace[filepath.Join(dir, name)] = filepath.Join(work, name)
+		files[name] = strings.Replace(text, "package surface", "package cli", 1)
+		replace[filepath.Join("internal", "cli", name)] = filepath.Join(work, name)
 	}
 	overlay, _ := json.Marshal(map[string]any{"Replace": replace}) // only strings
 	files["overlay.json"] = string(overlay)
@@ -146,15 +145,6 @@ func commandsOf(source string) (facts Facts, err error) {
 		err = json.Unmarshal(out, &facts)
 	}
 	return facts, err
-}
-
-// commandsPackage finds the package that has a release's commands. Early releases have them in main.
-func commandsPackage(source string) (dir, clause string) {
-	dir = filepath.Join("internal", "cli")
-	if _, err := os.Stat(filepath.Join(source, dir)); err != nil {
-		return filepath.Join("cmd", "demes"), "package main"
-	}
-	return dir, "package cli"
 }
 
 // goTool runs the go command in a module and returns its output.

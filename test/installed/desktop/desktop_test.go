@@ -194,13 +194,13 @@ func (u *user) quit() {
 func (u *user) autostart() {
 	u.closeWindow()
 	const entry = ".config/autostart/demes.desktop"
-	u.sh("demes autostart on; desktop-file-validate " + entry + "; LANGUAGE=de gio launch " + entry)
+	u.sh("demes node autostart on; desktop-file-validate " + entry + "; LANGUAGE=de gio launch " + entry)
 	u.until("the tray", u.tray, "[DeMes]DeMes öffnen|Beenden|")
 	u.untilIdle()
 	if u.windows() != "" || len(processes("--app=")) > 0 {
 		u.Errorf("a window has opened: %s", u.windows())
 	}
-	u.sh("demes stop")
+	u.sh("demes node stop")
 	u.until("the node ends", nodes)
 }
 
@@ -225,7 +225,7 @@ func (u *user) update() {
 	if nodes() != node {
 		u.Errorf("version %s has replaced %s", u.version(), newer)
 	}
-	u.sh("demes stop")
+	u.sh("demes node stop")
 	u.until("the node ends", nodes)
 }
 
@@ -239,7 +239,7 @@ func (u *user) byHand() {
 	}
 	u.window()
 	u.until("the user is told", u.notifications, "1 shown")
-	u.sh("dunstctl close-all; echo 'a long secret' | demes passphrase set -")
+	u.sh("dunstctl close-all; echo 'a long secret' | demes node passphrase set -")
 	u.must(node.Process.Signal(syscall.SIGTERM))
 	u.must(node.Wait())
 }
@@ -276,12 +276,12 @@ func (u *user) failures() {
 
 func (u *user) withoutPackage() {
 	other := u.chat("Other").ID
-	u.sh(`cp /usr/bin/demes "$HOME/demes"; demes stop; dpkg -r demes; update-desktop-database`)
+	u.sh(`cp /usr/bin/demes "$HOME/demes"; demes node stop; dpkg -r demes; update-desktop-database`)
 	taken, err := net.Listen("tcp", "127.0.0.1:4321")
 	u.must(err)
 	defer taken.Close()
 	const entry = ".local/share/applications/demes-user.desktop"
-	u.sh("./demes desktop --no-window; echo 'a long secret' | ./demes unlock -")
+	u.sh("./demes desktop --no-window; echo 'a long secret' | ./demes node unlock -")
 	u.untilWorks("desktop-file-validate " + entry + " && gio mime x-scheme-handler/demes | grep 'Default.*demes-user'") // xdg-mime cannot read a path with a space
 	u.sh("gio open demes://chat/" + other)
 	u.until("the chat", u.windows, "Other")

@@ -45,10 +45,10 @@ func TestThreeTerminalsOfTheReadme(t *testing.T) {
 		terminal := exec.CommandContext(t.Context(), words[0], append(words[1:], "--no-browser", "--loopback")...)
 		must(t, terminal.Start())
 		t.Cleanup(func() { _ = terminal.Wait() })
-		until("demes members --profile "+command[1], command[1])
+		until("demes member list --profile "+command[1], command[1])
 	}
-	until("demes members --profile alice", "bob", "carol")
-	sh(t, `demes start --profile alice; for name in alice bob carol; do demes send --profile $name "hello from $name"; done`)
+	until("demes member list --profile alice", "bob", "carol")
+	sh(t, `demes chat start --profile alice; for name in alice bob carol; do demes send --profile $name "hello from $name"; done`)
 	for _, command := range commands {
 		until("demes search hello --profile "+command[1], "from alice", "from bob", "from carol")
 	}

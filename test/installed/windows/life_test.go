@@ -127,11 +127,11 @@ func (l *life) clickNotification() {
 }
 
 func (l *life) turnOnAutostart() {
-	l.run(program, "autostart", "on")
+	l.run(program, "node", "autostart", "on")
 	l.run("reg", "add", `HKCU\Software\Microsoft\Windows\CurrentVersion\Explorer\StartupApproved\Run`,
 		"/v", "DeMes", "/t", "REG_BINARY", "/d", "030000000000000000000000", "/f") // as Task Manager switches it off
 	switchedOff := l.autostart()
-	l.run(program, "autostart", "on")
+	l.run(program, "node", "autostart", "on")
 	l.want(map[string]bool{
 		"it is off while Task Manager says so": switchedOff == "off",
 		"it can be turned on again":            l.autostart() == "on",

@@ -72,12 +72,12 @@ test('notify', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) => 
   })
 
   step('notify: hidden text, from the page and from the shell')
-  const settings = () => JSON.parse(nodes.command('alice', ['notifications', '--json']))
+  const settings = () => JSON.parse(nodes.command('alice', ['node', 'notifications', '--json']))
   await first.getByLabel('Name only').press('Space')
   await until('the node has the setting', () => settings().show === 'name')
   await write('a secret')
   await isTold('bob: New message')
-  nodes.command('alice', ['notifications', '--show', 'nothing', '--sound=false'])
+  nodes.command('alice', ['node', 'notifications', '--show', 'nothing', '--sound=false'])
   assert.deepEqual(settings(), { sound: false, show: 'nothing' })
   await write('another secret')
   await isTold('DeMes | New message')
@@ -85,6 +85,6 @@ test('notify', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) => 
   assert.equal((await inTabs('notices')).length, 3)
 
   step('notify: a new name from the shell reaches the open page')
-  nodes.command('alice', ['rename', 'Alice Liddell'])
+  nodes.command('alice', ['account', 'rename', 'Alice Liddell'])
   await tabs[1].getByRole('button', { name: /^Alice Liddell.*your profile/ }).waitFor()
 })

@@ -94,7 +94,7 @@ async function deliver({ page }, { origin, service }) {
 
 async function pairAndTurnOn({ nodes, step }, { origin }, phone, desk) {
   step('phone: an iPhone takes the scanned code to its home screen')
-  const [url] = nodes.command('bob', ['pair']).split('\n')
+  const [url] = nodes.command('bob', ['device', 'pair']).split('\n')
   assert.equal(await addToHomeScreen(phone, url), url)
 
   step('phone: a new code is typed, and the page installs')
@@ -114,7 +114,7 @@ async function pairAndTurnOn({ nodes, step }, { origin }, phone, desk) {
   assert.deepEqual((await tools.send('Page.getInstallabilityErrors')).installabilityErrors, [])
 
   step('phone: push is turned on')
-  assert.deepEqual(JSON.parse(nodes.command('bob', ['push', '--json'])).subscriptions, [])
+  assert.deepEqual(JSON.parse(nodes.command('bob', ['device', 'push', '--json'])).subscriptions, [])
   await button(page, 'All chats').click()
   await button(page, 'Set up').click()
   await button(page.getByRole('dialog'), 'Turn on').click()
@@ -139,7 +139,7 @@ test('phone', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) => {
 
     step('phone: a push shows a notification, and a click opens its chat')
     await write('lunch?')
-    const { key } = JSON.parse(nodes.command('bob', ['push', '--json']))
+    const { key } = JSON.parse(nodes.command('bob', ['device', 'push', '--json']))
     assert.deepEqual(await deliver(on, served), { path: '/first', signer: key, shown: ['alice, bob | alice: lunch?'] })
     const [worker] = on.context.serviceWorkers()
     await worker.evaluate(async () => dispatchEvent(new NotificationEvent('notificationclick', { notification: (await self.registration.getNotifications())[0] })))
@@ -166,7 +166,7 @@ test('phone', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) => {
     await check(on.page, 'unreachable')
     await nodes.restart('bob', ...served.flags)
     await row(on.page, 'lunch?').waitFor()
-    const { subscriptions: [kept], key: keyAfter } = JSON.parse(nodes.command('bob', ['push', '--json']))
+    const { subscriptions: [kept], key: keyAfter } = JSON.parse(nodes.command('bob', ['device', 'push', '--json']))
     assert.deepEqual([kept.service, keyAfter], [served.service.origin, key])
 
     step('phone: the sweep for other programs’ workers leaves this one')
@@ -179,7 +179,7 @@ test('phone', { tag: '@chromium' }, async ({ browser, nodes, watch, step }) => {
     await choose(desk, 'Open on a phone')
     await button(desk, 'Sign out Chrome on Linux').click()
     await heading(on.page, 'Pair with your computer').waitFor()
-    assert.deepEqual(JSON.parse(nodes.command('bob', ['push', '--json'])).subscriptions, [])
+    assert.deepEqual(JSON.parse(nodes.command('bob', ['device', 'push', '--json'])).subscriptions, [])
   } finally {
     await on.context.close()
   }
