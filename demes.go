@@ -13,7 +13,6 @@ package demes
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/base32"
 	"encoding/hex"
@@ -51,11 +50,6 @@ type Head struct {
 	Line  uint64
 	Index uint64
 	Hash  Hash
-	// Generation is for the heads that a program makes itself. No function returns a Head,
-	// and only String reads this field.
-	//
-	// Deprecated: Use Line.
-	Generation uint64 `json:",omitempty"`
 }
 
 // Now is an instant as the shell hands it to the pure packages. Timers use
@@ -197,7 +191,7 @@ func (d *DeviceID) UnmarshalText(text []byte) (err error) {
 
 // String gives line:index:hash, the hash cut to eight digits.
 func (h Head) String() string {
-	return fmt.Sprintf("%d:%d:%s", cmp.Or(h.Line, h.Generation), h.Index, h.Hash.String()[:8])
+	return fmt.Sprintf("%d:%d:%s", h.Line, h.Index, h.Hash.String()[:8])
 }
 
 // Kind says what an event does. Unknown kinds are consumed void

@@ -91,13 +91,8 @@ func (k messageKey) erase() {
 // Prefer a commit that holds its proposals by value; this is for groups in which
 // members that may propose are not those that commit.
 //
-// Pass one time as at. Then what would not be valid alone is refused, and at judges the
-// lifetime of an added key package. A call without a time is deprecated: it leaves these
-// checks to the commit.
-func (g *Group) Propose(p Proposal, o Envelope, at ...time.Time) ([]byte, error) {
-	if len(at) > 1 {
-		return nil, fmt.Errorf("propose at %d times: %w", len(at), ErrProposal)
-	}
+// It refuses what would not be valid alone. The lifetime of an added key package is judged at the given time.
+func (g *Group) Propose(p Proposal, o Envelope, at time.Time) ([]byte, error) {
 	if err := g.usable(); err != nil {
 		return nil, fmt.Errorf("propose: %w", err)
 	}
@@ -110,15 +105,12 @@ func (g *Group) Propose(p Proposal, o Envelope, at ...time.Time) ([]byte, error)
 	if p.Type == ProposalPSK && p.PSK.Nonce == nil {
 		p.PSK.Nonce = g.freshNonce()
 	}
-	if len(at) == 0 {
-		return g.propose(proposed{Proposal: p}, o)
-	}
 	if p.Type == ProposalAdd {
 		if err := p.KeyPackage.Leaf.lists(g.epoch.suite); err != nil {
 			return nil, fmt.Errorf("propose: %w", err)
 		}
 	}
-	if _, err := g.epoch.try(proposed{Proposal: p, from: memberSender(g.epoch.self)}, sender{}, &g.policy, at[0]); err != nil {
+	if _, err := g.epoch.try(proposed{Proposal: p, from: memberSender(g.epoch.self)}, sender{}, &g.policy, at); err != nil {
 		return nil, fmt.Errorf("propose: %w", err)
 	}
 	return g.propose(proposed{Proposal: p}, o)

@@ -2794,12 +2794,6 @@ export interface components {
             /** Format: int64 */
             epoch: number;
             epoch_code?: string;
-            /**
-             * Format: int64
-             * @deprecated
-             * @description The same as head.index.
-             */
-            final: number;
             founder: string;
             /** @description The last position of each stretch of messages that was not shared with the user, who joined after it. */
             gaps?: number[];
@@ -3710,12 +3704,7 @@ export interface components {
         Keys: {
             missing?: components["schemas"]["Progress"];
             /** @enum {string} */
-            state: "good" | "waiting" | "lost";
-            /**
-             * @deprecated
-             * @description Always missing, and the state is never waiting.
-             */
-            waits_for?: string;
+            state: "good" | "lost";
         };
         Knock: {
             address: string;
@@ -3848,11 +3837,6 @@ export interface components {
             calls_need_update?: boolean;
             council: boolean;
             device: string;
-            /**
-             * @deprecated
-             * @description The same as council.
-             */
-            elector: boolean;
             /** Format: int64 */
             held: number;
             history?: boolean;

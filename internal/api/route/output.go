@@ -32,7 +32,7 @@ func (s spelled) Write(value []byte) (int, error) {
 	return len(value), err
 }
 
-// WholeChat fills a chat's deprecated fields, and its lists, so that no answer says null for a list.
+// WholeChat fills a chat's lists, so that no answer says null for a list.
 func WholeChat(chat demes.ChatView) demes.ChatView {
 	chat.Members = List(chat.Members)
 	chat.Succession = List(chat.Succession)
@@ -46,7 +46,7 @@ func WholeChat(chat demes.ChatView) demes.ChatView {
 	if chat.Desk.Notify == "" { // of a chat that could not be opened
 		chat.Desk.Notify = demes.NotifyAll
 	}
-	return withDeprecated(chat)
+	return chat
 }
 
 // WholeMessage adds the tree of a message's text, so that no client has to parse it. The node has read

@@ -29,6 +29,10 @@ var known = []deliberate{
 		"demes file verify --chat", "demes file verify -c", "demes file verify --undo",
 	}},
 	{CommandsFile, "--wake-browsers", []string{"demes node network --wake-browsers"}},
+	{RoutesFile, "The API has lost its deprecated fields", []string{"answer Chat.final", "answer Member.elector", "answer Keys.waits_for", "answer Keys.state: value waiting"}},
+	{GoFile, "The Go packages have lost their deprecated names", []string{
+		"demes.ChatView.Final", "demes.MemberView.Elector", "demes.KeysView.Waits", "demes.KeysWaiting", "demes.Head.Generation", "(*mls.Group).Propose",
+	}},
 }
 
 // commands returns the full names of top-level commands.

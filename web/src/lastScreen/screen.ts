@@ -20,16 +20,16 @@ const hasTimer = ({ settings, pending_settings: next }: Chat) => settings.disapp
 /** An own message gets its expiry only when it leaves the device. */
 const lasts = (message: Message, chat: Chat) => message.expires_at === undefined && message.state !== 'pending' && !hasTimer(chat) && chat.blocked !== true
 
-function offline({ device, account, name, role, keeper, council, elector, held, read, verified, blocked, picture, browser, server }: Member): Member {
-  return { device, account, name, role, keeper, council, elector, held, read, verified, blocked, picture, browser, server, online: false, rtt_ms: null, path: null }
+function offline({ device, account, name, role, keeper, council, held, read, verified, blocked, picture, browser, server }: Member): Member {
+  return { device, account, name, role, keeper, council, held, read, verified, blocked, picture, browser, server, online: false, rtt_ms: null, path: null }
 }
 
 /** Returns what stays true of a chat while nobody looks. A draft may have been sent from another device. */
 function lasting(chat: Chat): Chat {
-  const { id, title, phase, mode, term, generation, position, head, latency, epoch, suite, post_quantum, settings, keys, me, founder, final } = chat
+  const { id, title, phase, mode, term, generation, position, head, latency, epoch, suite, post_quantum, settings, keys, me, founder } = chat
   const { untitled, notes, request, blocked, invited, picture, cleared, gaps, receipts, pending_receipts, mailbox, own_mailbox, successor } = chat
   return {
-    id, title, phase, mode, term, generation, position, head, latency, epoch, suite, post_quantum, settings, keys, me, founder, final,
+    id, title, phase, mode, term, generation, position, head, latency, epoch, suite, post_quantum, settings, keys, me, founder,
     untitled, notes, request, blocked, invited, picture, cleared, gaps, receipts, pending_receipts, mailbox, own_mailbox, successor,
     host: null, next: null, succession: [], members: chat.members.map(offline), desk: { ...chat.desk, draft: undefined },
   }

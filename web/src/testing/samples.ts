@@ -9,7 +9,7 @@ export const node: Node = {
 
 export function member(name: string, more: Partial<Member> = {}): Member {
   return {
-    device: `dev-${name}`, account: `acc-${name}`, name, online: true, role: 'member', council: true, elector: true,
+    device: `dev-${name}`, account: `acc-${name}`, name, online: true, role: 'member', council: true,
     held: 0, read: 0, rtt_ms: 10, path: 'direct', verified: false, keeper: false, ...more,
   }
 }
@@ -18,7 +18,7 @@ export function chat(more: Partial<Chat> = {}): Chat {
   const members = more.members ?? [member('alice', { role: 'founder' }), member('bob'), member('carol')]
   return {
     id: 'c1', title: 'Hike', phase: 'live', mode: 'settled', host: who('alice'), next: who('bob'), term: 1, generation: 1,
-    position: 0, final: 0, head: { generation: 1, index: 0, hash: '' }, members,
+    position: 0, head: { generation: 1, index: 0, hash: '' }, members,
     succession: members.map((each) => ({ device: each.device, name: each.name, score_ms: 10 })),
     latency: { devices: members.map((each) => each.device), rtt_ms: members.map(() => members.map(() => 10)) },
     epoch: 0, suite: 's', post_quantum: false, keys: { state: 'good' }, settings: { admins_invite: false, disappear_after_s: 0, copies: 3 },
