@@ -29,6 +29,12 @@ var known = []deliberate{
 		"demes file verify --chat", "demes file verify -c", "demes file verify --undo",
 	}},
 	{CommandsFile, "--wake-browsers", []string{"demes node network --wake-browsers"}},
+	{RoutesFile, "`wake_browsers`, `wake_asked`", []string{
+		"answer NetworkSettings.wake_browsers", "request NetworkInputBody.wake_browsers", "answer NetworkSettings.wake_asked", "answer Chat.woken: value members",
+	}},
+	{GoFile, "`WakeBrowsers`, `WakeAsked`, `WokenByMembers`", []string{
+		"demes.NetworkSettings.WakeBrowsers", "demes.NetworkChange.WakeBrowsers", "demes.NetworkSettings.WakeAsked", "demes.WokenByMembers",
+	}},
 	{RoutesFile, "The API has lost its deprecated fields", []string{"answer Chat.final", "answer Member.elector", "answer Keys.waits_for", "answer Keys.state: value waiting"}},
 	{GoFile, "The Go packages have lost their deprecated names", []string{
 		"demes.ChatView.Final", "demes.MemberView.Elector", "demes.KeysView.Waits", "demes.KeysWaiting", "demes.Head.Generation", "(*mls.Group).Propose",
