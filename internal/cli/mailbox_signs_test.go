@@ -107,7 +107,7 @@ func TestAMailboxIsNotCalledOffWhileTheChangeWaits(t *testing.T) {
 	})
 }
 
-func TestSendSaysThatAMemberHasToAnswerAfterOffAndOn(t *testing.T) {
+func TestSendSaysThatAMemberHasToBeOnlineAfterOffAndOn(t *testing.T) {
 	longtest.OrRace(t)
 	withRelay(t, func(s *scene, relay *relaytest.Relay, canMail func(*node.Config)) {
 		s.leftAlone(s.Add("Bo", canMail))
@@ -118,11 +118,11 @@ func TestSendSaysThatAMemberHasToAnswerAfterOffAndOn(t *testing.T) {
 		s.ann.Start()
 		s.server.Open(s.ann.Node)
 		s.run("chat", "mailbox", "on")
-		s.wantShown("send again", "when another member has opened DeMes")
+		s.wantShown("send again", "when another member is online")
 	})
 }
 
-func TestATextFromWhileTheMailboxWasOffIsShownAsPosted(t *testing.T) {
+func TestATextIsNotShownAsPostedToAMemberWhoHasTheMailboxOff(t *testing.T) {
 	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		bo := s.Add("Bo", canMail)
@@ -143,7 +143,7 @@ func TestATextFromWhileTheMailboxWasOffIsShownAsPosted(t *testing.T) {
 		s.run("send", "on")
 		visitInTurn()
 		time.Sleep(time.Minute)
-		s.wantShown("chat mailbox", "You can close DeMes")
+		s.wantShown("chat mailbox", "when another member is online")
 	})
 }
 

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"testing/cryptotest"
@@ -50,46 +49,15 @@ func (p *parted) awaitReopened(members []*Node) {
 	p.converge(members...)
 }
 
-func TestReopeningByMailAvoidsTheSecretOfARemovedMember(t *testing.T) {
-	longtest.Only(t)
-	for _, people := range []int{3, 4, 8} {
-		t.Run(fmt.Sprint(people), func(t *testing.T) {
-			p, members := removedWhileOff(t, people)
-			allGo(t, p.World)
-			p.skip(7 * day)
-			p.visit(p.founder, func() {
-				p.founder.setRelays(otherRelay)
-				_ = p.founder.Say(longAfterRemoval)
-			})
-			p.awaitReopened(members)
-		})
-	}
-}
-
 func TestReopeningHidesTheBacklogFromARemovedMember(t *testing.T) {
 	longtest.Only(t)
-	byMail := func(p *parted) {
-		allGo(p.t, p.World)
-		p.visit(p.founder, func() { p.founder.setRelays(otherRelay) })
-	}
-	for name, reopen := range map[string]func(p *parted){
-		"by mail": byMail,
-		"with lost pointers": func(p *parted) {
-			byMail(p)
-			p.relay.forget()
-		},
-		"over links": func(p *parted) {
-			p.founder.setRelays(otherRelay)
-			p.Run(60_000)
-			allGo(p.t, p.World)
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			p, members := removedWhileOff(t, 4, 2)
-			_ = p.founder.Say(longAfterRemoval)
-			p.Run(10_000)
-			reopen(p)
-			p.awaitReopened(members)
-		})
-	}
+	p, members := removedWhileOff(t, 4, 2)
+	_ = p.founder.Say(longAfterRemoval)
+	p.Run(10_000)
+	p.founder.setRelays(otherRelay)
+	p.Run(60_000)
+	startAll(t, members[2:])
+	p.Run(60_000)
+	allGo(t, p.World)
+	p.awaitReopened(members)
 }

@@ -95,7 +95,7 @@ func (s *sparse) decidesByMail(n *Node, members []*Node) bool {
 		}
 	}
 	inOneLine := len(facts.Lines().Known) == 0
-	knowsMailbox := len(n.chat.Mailbox().Relays()) > 0 || s.canReopenByMail(n)
+	knowsMailbox := len(n.chat.Mailbox().Relays()) > 0
 	return inOneLine && knowsMailbox && 2*voters > len(facts.State().Council)
 }
 

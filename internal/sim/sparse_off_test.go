@@ -50,9 +50,3 @@ func (s *sparse) switchMailbox() {
 		founder.setRelays(otherRelay)
 	}
 }
-
-// canReopenByMail reports whether a device can learn by mail that the mailbox is on again: it has known a box, and
-// the founder posts letters.
-func (s *sparse) canReopenByMail(n *Node) bool {
-	return s.off.hasEnded && len(s.relay.known[n]) > 0 && !s.relay.unused[s.Nodes[0]]
-}

@@ -12127,7 +12127,6 @@ type LetterBody struct {
 	Accepted         []*Acceptance          `protobuf:"bytes,26,rep,name=accepted,proto3" json:"accepted,omitempty"`
 	Slip             *Slip                  `protobuf:"bytes,27,opt,name=slip,proto3" json:"slip,omitempty"`                                                 // the letter then has no number
 	BelievesAccounts [][]byte               `protobuf:"bytes,28,rep,name=believes_accounts,json=believesAccounts,proto3" json:"believes_accounts,omitempty"` // with a join that returns: it also accepts the answer of their devices
-	Reopens          bool                   `protobuf:"varint,31,opt,name=reopens,proto3" json:"reopens,omitempty"`                                          // the mailbox is off, and the sender has a pending amend that turns it on
 	Proof            *ProofLetter           `protobuf:"bytes,32,opt,name=proof,proto3" json:"proof,omitempty"`
 	Early            []*EarlyReceipt        `protobuf:"bytes,33,rep,name=early,proto3" json:"early,omitempty"`
 	GuestNote        []byte                 `protobuf:"bytes,34,opt,name=guest_note,json=guestNote,proto3" json:"guest_note,omitempty"` // alone, after its sender's join: a PushNote, encrypted to the server (server.md#guests)
@@ -12352,13 +12351,6 @@ func (x *LetterBody) GetBelievesAccounts() [][]byte {
 		return x.BelievesAccounts
 	}
 	return nil
-}
-
-func (x *LetterBody) GetReopens() bool {
-	if x != nil {
-		return x.Reopens
-	}
-	return false
 }
 
 func (x *LetterBody) GetProof() *ProofLetter {
@@ -17377,7 +17369,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x06Letter\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xe3\b\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\xd8\b\n" +
 	"\n" +
 	"LetterBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
@@ -17411,12 +17403,11 @@ const file_demes_proto_rawDesc = "" +
 	"\tfarewells\x18\x19 \x03(\fR\tfarewells\x120\n" +
 	"\baccepted\x18\x1a \x03(\v2\x14.demes.v1.AcceptanceR\baccepted\x12\"\n" +
 	"\x04slip\x18\x1b \x01(\v2\x0e.demes.v1.SlipR\x04slip\x12+\n" +
-	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\x12\x18\n" +
-	"\areopens\x18\x1f \x01(\bR\areopens\x12+\n" +
+	"\x11believes_accounts\x18\x1c \x03(\fR\x10believesAccounts\x12+\n" +
 	"\x05proof\x18  \x01(\v2\x15.demes.v1.ProofLetterR\x05proof\x12,\n" +
 	"\x05early\x18! \x03(\v2\x16.demes.v1.EarlyReceiptR\x05early\x12\x1d\n" +
 	"\n" +
-	"guest_note\x18\" \x01(\fR\tguestNoteJ\x04\b\x14\x10\x15J\x04\b\x1d\x10\x1eJ\x04\b\x1e\x10\x1fR\fsubscriptionR\x05wakesR\x06lapsed\"C\n" +
+	"guest_note\x18\" \x01(\fR\tguestNoteJ\x04\b\x14\x10\x15J\x04\b\x1d\x10\x1eJ\x04\b\x1e\x10\x1fJ\x04\b\x1f\x10 R\fsubscriptionR\x05wakesR\x06lapsedR\areopens\"C\n" +
 	"\n" +
 	"Acceptance\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1d\n" +

@@ -98,9 +98,6 @@ func (m *Mailbox) Plan() Plan {
 			p.Invites.Relays = union(b.Relays, p.Invites.Relays)
 		}
 	}
-	if m.stored.Interim != nil {
-		add(m.stored.Interim)
-	}
 	p.Boxes[len(p.Boxes)-1].Personal = m.personalSecrets(m.facts.Self())
 	if m.phase().reads() == readsAll {
 		p.Invites.Relays, p.Invites.Secrets = union(p.Invites.Relays, m.choice.relays), m.joinBoxes.Secrets()
@@ -267,16 +264,8 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	case last.secretIn(week) == b.secretIn(last.Week): // the log was rolled back, and its amend has settled again
 		last.Index, last.Unsettled, k.changed = b.Index, false, true
 		return
-	case len(last.Relays) == 0 && k.lastOpen() != nil: // the members still read the previous box
-		m.readers.updateRecipients()
-		k.RelaysAt = min(k.RelaysAt, k.lastOpen().Index) // turning it off has moved nobody
+	case len(last.Relays) == 0 && k.lastOpen() != nil: // a member who was away all the time still reads the previous box
 		m.endOffPeriod(b)
-		m.stragglers.markNewcomers()
-		if m.IsUnannounced() || !m.isWatchedWhileOff() {
-			k.Unheard = b.Index
-		}
-		acknowledged := max(m.readers.acknowledgedIndex()+1, m.facts.Log().First()) - 1
-		k.rewind(acknowledged)
 	case len(last.Relays) == 0: // what was written while it was off stays out of it
 		k.Boxes, k.Order, k.Settled, k.Vouches, k.Unheard = nil, b.Index, b.Index, false, b.Index
 		k.Inventory = inventory.Inventory{}
@@ -284,8 +273,10 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	k.recordRelayChange(k.lastOpen(), b)
 	k.Boxes = append(k.Boxes[max(0, len(k.Boxes)+1-maxBoxes):], b)
 	m.week, m.skipsOldBoxes, k.changed = 0, false, true
-	k.LookedAt, k.ListensUntil = m.wall(), 0
-	m.hasLooked = true
+	k.DrainsUntil = 0
+	if len(b.Relays) == 0 {
+		k.DrainsUntil = m.wall() + letterTTL
+	}
 	k.OwesLetter = k.OwesLetter || !m.peers.AnyMemberConnected() // it confirms the box
 	m.stragglers.forget()
 	m.planChanged()
@@ -293,15 +284,19 @@ func (m *Mailbox) addBox(info *wire.Mailbox) {
 	m.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
-// isWatchedWhileOff reports whether another member is known to read the last open box while the mailbox is off, as
-// releases that name their box do.
-func (m *Mailbox) isWatchedWhileOff() bool {
-	for d, r := range m.stored.Recipients {
-		if r.NamesBox && !m.roster.IsOut(d) && m.IsReadBy(d) {
-			return true
-		}
+// endOffPeriod prepares for the box that follows a mailbox that is off. No member is known to read that until it has
+// the box's amend.
+func (m *Mailbox) endOffPeriod(next *box) {
+	k := &m.stored
+	m.readers.updateRecipients()
+	k.RelaysAt, k.Unheard = next.Index, next.Index
+	k.rewind(max(m.readers.acknowledgedIndex()+1, m.facts.Log().First()) - 1)
+	// No secret is renewed while the mailbox is off, so a former member may know the last one.
+	if len(next.Relays) > 0 && k.lastOpen().isStale(m.facts.State()) {
+		k.Reposted = 0 // a repetition posts the entries since then to next, and sends pointers to it
+		return
 	}
-	return false
+	k.Boxes = k.Boxes[:len(k.Boxes)-1] // the box before gets those entries
 }
 
 // expireWeekly renews the Plan and deletes what has expired: once per week, and after a box was added.
@@ -408,9 +403,6 @@ func (m *Mailbox) Unsettle(to uint64) {
 	if k.Deferred != nil && k.Deferred.Index > to {
 		k.Deferred = nil
 	}
-	if k.Interim != nil {
-		k.Interim.Seen = min(k.Interim.Seen, to)
-	}
 	k.Cut = cutOrder{}
 	k.RelaysAt, k.SparesAt = min(k.RelaysAt, to), min(k.SparesAt, to)
 	k.Signed = signedHead{}
@@ -429,7 +421,7 @@ func (b *box) wireAt(now int64) *wire.Mailbox {
 // starts at the given index.
 func (m *Mailbox) ForBase(index uint64) (out []*wire.Mailbox) {
 	for _, b := range m.stored.Boxes {
-		if b.Index <= index && len(b.Relays) > 0 {
+		if b.Index <= index {
 			out = nil
 		}
 		out = append(out, b.wireAt(m.wall()))

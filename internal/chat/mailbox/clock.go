@@ -91,7 +91,7 @@ func (m *Mailbox) discardFuture(now int64) {
 	for _, at := range times {
 		*at = min(*at, now)
 	}
-	k.ListensUntil = min(k.ListensUntil, now+letterTTL)
+	k.DrainsUntil = min(k.DrainsUntil, now+letterTTL)
 	k.Reposted, k.ResendAt, k.Asked, k.InvitesRead = 0, 0, nil, invitesPosition{}
 	k.OwesLetter, k.changed = true, true
 	m.inbox.mayHaveMissed = true // the time of the last real read is lost
@@ -118,9 +118,6 @@ func (k *storedState) allBoxes() []*box {
 	all := slices.Clone(k.Boxes)
 	for _, l := range k.Leads {
 		all = append(all, &l.box)
-	}
-	if k.Interim != nil {
-		all = append(all, k.Interim)
 	}
 	if k.Deferred != nil {
 		all = append(all, &k.Deferred.box)

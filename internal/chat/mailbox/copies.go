@@ -94,6 +94,5 @@ func (m *Mailbox) AwaitsMember() bool {
 	isPosted := m.stored.Resend != 0 && m.stored.Last >= uint64(m.stored.ResendAt)
 	awaitsCheck := isPosted && !m.facts.Checked()
 	hasHailed := m.isLeftBehind() && slices.ContainsFunc(m.stored.Leads, func(l *lead) bool { return l.isHailPosted })
-	isOnOrChosen := m.phase().shows() >= showsOpen // the change that turns it on may itself wait to be signed
-	return isOnOrChosen && (awaitsCheck || hasHailed)
+	return m.IsOn() && (awaitsCheck || hasHailed)
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// A change of the mailbox has to travel by mail too, although the relays in use may be dead or the mailbox off
-// (spec/members.md#the-way-back). So the relays that are to come serve as spares, and the last box stays readable.
+// A change of the relays has to travel by mail too, although those in use may be dead (spec/members.md#the-way-back).
+// So the relays that are to come serve as spares.
 
 // linkRelaysTTL is how long the relays of an invite link serve as spares, in ms.
 const linkRelaysTTL = 2 * letterTTL
@@ -49,30 +49,18 @@ func (m *Mailbox) pendingRelays() []string {
 	return relays
 }
 
-// RelaysInUse returns the relays and spares at which the members read. While the mailbox is being turned on again, those
-// are the last box's.
+// RelaysInUse returns the relays and spares at which the members read.
 func (m *Mailbox) RelaysInUse() []string {
-	s := m.situation()
-	s.hasConsent = true // the others read there without this user's consent too
-	if s.phase().shows() < showsOpen {
+	if len(m.Relays()) == 0 {
 		return nil
 	}
-	b := m.stored.lastOpen()
-	return slices.Concat(b.Relays, b.Spares)
-}
-
-// endLook records that a mailbox that is off was read to its end.
-func (m *Mailbox) endLook() {
-	m.stored.LookedAt, m.stored.changed = m.wall(), true
-	m.hasLooked = true
-	m.hailLeads()
-	m.judgeExpulsions()
+	return slices.Concat(m.Relays(), m.Spares())
 }
 
 // hasMissedOff reports whether a member does not know that the mailbox is off. Nothing is repeated while it is, so
 // each letter of such a member counts as a request for that news.
 func (m *Mailbox) hasMissedOff(d demes.DeviceID, r *recipient) bool {
-	return m.phase().shows() < showsOpen && !m.roster.IsOut(d) && !r.reads(m.stored.newest())
+	return !m.IsOn() && !m.roster.IsOut(d) && !r.reads(m.stored.newest())
 }
 
 // lastOpen returns the newest box that has relays, or nil.
@@ -99,18 +87,23 @@ func (m *Mailbox) FollowLink(relays []string) {
 	k := &m.stored
 	if k.lastOpen() != nil && wire.ValidRelays(relays) {
 		k.LinkRelays, k.LinkAt, k.changed = relays, m.wall(), true
-		k.ListensUntil = m.wall() + letterTTL
 		m.planChanged()
 	}
 }
 
-// FollowWelcome takes the boxes from the answer to such a link, if this device has never heard of any. It cannot
-// verify where they began, so any box in its later log supersedes them.
+// FollowWelcome takes the newest box from the answer to such a link, if this device has no mailbox or an earlier one that
+// is off. It cannot verify where that box began, so any box in its later log supersedes it.
 func (m *Mailbox) FollowWelcome(from demes.DeviceID, boxes []*wire.Mailbox) {
-	if m.stored.lastOpen() != nil || len(boxes) == 0 {
+	if len(m.Relays()) > 0 || len(boxes) == 0 {
 		return
 	}
-	info, head := boxes[len(boxes)-1], m.facts.State().Head.Index
+	info, head, off := boxes[len(boxes)-1], m.facts.State().Head.Index, m.stored.newest()
+	if off != nil && info.GetIndex() <= off.Index {
+		return
+	}
 	info.Index, info.Seen = min(info.GetIndex(), head), min(info.GetSeen(), head)
+	if off != nil && off.Index == head && len(info.GetRelays()) > 0 { // of two boxes at one index, the first would count
+		off.Index--
+	}
 	m.acceptBox(from, info, true)
 }

@@ -48,7 +48,7 @@ func (m *Mailbox) welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 		r.OwnBefore = m.facts.State().Members[m.facts.Self()].LastSeq
 	}
 	hasLostTrack := m.readers.hasArrived(guest) || index > m.facts.State().Members[guest].SinceIndex
-	if hasLostTrack || m.needsInterim() {
+	if hasLostTrack {
 		m.stragglers.mark(guest)
 	}
 	m.repostAfter(index)

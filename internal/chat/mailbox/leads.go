@@ -63,7 +63,7 @@ func (m *Mailbox) isKnownOut(d demes.DeviceID) bool { return m.facts.Knows(d) &&
 func (m *Mailbox) addLead(from demes.DeviceID, s *wire.Slip) {
 	k, info, isMember := &m.stored, s.GetPointer(), m.facts.Knows(from)
 	if info.GetIndex() <= k.newest().Index {
-		if s.GetHead().GetLine() != interimLine {
+		if s.GetHead().GetIndex() >= info.GetIndex() { // its sender's log has reached the box
 			m.correctRelays(from, info)
 		}
 		missedConfirmation := isMember && s.GetWrittenMs() > int64(k.Last)
@@ -148,7 +148,7 @@ func (m *Mailbox) reviewLeads() {
 // hailLeads asks in each lead for the entries that lead up to it, once in a run.
 func (m *Mailbox) hailLeads() {
 	for _, l := range m.stored.distinctLeads(weekOf(m.wall())) {
-		if !l.hailed && !l.isInterim() {
+		if !l.hailed {
 			l.hailed = true
 			hail := m.slipTo(&l.box, &wire.Slip{Head: wire.PutHead(m.facts.State().Head), Kind: &wire.Slip_Hail{Hail: true}})
 			hail.onPosted = func() {
@@ -166,8 +166,7 @@ func (k *storedState) distinctLeads(week uint32) (out []*lead) {
 		isSame := func(other *lead) bool {
 			return other.secretIn(week) == l.secretIn(week) && slices.Equal(other.Relays, l.Relays)
 		}
-		isOwnInterim := k.Interim != nil && isSame(&lead{box: *k.Interim})
-		if len(l.Relays) > 0 && !isOwnInterim && !slices.ContainsFunc(out, isSame) {
+		if len(l.Relays) > 0 && !slices.ContainsFunc(out, isSame) {
 			out = append(out, l)
 		}
 	}
@@ -176,7 +175,7 @@ func (k *storedState) distinctLeads(week uint32) (out []*lead) {
 
 // isLeftBehind reports whether a member says that the others have moved to a box that this device cannot post to yet.
 func (m *Mailbox) isLeftBehind() bool {
-	return slices.ContainsFunc(m.stored.Leads, func(l *lead) bool { return m.facts.Knows(l.From) && !l.isInterim() })
+	return slices.ContainsFunc(m.stored.Leads, func(l *lead) bool { return m.facts.Knows(l.From) })
 }
 
 // queueExpulsion retains an expulsion of this membership for judgeExpulsions.

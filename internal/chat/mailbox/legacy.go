@@ -2,6 +2,7 @@ package mailbox
 
 import (
 	"encoding/json"
+	"math"
 	"strings"
 
 	"github.com/demes-chat/demes"
@@ -13,6 +14,10 @@ import (
 // legacyState has the fields that only earlier releases have stored. Each is read once, and never written.
 type legacyState struct {
 	Posted map[demes.DeviceID]span // up to 0.0.6: the posted events, by author
+
+	// Up to 0.0.8, a mailbox that was off was still read, and could be turned on again by mail.
+	LookedAt int64
+	Interim  *box // held the letters meanwhile
 
 	Untold     map[demes.DeviceID]bool
 	Dispatched map[string]struct { // by device and topic, with a space between
@@ -38,6 +43,12 @@ func (m *Mailbox) restoreLegacy(raw []byte) {
 	_ = json.Unmarshal(raw, &old) // it has been parsed before
 	if !k.HasInventory {
 		m.restoreInventory(old.Posted)
+	}
+	if old.LookedAt != 0 && len(m.Relays()) == 0 {
+		k.DrainsUntil, k.changed = m.wall()+letterTTL, true
+	}
+	if old.Interim != nil {
+		m.restoreInterim(*old.Interim)
 	}
 	for d := range old.Untold {
 		m.stragglers.mark(d)
@@ -68,6 +79,13 @@ func (m *Mailbox) restoreLegacy(raw []byte) {
 			restore(inventory.Obligation{Key: inventory.Key{Kind: inventory.Enclosure, Reader: d}, Detail: r.Service.Ask}, r.Ask == nil, r.Service.EnclosedUntil)
 		}
 	}
+}
+
+// restoreInterim makes an interim box a lead, which is read until its letters have expired. No log reaches its line.
+func (m *Mailbox) restoreInterim(b box) {
+	k := &m.stored
+	b.Index, b.Since = k.newest().Index+1, m.wall()
+	k.Leads, k.changed = append(k.Leads, &lead{box: b, From: m.facts.Self(), Line: math.MaxUint64}), true
 }
 
 // restoreInventory builds the inventory of a release without one. That had posted all up to its cursor since its last

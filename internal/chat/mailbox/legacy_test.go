@@ -86,3 +86,26 @@ func TestTheRecordsOfRelease7AreConvertedOnce(t *testing.T) {
 		t.Errorf("after a restart, %+v is owed again", *o)
 	}
 }
+
+// turnedOff is what release 0.0.8 stores of a mailbox that is off, with an interim box.
+const turnedOff = `{
+	"Boxes": [{"ID": 1, "Relays": ["wss://relay.example"], "Index": 2}, {"ID": 2, "Index": 3}],
+	"Interim": {"ID": 3, "Relays": ["wss://relay.example"]},
+	"HasInventory": true, "LookedAt": 1000, "ListensUntil": 2000
+}`
+
+func TestAMailboxThatRelease8HadOffIsReadOnceMore(t *testing.T) {
+	m := loaded(t, []byte(turnedOff))
+	if got, want := m.stored.DrainsUntil, m.wall()+letterTTL; got != want {
+		t.Errorf("it is read until %d, want %d", got, want)
+	}
+	m.stored.DrainsUntil = 0
+	raw, _ := json.Marshal(m.stored) // never fails
+	again := loaded(t, raw).stored
+	if again.DrainsUntil != 0 {
+		t.Error("after a restart, it is read again")
+	}
+	if leads := again.distinctLeads(0); len(again.Leads) != 1 || len(leads) != 1 || leads[0].ID != 3 {
+		t.Errorf("the leads are %+v, want the interim box", again.Leads)
+	}
+}

@@ -20,8 +20,7 @@
 //	obligations.go what is owed to single readers; legacy.go converts the records of earlier releases
 //	slips.go       letters outside the numbering; farewell.go has a device's last one
 //	stragglers.go  telling a device of the newest box, or of its removal; leads.go has its side
-//	detours.go     changing a mailbox that is off, or whose relays are dead
-//	interim.go     turning it on again after a removal
+//	detours.go     changing a mailbox whose relays are dead, and following an invite link
 //	revocations.go passing on revocations; removals.go announces a removal
 //	copies.go      detecting that this device is an old copy
 //	receipts.go    delivery and read receipts
@@ -111,7 +110,6 @@ type Mailbox struct {
 
 	partingUntil  int64 // Mono ms; see SayFarewell
 	skipsOldBoxes bool  // entries from before the newest box go there too
-	hasLooked     bool  // stored.LookedAt is of this run
 
 	inbox       inbox
 	schedule    schedule
@@ -188,7 +186,6 @@ func (m *Mailbox) initParts() {
 	})
 	m.stragglers = &stragglers{
 		localLog: m.localLog, roster: m.roster, hosts: m.hosts, stored: k, readers: m.readers, joinBoxes: m.joinBoxes, revocations: &m.revocations, slips: &m.slips[Short],
-		needsInterim: m.needsInterim,
 	}
 	m.requester = &requester{localLog: m.localLog, peers: m.peers, contents: m.contents, history: m.history, stored: k, schedule: &m.schedule}
 	m.responder = &responder{localLog: m.localLog, roster: m.roster, contents: m.contents, history: m.history, stored: k}
@@ -288,8 +285,8 @@ func (m *Mailbox) planChanged() {
 func (m *Mailbox) SetRead(version uint64, caughtUp bool) {
 	// Having read an outdated list of queues does not count.
 	caughtUp = caughtUp && version == m.version
-	if caughtUp && m.planned != readsNothing && m.phase().reads() != readsAll {
-		m.endLook()
+	if caughtUp && m.planned != readsNothing && len(m.Relays()) == 0 {
+		m.endDrain()
 	}
 	caughtUp = caughtUp && m.phase().reads() == readsAll
 	if caughtUp == m.read {
@@ -332,7 +329,7 @@ func (m *Mailbox) publishStatus() {
 		own = span{}
 	}
 	m.status.SetMail(session.Mail{
-		On: phase.shows() >= showsOpen, Open: m.read && phase.shows() >= showsOpen, First: own.First, Last: own.Last,
+		On: phase.shows() == showsOn, Open: m.read && phase.shows() == showsOn, First: own.First, Last: own.Last,
 		Rejoining: len(m.rejoins.keyless) > 0, HoldMs: m.joinBoxes.Hold(),
 	})
 }
@@ -372,7 +369,6 @@ func (m *Mailbox) Review() {
 	}
 	m.reviewLeads()
 	m.reviewChoice()
-	m.reviewInterim()
 	m.publishStatus()
 	if vouches := m.planned == readsAll && (m.stored.Vouches || m.facts.Checked()); vouches != m.stored.Vouches {
 		m.stored.Vouches, m.stored.changed = vouches, true

@@ -52,9 +52,6 @@ func (m *Mailbox) nextRange(after cursor) parcel {
 		p.box = m.stored.lastOpen()
 		p.isClosed = posts == postsAnswers
 	}
-	if m.needsInterim() {
-		p.box = m.safeInterim()
-	}
 	return p
 }
 

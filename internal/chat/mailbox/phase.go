@@ -1,14 +1,6 @@
 package mailbox
 
-import "github.com/demes-chat/demes"
-
-const (
-	// lookInterval is the time between two looks into a mailbox that is off, in ms: daily, with some slack.
-	lookInterval = 20 * hour
-	// reopenTimeout is how long a member's claim that it is turning the mailbox on counts, in ms. The user sees the
-	// mailbox as off meanwhile, so a member who never returns must not keep it in use.
-	reopenTimeout = absenceTimeout
-)
+import "slices"
 
 // phase is the state of the mailbox on this device (spec/members.md#phases). It is derived, and never persisted.
 type phase int
@@ -18,10 +10,9 @@ const (
 	phaseUnused    phase = iota // the user has not agreed, or the chat has never had relays
 	phaseParting                // the user is withdrawing the consent
 	phaseOn                     // the newest box has relays
-	phaseReopening              // it has none, and a change that names some is pending
-	phaseClosing                // the news that the mailbox is off is not posted yet
+	phaseClosing                // it has none, and the news of that is not posted yet
 	phaseAnswering              // it is off, and a member has a request
-	phaseLooking                // it is off, and this device checks whether it is on again
+	phaseDraining               // it is off, and the boxes may hold unread letters
 	phaseOff                    // no relay is contacted
 	phaseCount
 )
@@ -51,8 +42,7 @@ type display int
 const (
 	showsOff     display = iota
 	showsClosing         // a message may still get into a box
-	showsOpen            // the relays are in use, and events are signed for them
-	showsOn              // with the state of the exchange, and who reads the mailbox
+	showsOn              // the relays are in use, and events are signed for them
 )
 
 // phaseRule is one row of phaseRules.
@@ -68,10 +58,9 @@ var phaseRules = [phaseCount]phaseRule{
 	phaseUnused:    {"unused", readsNothing, postsNothing, showsOff, situation.isUnused},
 	phaseParting:   {"parting", readsAll, postsNothing, showsOn, func(s situation) bool { return s.isWithdrawing }},
 	phaseOn:        {"on", readsAll, postsAll, showsOn, func(s situation) bool { return s.hasRelays }},
-	phaseReopening: {"reopening", readsAll, postsAll, showsOpen, situation.isReopening},
 	phaseClosing:   {"closing", readsAll, postsBacklog, showsClosing, func(s situation) bool { return s.hasBacklog }},
-	phaseAnswering: {"answering", readsAll, postsAnswers, showsOff, func(s situation) bool { return s.hasRequests }},
-	phaseLooking:   {"looking", readsBoxes, postsNothing, showsOff, situation.isLookDue},
+	phaseAnswering: {"answering", readsAll, postsAnswers, showsOff, situation.isAnswering},
+	phaseDraining:  {"draining", readsBoxes, postsNothing, showsOff, situation.isDraining},
 	phaseOff:       {"off", readsNothing, postsNothing, showsOff, func(situation) bool { return true }},
 }
 
@@ -90,14 +79,11 @@ type situation struct {
 	hasRelays     bool // the newest box has
 
 	// The rest matters only while the newest box has no relays.
-	hasPendingRelays bool  // this device has a pending change that names some
-	reopenClaimedAt  int64 // when a member last wrote that it has one
-	hasBacklog       bool  // entries up to the newest box are not posted
-	hasRequests      bool
-	isIsolated       bool  // there are other members, and none is connected
-	alwaysListens    bool  // this device is a browser, or has a lead
-	listensUntil     int64 // until when news is expected
-	lookedAt         int64 // when the boxes were last read in this run
+	offSince    int64
+	hasBacklog  bool // entries up to the newest box are not posted
+	hasRequests bool
+	drainsUntil int64 // see storedState
+	hasLead     bool  // a member has named a later box with relays
 }
 
 // phase returns the first phase whose condition holds.
@@ -114,16 +100,9 @@ func (s situation) isUnused() bool {
 	return !s.hasConsent || !s.hadRelays || needsNoFarewell
 }
 
-func (s situation) isReopening() bool {
-	isClaimed := s.reopenClaimedAt != 0 && s.now-s.reopenClaimedAt < reopenTimeout
-	return s.hasPendingRelays || isClaimed
-}
+func (s situation) isAnswering() bool { return s.hasRequests && s.now-s.offSince < letterTTL }
 
-func (s situation) isLookDue() bool {
-	expectsNews := s.alwaysListens || s.now < s.listensUntil
-	hasLookedLately := s.lookedAt != 0 && s.lookedAt <= s.now && s.now-s.lookedAt < lookInterval
-	return s.isIsolated && (expectsNews || !hasLookedLately)
-}
+func (s situation) isDraining() bool { return s.now < s.drainsUntil || s.hasLead }
 
 // phase returns the current phase.
 func (m *Mailbox) phase() phase { return m.situation().phase() }
@@ -141,33 +120,18 @@ func (m *Mailbox) situation() situation {
 	if s.hasRelays || !s.hadRelays {
 		return s
 	}
-	members := m.facts.State().Members
-	me := members[m.facts.Self()]
-	s.hasPendingRelays = len(m.choice.relays) > 0
-	s.reopenClaimedAt = m.reopenClaimedAt()
+	s.offSince, s.drainsUntil = k.newest().Since, k.DrainsUntil
 	s.hasBacklog = m.unpostedRange(k.cursor).box != nil
 	s.hasRequests = k.hasOpenRequests()
-	s.isIsolated = len(members) > 1 && !m.peers.AnyMemberConnected()
-	s.alwaysListens = len(k.Leads) > 0 || me != nil && me.IsBrowser()
-	s.listensUntil = k.ListensUntil
-	if m.hasLooked {
-		s.lookedAt = k.LookedAt
-	}
+	s.hasLead = slices.ContainsFunc(k.Leads, func(l *lead) bool { return m.facts.Knows(l.From) && len(l.Relays) > 0 })
 	return s
 }
 
-// reopenClaimedAt returns when a member who may choose relays last wrote that it is turning the mailbox on, or 0.
-// This device may lack the keys or earlier events to read that change, and can request them only in an open mailbox.
-func (m *Mailbox) reopenClaimedAt() (at int64) {
-	for d, r := range m.stored.Recipients {
-		isCurrent := r.Reopens && r.reads(m.stored.newest())
-		if isCurrent && m.mayReopen(d) {
-			at = max(at, r.WroteAt)
-		}
+// endDrain records that a mailbox that is off was read to its end.
+func (m *Mailbox) endDrain() {
+	if m.stored.DrainsUntil != 0 {
+		m.stored.DrainsUntil, m.stored.changed = 0, true
 	}
-	return at
-}
-
-func (m *Mailbox) mayReopen(d demes.DeviceID) bool {
-	return !m.roster.IsOut(d) && !m.isShutOut(d) && m.roster.MayChooseRelays(d, 0)
+	m.hailLeads()
+	m.judgeExpulsions()
 }

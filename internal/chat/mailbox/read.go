@@ -197,7 +197,6 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	m.proofs.HandleLetter(l.from, l.LetterBody)
 	r.Number, r.Index, r.OwedSince, m.stored.changed = l.GetNumber(), max(r.Index, index), 0, true
 	r.Box, r.NamesBox = cmp.Or(l.GetBox(), r.Box), l.GetBox() != 0
-	r.Reopens = l.GetReopens()
 	r.Revoked = l.GetRevoked()[:min(len(l.GetRevoked()), len(demes.Hash{}))]
 	if r.Number > r.OffAt {
 		r.OffAt, r.Farewell, r.KnowsOut = 0, nil, false

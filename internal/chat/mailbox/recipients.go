@@ -32,7 +32,6 @@ type recipient struct {
 
 	Box       uint64 `json:",omitempty"` // it knows the boxes up to this log index
 	NamesBox  bool   `json:",omitempty"` // its release says so in letters, and follows pointers
-	Reopens   bool   `json:",omitempty"` // its last letter says that the mailbox is being turned on again
 	Revoked   []byte `json:",omitempty"` // the hash of the revocations in its last letter
 	OwedSince int64  `json:",omitempty"` // Unix ms of the first post that it has not answered; 0: none
 	OwedUntil int64  `json:",omitempty"` // and of the last one
@@ -72,10 +71,6 @@ func (m *Mailbox) checkLastLetter() {
 		m.inbox.mayHaveMissed = m.inbox.mayHaveMissed || m.awaitsResend()
 		m.stored.ResendAt, m.stored.Asked = 0, nil // its requests are gone too
 		m.repostUnacknowledged()
-	}
-	if m.needsInterim() {
-		m.stragglers.forget()
-		m.stragglers.markAll() // a member whose pointer is lost sees nothing to ask for
 	}
 }
 

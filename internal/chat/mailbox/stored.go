@@ -17,7 +17,6 @@ type storedState struct {
 
 	Boxes       []*box          // oldest first
 	Deferred    *deferredBox    `json:",omitempty"`
-	Interim     *box            `json:",omitempty"` // only while the newest box has no relays
 	ConfirmedAt int64           `json:",omitempty"` // the confirmed time in Unix ms; see clock.go
 	InvitesRead invitesPosition `json:",omitzero"`
 	storedJoinBoxes
@@ -47,8 +46,7 @@ type storedState struct {
 	FormerRelays []string                      `json:",omitempty"` // newest first
 	Leads        []*lead                       `json:",omitempty"`
 	LinkRelays   []string                      `json:",omitempty"` // of the last invite link that the user opened
-	LookedAt     int64                         `json:",omitempty"` // Unix ms when a mailbox that is off was last read
-	ListensUntil int64                         `json:",omitempty"` // Unix ms until which it is read all the time
+	DrainsUntil  int64                         `json:",omitempty"` // Unix ms at which the last read of a mailbox that is off is given up; 0: it is done
 	LinkAt       int64                         `json:",omitempty"` // Unix ms
 
 	Revoked       []byte `json:",omitempty"` // the hash of the revocations for which a letter was last scheduled

@@ -37,8 +37,6 @@ type stragglers struct {
 	joinBoxes   *joinbox.Boxes
 	revocations *revocations
 	slips       *SlipQueue
-
-	needsInterim func() bool
 }
 
 // reads reports whether the device has confirmed that it knows a box or a later one. An earlier release names no box,
@@ -77,20 +75,6 @@ func (st *stragglers) forget() {
 	st.stored.Owed.DeleteFunc(func(o *inventory.Obligation) bool { return o.Kind == inventory.Pointer && o.HeldUntil != 0 })
 }
 
-// markNewcomers schedules a slip for the members that have never written a letter. Call it when the mailbox is turned
-// on again: one that was welcomed without keys can neither read that, nor ask while it believes the mailbox off.
-func (st *stragglers) markNewcomers() {
-	if !st.joinBoxes.ReadsAll() {
-		return
-	}
-	newcomers := slices.DeleteFunc(demes.SortedDevices(st.stored.Recipients), func(d demes.DeviceID) bool {
-		return st.roster.IsOut(d) || st.hosts.Online(d) || st.stored.Recipients[d].Number != 0
-	})
-	for _, d := range newcomers[:min(len(newcomers), maxStragglers)] {
-		st.mark(d)
-	}
-}
-
 // mark schedules a slip for one device.
 func (st *stragglers) mark(d demes.DeviceID) {
 	st.stored.Owed.Put(inventory.Obligation{Key: inventory.Key{Kind: inventory.Pointer, Reader: d}, Ends: timing.Wall(st.wall() + cutOffTimeout)})
@@ -110,7 +94,7 @@ func (st *stragglers) isStraggler(d demes.DeviceID, r *recipient) bool {
 		isOverdue := r.OwedSince != 0 && st.wall()-r.OwedSince > expulsionTimeout
 		return r.hasUsedMail() && !r.KnowsOut && !isOverdue
 	}
-	mayLackBox := !r.reads(st.stored.newest()) || st.needsInterim() // no letter confirms an interim box
+	mayLackBox := !r.reads(st.stored.newest())
 	isAbsent := !st.roster.IsOut(d) && !st.hosts.Online(d)
 	return isAbsent && mayLackBox && !st.isGivenUp(r)
 }
@@ -161,8 +145,6 @@ func (st *stragglers) slipFor(d demes.DeviceID, r *recipient) *Slip {
 		news.Kind = &wire.Slip_Expulsion{Expulsion: st.expulsionOf(d)}
 	case st.roster.IsOut(d):
 		return nil
-	case k.Interim != nil && st.needsInterim():
-		news = k.interimPointer(min(facts.State().Members[d].SinceMs, st.wall()))
 	default:
 		b := k.lastOpen()
 		if r.reads(b) {

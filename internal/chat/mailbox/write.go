@@ -89,7 +89,6 @@ func (m *Mailbox) Compose() *Letter {
 	body.Read, body.Spares = m.outbox.ReadMarks().Receipt(), k.sparesMark()
 	body.Box, body.Farewells = k.newest().Index, k.farewells()
 	body.Revoked, body.Revocations = m.revocations.hash, m.unconfirmedRevocations()
-	body.Reopens = m.phase() == phaseReopening && len(m.choice.relays) > 0 && facts.Checked()
 	body.Accepted = m.joinBoxes.Accepted()
 	body.Lacks = m.reads.OwnLacks().Wire()
 	body.Early = receipts.PutEarly(m.receipts.Reporter().Early())
@@ -136,9 +135,6 @@ func (m *Mailbox) Posted(l *Letter) {
 	m.recordOwed(l.body)
 	if k.Order >= facts.State().Head.Index {
 		k.CouncilPosted = m.councilHash()
-	}
-	if l.parcel.isClosed { // the member who has asked may be turning the mailbox on
-		k.ListensUntil = m.wall() + letterTTL
 	}
 	k.recordRemovalPosted(l)
 	k.Outdated = slices.DeleteFunc(k.Outdated, func(seq uint64) bool { return slices.Contains(l.outdated, seq) })

@@ -22,7 +22,8 @@ func Mailbox(p *task.Program) *cobra.Command {
 		Short: "Deliver a chat's messages while members are offline",
 		Long: `Show the mailbox of a chat: its relays, their states, and whether your last
 messages have reached one. With "on" or "off", change it for all members. The
-founder and admins can do that, and in a chat of two both people.
+founder and admins can do that, and in a chat of two both people. After "off",
+turning it on again needs members to be online together.
 
 A mailbox holds encrypted messages on public servers (Nostr relays) until the
 others fetch them. These see your IP address, and when and how much is sent. They

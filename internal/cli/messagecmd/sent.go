@@ -114,7 +114,7 @@ func statusWords(ctx context.Context, t *task.Task, m demes.MessageView) (sign, 
 		}
 		return sign, t.UnreachableAdvice(ctx, t.Chat)
 	case demes.StatusUnsent:
-		if t.Chat.Mailbox {
+		if t.Chat.Mailbox && !t.UsesMailbox(ctx) {
 			return sign, messageSaved + wording.ConsentAdvice
 		}
 		return sign, messageSaved + "DeMes has to be running here then."

@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/feature/mailbox/relaytest"
 	"github.com/demes-chat/demes/internal/longtest"
+	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
 // authors returns the keys with which the notes were signed that a relay gets while something is done.
@@ -85,26 +86,75 @@ func TestAMemberWhoIsAwayFollowsTheMailboxToOtherRelays(t *testing.T) {
 	})
 }
 
-func TestAMailboxThatIsOffIsOnlyReadAtAStartAndOnceADay(t *testing.T) {
-	longtest.OrRace(t)
-	inMailWorld(t, func(w *mailWorld) {
-		ann, bo := w.founder("Ann"), w.offline("Bo")
-		w.joinByMail(ann, bo)
-		w.visit(ann, func() { w.must(ann.DeleteMailbox(ctx, w.chat)) })
-		w.visit(bo)
-		before, posts := w.relays[0].Stats().Dials, w.posts()
-		wantLooks := func(want int) func() {
-			return func() {
-				if dials := w.relays[0].Stats().Dials - before; dials != want {
-					t.Errorf("a relay was dialled %d times, want %d", dials, want)
-				}
+// contacts returns how often the relays were dialled, and how many connections they have.
+func (w *mailWorld) contacts() (dials, open int) {
+	for _, relay := range w.relays {
+		stats := relay.Stats()
+		dials, open = dials+stats.Dials, open+stats.Connections
+	}
+	return dials, open
+}
+
+// turnedOff returns the founder and a guest of a chat whose members have never met, and know that its mailbox is off.
+func (w *mailWorld) turnedOff(add func(name string) *nodetest.Person, others ...*nodetest.Person) (ann, bo *nodetest.Person) {
+	ann, bo = w.founder("Ann"), add("Bo")
+	bo.Kill()
+	guests := append(others, bo)
+	for _, p := range guests {
+		w.joinByMail(ann, p)
+	}
+	w.visit(ann, w.says(ann, "Before"), func() { w.must(ann.DeleteMailbox(ctx, w.chat)) })
+	for _, p := range guests {
+		w.visit(p, w.sees(p, "Before"), w.hasRelays(p, 0))
+	}
+	return ann, bo
+}
+
+// onEachKind runs a test with an installed guest, and with a browser.
+func onEachKind(t *testing.T, test func(w *mailWorld, add func(name string) *nodetest.Person)) {
+	t.Run("installed", func(t *testing.T) { inMailWorld(t, func(w *mailWorld) { test(w, w.person) }) })
+	t.Run("browser", func(t *testing.T) { inMailWorld(t, func(w *mailWorld) { test(w, w.browser) }) })
+}
+
+func TestNoRelayIsContactedOnceAMailboxIsOff(t *testing.T) {
+	onEachKind(t, func(w *mailWorld, add func(string) *nodetest.Person) {
+		ann, bo := w.turnedOff(add)
+		before, _ := w.contacts()
+		wantNone := func() {
+			if dials, open := w.contacts(); dials != before || open != 0 {
+				w.t.Errorf("the relays were dialled %d times, and have %d connections", dials-before, open)
 			}
 		}
-		w.visit(ann, w.says(ann, "One"), pause(time.Minute), wantLooks(1))
-		w.visit(bo, w.says(bo, "Two"), pause(19*time.Hour), wantLooks(2), pause(5*time.Hour), wantLooks(3))
-		if now := w.posts(); now != posts {
-			t.Errorf("the visits post %d notes", now-posts)
+		for _, p := range []*nodetest.Person{ann, bo} {
+			w.visit(p, w.says(p, "After"), pause(time.Minute), wantNone, pause(25*time.Hour), wantNone)
 		}
+		time.Sleep(40 * day)
+		w.visit(ann, wantNone)
+		w.visit(bo, wantNone)
+	})
+}
+
+func TestAMailboxIsOnAgainAfterAMeetingOrANewLink(t *testing.T) {
+	onEachKind(t, func(w *mailWorld, add func(string) *nodetest.Person) {
+		cy := w.offline("Cy")
+		ann, bo := w.turnedOff(add, cy)
+		w.visit(ann, func() { w.turnOn(ann) }, w.says(ann, "One"), pause(10*time.Second), func() {
+			if w.last(ann).Mailed {
+				w.t.Error("a message counts as mailed, although nobody reads the mailbox")
+			}
+		})
+		w.visit(cy, w.hasRelays(cy, 0))
+
+		var link string
+		w.visit(cy, func() {
+			w.visit(ann, pause(time.Minute), func() { link = w.invite(ann, 1) })
+		}, w.sees(cy, "Before", "One"), w.hasRelays(cy, len(w.relays)))
+
+		w.visit(bo, w.hasRelays(bo, 0), func() { w.join(bo, link) })
+		w.visitInTurn(2, ann, bo)
+		w.visit(bo, w.sees(bo, "Before", "One"), w.says(bo, "Two"))
+		w.visitInTurn(2, ann, bo)
+		w.visit(cy, w.sees(cy, "Before", "One", "Two"))
 	})
 }
 

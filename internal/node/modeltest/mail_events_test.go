@@ -98,14 +98,40 @@ func writeBulk(w *mailWorld) {
 
 // switchMailbox has Ben turn the mailbox off, or on again.
 func switchMailbox(w *mailWorld) {
+	if w.chosenRelay == "" {
+		w.reopenMailbox()
+		return
+	}
 	ben := w.founder()
-	w.during(ben, func() {
-		if w.chosenRelay == "" {
-			w.setRelays(ben, 0)
-		} else {
-			w.turnMailboxOff(ben)
+	w.during(ben, func() { w.turnMailboxOff(ben) })
+}
+
+// reopenMailbox has Ben turn the mailbox on again at a meeting. Those who do not connect to him get a new link.
+func (w *mailWorld) reopenMailbox() {
+	const meetingTime = 2 * time.Minute
+	w.tracef("all meet")
+	w.isMeeting = true
+	for _, d := range w.devices() {
+		d.setOffline(false)
+		d.start()
+	}
+	w.pass(meetingTime)
+	w.setRelays(w.founder(), 0)
+	w.pass(meetingTime)
+	isCutOff := func(d *device) bool { return d.owner.wantsIn && d.isMember() && !d.view().Mailbox }
+	if slices.ContainsFunc(w.devices(), isCutOff) && w.renewLink() == nil {
+		for _, d := range w.devices() {
+			if isCutOff(d) {
+				w.tracef("%s gets a new link", d.name)
+				_, err := d.Join(ctx, w.link, "", "")
+				w.decide(d, err)
+			}
 		}
-	})
+		w.pass(meetingTime)
+	}
+	w.stopAll()
+	w.isMeeting = false
+	w.pass(time.Hour)
 }
 
 func moveMailbox(w *mailWorld) {
@@ -216,9 +242,6 @@ func (w *mailWorld) answerPrompts(d *device) {
 func (d *device) mayNeedLink() bool { return d.owner.wantsIn && d.needsLink }
 
 func (w *mailWorld) answerFoundersPrompts(ben *device) {
-	if w.chosenRelay == "" {
-		w.setRelays(ben, 0)
-	}
 	hasWaitedForDays := time.Until(w.syncDeadline) < (maxRounds-3)*day
 	if hasWaitedForDays && w.hasLostQuorum(ben.view()) {
 		w.pass(recovery.AttemptTimeout * time.Millisecond) // the page offers to continue only then

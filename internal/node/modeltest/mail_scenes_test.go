@@ -165,7 +165,7 @@ func TestMailReachesABrowserAfterOffAndOn(t *testing.T) {
 	mailScene(t, neverMet, func(w *mailWorld, _, _, ben, cy *device) {
 		w.during(ben, func() { w.turnMailboxOff(ben) })
 		w.visit(cy)
-		w.during(ben, func() { w.setRelays(ben, 0) })
+		w.reopenMailbox()
 		w.visit(ben, "say")
 		w.visit(cy, "say")
 	})

@@ -169,6 +169,9 @@ func (w *mailWorld) converge() error {
 	w.mendRelays()
 	w.hasFreshLink, w.syncDeadline = false, time.Now().Add(maxRounds*day)
 	for round := 1; ; round++ {
+		if w.chosenRelay == "" {
+			w.reopenMailbox()
+		}
 		w.visitAndStayOffline()
 		w.adoptUncertainMemberships(round == maxRounds/2)
 		err := w.check()

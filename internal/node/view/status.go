@@ -19,6 +19,7 @@ type situation struct {
 	settings         demes.NetworkSettings
 	hasPendingInvite bool
 	hasMessage       bool
+	isMailboxUnread  bool // the members have not heard of it
 	offers           Offers
 }
 
@@ -48,6 +49,7 @@ func (s situation) rules() []statusRule {
 		{s.awaitsOnlyInvited() && !isInviting, demes.StatusInvited, none, false},
 		{s.isUnsent && s.offers.HasUnmailable && len(s.Members) == 1, demes.StatusUnsent, delivery, false},
 		{usesMail && s.isUnsent && s.AwaitsMember, demes.StatusAwaitsMember, none, false},
+		{usesMail && isStranded && s.isMailboxUnread, demes.StatusUnsent, none, false},
 		{usesMail && (isStranded || s.files[demes.WaitsForPosting]) || isInviting && s.isOnlyPerson(), demes.StatusPosting, none, false},
 		{usesMail && (s.isUnsent || s.Unposted) || isInviting, demes.StatusPartlyPosted, none, false},
 		{s.OffersContinue, demes.StatusOverdue, goOn, false},
@@ -99,6 +101,7 @@ func (f *Feed) addStatus(c *chat.Chat, v *demes.ChatView) {
 		ChatView: v, backlog: f.readBacklog(c, v), settings: f.cfg.MailSettings(),
 		hasPendingInvite: slices.ContainsFunc(c.Facts().Pending().Logs[c.Facts().Self()], invitesPerson),
 		hasMessage:       len(v.Invited) > 0 && c.HasMessage(), offers: f.cfg.Offers(f.id),
+		isMailboxUnread: !c.Mailbox().IsOn() || c.Mailbox().IsUnannounced(),
 	}.status()
 	if !reflect.DeepEqual(v.Status, f.Last().Status) {
 		f.pending.members = true

@@ -25,6 +25,7 @@ export function TurnOff({ chat, onDone }: { chat: Chat; onDone: () => void }) {
         <div className="stack">
           {cutOff.length > 0 && <p><strong>{t('This cuts off {who}: only the mailbox reaches them.', named(cutOff))}</strong></p>}
           {byMail.length > 0 && <p>{t('You now reach {who} by mailbox.', named(byMail))}</p>}
+          <p>{t('To turn it on again, members have to be online together.')}</p>
         </div>
       </ConfirmDialog>
     </>
