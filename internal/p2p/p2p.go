@@ -80,7 +80,8 @@ type Transport struct {
 	sleep          *sleep
 	circuits       libhost.Circuits
 	lifelines      lifeline.Acceptor
-	peerLog        logLimiter
+	peerLog        *rate.Limiter // of the log lines that peers cause
+	unlogged       atomic.Int64  // those dropped since the last one
 	packets        *packets.Carrier
 	knockListeners knockListeners
 	puncher        *holepunch.Puncher
@@ -120,6 +121,7 @@ func Open(cfg Config) (*Transport, error) {
 		log: cfg.Log, handler: cfg.Handler, tap: cfg.Tap, key: cfg.Key, port: port, isBrowser: cfg.Browser,
 		session: binary.BigEndian.Uint64(random[:]) | 1,
 		faults:  faults.NewTable(),
+		peerLog: rate.NewLimiter(maxPeerLogRate, maxPeerLogRate),
 		pairs:   make(map[demes.DeviceID]*pair),
 		links:   make(map[network.Conn]*link),
 	}
