@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bytes"
-	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -28,15 +27,20 @@ import (
 func savedAs(text string) map[string]string {
 	all := map[string]string{}
 	for name, e := range map[string]encoding.Encoding{
-		"UTF-8": unicode.UTF8, "UTF-8 with BOM": unicode.UTF8BOM, "UTF-32": utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),
+		"UTF-8": unicode.UTF8, "UTF-8 with BOM": unicode.UTF8BOM,
 		"UTF-16LE": unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), "UTF-16BE": unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
-		"UTF-16LE without BOM": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
 	} {
 		for ends, end := range map[string]string{"LF": "\n", "CRLF": "\r\n", "CR": "\r"} {
 			all[name+", "+ends], _ = e.NewEncoder().String(strings.ReplaceAll(text, "\n", end))
 		}
 	}
 	return all
+}
+
+// refusedEncodings are those that standard input may not have, by the words that name them in the refusal.
+var refusedEncodings = map[string]encoding.Encoding{
+	"Windows-1252": charmap.Windows1252, "older encoding": charmap.CodePage850, "UTF-32": utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),
+	"without a byte order mark": unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
 }
 
 func reading(input string) *console.Console {
@@ -49,35 +53,59 @@ func TestAMessageIsSentAsCleanText(t *testing.T) {
 			t.Errorf("%s: %q, %v", form, got, err)
 		}
 	}
-	if _, err := reading("Gr\xfc\xdfe").ReadMessage([]string{console.FromInput}); err == nil || !strings.Contains(err.Error(), "Windows-1252") {
-		t.Errorf("in an older encoding: %v", err)
+	for cause, e := range refusedEncodings {
+		input, _ := e.NewEncoder().String("Grüße")
+		if _, err := reading(input).ReadMessage([]string{console.FromInput}); err == nil || !strings.Contains(err.Error(), cause) {
+			t.Errorf("%q: %v, want %q", input, err, cause)
+		}
 	}
 }
 
+const typedPassphrase = "Grüße am See"
+
+// unlockWith locks a profile with one passphrase, and opens it with what standard input has.
+func unlockWith(t *testing.T, set, input string) error {
+	t.Helper()
+	dir := t.TempDir()
+	if _, err := (keystore.Passphrase{Text: set}).Key(dir, true); err != nil {
+		t.Fatal(err)
+	}
+	got, err := reading(input).PassphraseFor(t.Context(), func() (string, error) { return dir, nil }, true)
+	if err != nil {
+		return err
+	}
+	return keystore.TryPassphrase(dir, got)
+}
+
+// asBytes returns the passphrase that the first two releases made of a file.
+func asBytes(input string) string {
+	line, _, _ := strings.Cut(input, "\n")
+	return string([]rune(strings.TrimSuffix(line, "\r")))
+}
+
 func TestAPassphraseOpensHoweverItsFileWasSaved(t *testing.T) {
-	const typed = "Grüße am See"
-	files := savedAs(typed + "\n")
-	for form, input := range files {
-		if got, err := reading(input).NewPassphrase(t.Context(), "passphrase", true); got != typed || err != nil {
+	for form, input := range savedAs(typedPassphrase + "\n") {
+		if got, err := reading(input).NewPassphrase(t.Context(), "passphrase", true); got != typedPassphrase || err != nil {
 			t.Errorf("a new one in %s: %q, %v", form, got, err)
 		}
-	}
-	files["Windows-1252"], _ = charmap.Windows1252.NewEncoder().String(typed + "\r\n")
-	files["code page 850"], _ = charmap.CodePage850.NewEncoder().String(typed + "\r\n")
-	if _, err := reading(files["Windows-1252"]).NewPassphrase(t.Context(), "passphrase", true); err == nil || !strings.Contains(err.Error(), "Windows-1252") {
-		t.Errorf("a new one in an older encoding: %v", err)
-	}
-	for form, input := range files {
-		line, _, _ := strings.Cut(input, "\n")
-		earlier := string([]rune(strings.TrimSuffix(line, "\r"))) // what the first two releases made of the file
-		for _, set := range []string{typed, earlier} {
-			dir := t.TempDir()
-			if _, err := (keystore.Passphrase{Text: set}).Key(dir, true); err != nil {
-				t.Fatal(err)
-			}
-			got, err := reading(input).PassphraseFor(t.Context(), func() (string, error) { return dir, nil }, true)
-			if err = errors.Join(err, keystore.TryPassphrase(dir, got)); err != nil {
+		for _, set := range []string{typedPassphrase, asBytes(input)} {
+			if err := unlockWith(t, set, input); err != nil {
 				t.Errorf("set as %q, read from %s: %v", set, form, err)
+			}
+		}
+	}
+}
+
+func TestAPassphraseInARefusedEncodingOpensOnlyWhatWasSealedUnderItsBytes(t *testing.T) {
+	for cause, e := range refusedEncodings {
+		input, _ := e.NewEncoder().String(typedPassphrase + "\r\n")
+		if err := unlockWith(t, asBytes(input), input); err != nil {
+			t.Errorf("set and read as %q: %v", input, err)
+		}
+		_, asNew := reading(input).NewPassphrase(t.Context(), "passphrase", true)
+		for _, err := range []error{asNew, unlockWith(t, typedPassphrase, input)} {
+			if err == nil || !strings.Contains(err.Error(), cause) {
+				t.Errorf("%q: %v, want %q", input, err, cause)
 			}
 		}
 	}

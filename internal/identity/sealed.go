@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"crypto/aes"
 	"crypto/cipher"
+	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"unicode/utf8"
 
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
@@ -111,10 +113,6 @@ func seal(purpose Purpose, passphrase string, content []byte, random io.Reader, 
 // Open decrypts a sealed file. A wrong passphrase cannot be told from a changed
 // file: both are demes.CodeWrongPassphrase.
 func Open(purpose Purpose, passphrase string, sealed []byte) ([]byte, error) {
-	sealed, mended, err := repairTextDamage(sealed)
-	if err != nil {
-		return nil, err
-	}
 	c, err := readHeader(purpose, sealed)
 	if err != nil {
 		return nil, err
@@ -134,10 +132,6 @@ func Open(purpose Purpose, passphrase string, sealed []byte) ([]byte, error) {
 			}
 		}
 	}
-	if mended {
-		return nil, demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong, or the file was damaged when it was saved as text",
-			"Try again. If you are sure that it is right, use the original file.")
-	}
 	if purpose == PurposeLock { // people mistype every day, and never touch this file
 		return nil, demes.Problem(demes.CodeWrongPassphrase, "The passphrase is wrong", "Try again. Spaces and the kind of quotes count.")
 	}
@@ -149,6 +143,9 @@ func readHeader(purpose Purpose, sealed []byte) (c cost, err error) {
 	switch {
 	case len(sealed) > MaxSealed:
 		return c, badSealed("The file is too large", "This is not a file that DeMes has saved. Choose another one.")
+	case len(sealed) >= headerSize+tagSize && isSavedAsText(sealed):
+		return c, badSealed("The file was damaged when it was saved as text",
+			"An editor, a mail program or a shell has changed its bytes. Use the original file, and send it as an attachment or in a ZIP archive.")
 	case len(sealed) < headerSize+tagSize || string(sealed[:len(sealedMagic)]) != sealedMagic:
 		return c, badSealed("This is not a file that DeMes has saved, or part of it is missing", "Copy the file again, or choose another one.")
 	}
@@ -164,6 +161,17 @@ func readHeader(purpose Purpose, sealed []byte) (c cost, err error) {
 		return c, badSealed("The file would take too much memory or time to open", "It is damaged, or made to do harm. Do not use it.")
 	}
 	return c, nil
+}
+
+// isSavedAsText reports whether a file of at least headerSize bytes was sealed, and has then been changed as text.
+func isSavedAsText(file []byte) bool {
+	if bytes.HasPrefix(file, []byte(sealedMagic)) {
+		// Salt, nonce and tag are never UTF-8 by chance. Notepad writes spaces for zeros.
+		return utf8.Valid(file) || !bytes.Contains(file[:headerSize], []byte{0})
+	}
+	name := bytes.TrimSpace([]byte(sealedMagic))
+	narrow := bytes.ReplaceAll(file, []byte{0}, nil) // it may be UTF-16
+	return bytes.Contains(narrow[:min(len(narrow), headerSize)], name) || bytes.Contains(narrow, base64.StdEncoding.AppendEncode(nil, name))
 }
 
 func badSealed(title, detail demes.Words) error {

@@ -51,7 +51,7 @@ func (c *Console) input() *input {
 	return c.in
 }
 
-// asciiInput is input for a link or the 24 words. They are ASCII, so the text around them may be in any encoding.
+// asciiInput is input for a link or the 24 words. They are ASCII, so the text around them may be in an older encoding.
 func (c *Console) asciiInput() *input {
 	if c.in == nil {
 		c.in = &input{Reader: bufio.NewReader(plaintext.NewLossyReader(c.Stdin))}
@@ -81,7 +81,7 @@ func (in *input) line(limit int) (string, error) {
 }
 
 func isNoText(err error) bool {
-	return errors.Is(err, plaintext.ErrEncoding) || errors.Is(err, plaintext.ErrCutShort)
+	return errors.Is(err, plaintext.ErrEncoding) || errors.Is(err, plaintext.ErrWide) || errors.Is(err, plaintext.ErrCutShort)
 }
 
 // inputError explains why something could not be read from standard input. What names it.
@@ -96,8 +96,10 @@ func inputError(what string, err error) error {
 	case errors.Is(err, plaintext.ErrEncoding):
 		return &demes.Error{Code: demes.CodeBadInput, Title: "The " + what + " is not UTF-8 text", Cause: err,
 			Detail: "It may be in an older encoding, such as Windows-1252 (ANSI). Save it as UTF-8 or UTF-16."}
+	case errors.Is(err, plaintext.ErrWide):
+		return &demes.Error{Code: demes.CodeBadInput, Title: "The " + what + " looks like UTF-32, or like UTF-16 without a byte order mark", Detail: "Save it as UTF-8.", Cause: err}
 	case errors.Is(err, plaintext.ErrCutShort):
-		return &demes.Error{Code: demes.CodeBadInput, Title: "The " + what + " is UTF-16 or UTF-32 text that is cut short", Detail: "Save it again, as UTF-8.", Cause: err}
+		return &demes.Error{Code: demes.CodeBadInput, Title: "The " + what + " is UTF-16 text that is cut short", Detail: "Save it again, as UTF-8.", Cause: err}
 	}
 	return fmt.Errorf("read the %s: %w", what, err)
 }

@@ -19,21 +19,18 @@ import (
 // given is a passphrase as it was read.
 type given struct {
 	text    string
-	unclear error  // if its bytes are no Unicode; then there is no text
+	unclear error  // if its bytes are in an encoding that is not read; then there is no text
 	raw     string // the bytes of its line
 }
 
 // readings returns what the passphrase may mean, the likeliest first. Its bytes are among them,
 // as they arrive over the API: the first two releases sealed under those.
 func (g given) readings() []string {
-	all := []string{g.text}
+	sent := string([]rune(g.raw))
 	if g.unclear != nil {
-		all = plaintext.Legacy([]byte(g.raw))
+		return []string{sent}
 	}
-	if sent := string([]rune(g.raw)); !slices.Contains(all, sent) {
-		all = append(all, sent)
-	}
-	return all
+	return slices.Compact([]string{g.text, sent})
 }
 
 var wrongPassphrase = &demes.Error{Code: demes.CodeWrongPassphrase}
@@ -89,12 +86,12 @@ func (c *Console) TryPassphrase(ctx context.Context, what string, fromInput bool
 	return g.try(open)
 }
 
-// PassphraseFor reads the passphrase of the profile in a folder. If it has several readings,
+// PassphraseFor reads the passphrase of the profile in a folder. If its reading is in doubt,
 // the profile's key says which one is meant: the node would take the others for guesses.
 func (c *Console) PassphraseFor(ctx context.Context, folder func() (string, error), fromInput bool) (string, error) {
 	g, err := c.readPassphrase(ctx, "passphrase", fromInput)
-	if err != nil || len(g.readings()) == 1 {
-		return g.text, cmp.Or(err, g.unclear)
+	if err != nil || g.unclear == nil && len(g.readings()) == 1 {
+		return g.text, err
 	}
 	dir, err := folder()
 	if err != nil {

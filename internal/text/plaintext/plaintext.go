@@ -1,16 +1,13 @@
 // Package plaintext reads text as editors, shells and Windows save it, and returns clean
 // UTF-8: without a byte order mark, and with "\n" at the end of each line.
 //
-// It reads UTF-8, UTF-16 and UTF-32. The bytes of an older encoding do not say which one it
-// is, so these are refused with ErrEncoding. A caller that can tell a right reading from a
-// wrong one, as with a passphrase, may try those of Legacy.
+// It reads UTF-8, and UTF-16 with its byte order mark. It refuses other encodings, and guesses none.
 package plaintext
 
 import (
 	"bytes"
 	"errors"
 	"io"
-	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/text/transform"
@@ -19,23 +16,17 @@ import (
 // ErrEncoding says that the bytes are not text in an encoding of Unicode.
 var ErrEncoding = errors.New("the text is not UTF-8 or UTF-16, but perhaps in an older encoding such as Windows-1252 (ANSI); save it as UTF-8")
 
-// ErrCutShort says that UTF-16 or UTF-32 text ends inside a character.
-var ErrCutShort = errors.New("the text is UTF-16 or UTF-32, but ends in the middle of a character; save it as UTF-8")
+// ErrWide says that the text has code units of two or four bytes, but not the byte order mark of UTF-16.
+var ErrWide = errors.New("the text looks like UTF-32, or like UTF-16 without a byte order mark; save it as UTF-8")
+
+// ErrCutShort says that UTF-16 text ends inside a character.
+var ErrCutShort = errors.New("the text is UTF-16, but ends in the middle of a character; save it as UTF-8")
 
 const byteOrderMark = '\ufeff'
 
-// Decode returns the text in raw. It fails with ErrEncoding or ErrCutShort.
-func Decode(raw []byte) (string, error) {
-	var text strings.Builder
-	if _, err := io.Copy(&text, NewReader(bytes.NewReader(raw))); err != nil {
-		return "", err
-	}
-	return text.String(), nil
-}
-
 // NewReader returns a reader of the text in r. It never waits for more than the end of a
 // line, so r may be a terminal or a pipe that stays open. It returns the text before a
-// wrong byte, and then ErrEncoding or ErrCutShort.
+// wrong byte, and then ErrEncoding, ErrWide or ErrCutShort.
 func NewReader(r io.Reader) io.Reader {
 	return &reader{raw: r}
 }
@@ -59,7 +50,7 @@ func (r *reader) Read(p []byte) (int, error) {
 		if err != nil {
 			rest = ended{err}
 		}
-		r.text = transform.NewReader(detect(head).decode(io.MultiReader(bytes.NewReader(head), rest)), &cleaner{lossy: r.lossy})
+		r.text = transform.NewReader(decode(head, rest), &cleaner{lossy: r.lossy})
 	}
 	return r.text.Read(p)
 }
@@ -80,7 +71,7 @@ func readHead(r io.Reader) ([]byte, error) {
 	return head, nil
 }
 
-// ended stands in for a reader that has ended: a terminal would wait for a second end.
+// ended is a reader that only fails. It also stands in for one that has ended: a terminal would wait for a second end.
 type ended struct{ err error }
 
 func (e ended) Read([]byte) (int, error) { return 0, e.err }

@@ -34,6 +34,7 @@ var (
 	ErrTooLarge = fmt.Errorf("it is larger than an export can be, which has up to %d entries and %s", MaxEntries, humanparse.SizeText(MaxFile))
 	ErrRestyled = errors.New("its proof is good, but a program has rewritten the layout of the page, which may now show something else")
 	ErrEncoding = errors.New("a program has read or saved it in an older encoding such as Windows-1252 (ANSI), which garbles its letters")
+	ErrWide     = errors.New("it looks like UTF-32, or like UTF-16 without a byte order mark")
 	ErrUnread   = errors.New("it cannot be read")
 )
 
@@ -94,6 +95,8 @@ func verifyText(file io.Reader, keep bool, read, readMarkup textReader) (*Transc
 	source := &source{from: plaintext.NewReader(file), left: MaxFile}
 	text := bufio.NewReader(source)
 	switch first := skipSpace(text); {
+	case errors.Is(source.err, ErrWide):
+		return nil, ErrWide
 	case first == '<':
 		read = readMarkup
 	case first != '{' && first != '[' && !errors.Is(source.err, ErrUnread):
@@ -121,7 +124,7 @@ func Problem(err error) *demes.Error {
 		return demes.Problem(demes.CodeNeedsUpdate, "This file needs a newer version of DeMes",
 			"It was not checked: it may be genuine or not. Update DeMes, and try again.")
 	}
-	for _, cause := range []error{ErrNoExport, ErrCutOff, ErrTooLarge, ErrRestyled, ErrEncoding, ErrUnread, errLargeStream, errIndexAlone} {
+	for _, cause := range []error{ErrNoExport, ErrCutOff, ErrTooLarge, ErrRestyled, ErrEncoding, ErrWide, ErrUnread, errLargeStream, errIndexAlone} {
 		if errors.Is(err, cause) {
 			return demes.Problem(demes.CodeBadInput, "This file cannot be checked: "+err.Error(),
 				"Do not rely on it. Use the .zip, .html or .jsonl file as DeMes saved it, or ask for a new export.")
@@ -159,6 +162,8 @@ func (s *source) Read(p []byte) (n int, err error) {
 		return n, err
 	case errors.Is(err, plaintext.ErrEncoding):
 		s.err = ErrEncoding
+	case errors.Is(err, plaintext.ErrWide):
+		s.err = ErrWide
 	case errors.Is(err, plaintext.ErrCutShort):
 		s.err = ErrCutOff
 	default:

@@ -162,6 +162,7 @@ func TestWhatDoesNotVerifyNamesItsCause(t *testing.T) {
 		},
 		"end is missing":    {page[:len(page)-20], page[:len(page)-len("</script>\n")], shown[:len(shown)-100], lines[:len(lines)-20], "[" + lines[:strings.Index(lines, "\n")]},
 		"older encoding":    {changed(page, "é", "\xe9"), changed(lines, "ë", "\xeb"), garbled(page, charmap.Windows1252), garbled(lines, charmap.CodePage850)},
+		"byte order mark":   {inUTF16(unicode.LittleEndian, unicode.IgnoreBOM)(page), inUTF16(unicode.BigEndian, unicode.IgnoreBOM)(lines)},
 		"without its proof": {"", "%PDF-1.7\n\xe2", "PK\x03\x04\xff", "\xff\xd8\xff", "I owe you 10 €", `{"a":1}`, `{\rtf1`, shown, "<p>Hello", "<script" + data},
 	} {
 		for i, file := range files {

@@ -222,6 +222,8 @@ func explain(err error) error {
 		return err
 	case errors.Is(err, plaintext.ErrEncoding):
 		return refuse("It is cut short, or is not text in UTF-8 or UTF-16. If you have saved it in an editor, use the file as the messenger made it.")
+	case errors.Is(err, plaintext.ErrWide):
+		return refuse("It looks like UTF-32, or like UTF-16 without a byte order mark. If you have saved it in an editor, use the file as the messenger made it.")
 	case errors.Is(err, bufio.ErrTooLong):
 		return errLongMessage
 	case errors.Is(err, zip.ErrAlgorithm):

@@ -60,6 +60,7 @@ func TestARefusalNamesTheCause(t *testing.T) {
 		"only its own lines":  {"13/01/2024, 09:00 - Ann left\n", "no messages"},
 		"a cut character":     {line + "Gr\xc3", "cut short"},
 		"an older encoding":   {line + "Gr\xfc\xdfe\n", "UTF-8"},
+		"UTF-16, unmarked":    {strings.Join(strings.Split(line+"hi\n", ""), "\x00") + "\x00", "byte order mark"},
 		"a clock's new words": {"13/01/2024, 9:00 foo - Ann: a\n13/01/2024, 9:00 bar - Ann: b\n", `"foo" and "bar"`},
 		"a web page":          {zipOf("messages.html", "<!DOCTYPE html>"), "format JSON"},
 		"Telegram's page":     {"<!DOCTYPE html>\n<html><head><title>Exported Data</title>", "format JSON"},

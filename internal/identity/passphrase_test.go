@@ -32,33 +32,26 @@ func fromLatin1(file string) string {
 	return text
 }
 
-func TestAFileOpensAfterItWasTreatedAsText(t *testing.T) {
-	source := rand.NewChaCha8([32]byte{7})
-	for size := 1000; size < 1012; size++ {
-		content := bytes.Repeat([]byte{'x'}, size)
-		sealed, err := seal(PurposeAccount, "correct horse", content, source, cheap)
-		if err != nil {
-			t.Fatal(err)
+func TestAFileThatWasTreatedAsTextIsCalledDamaged(t *testing.T) {
+	sealed, err := seal(PurposeAccount, "correct horse", bytes.Repeat([]byte{'x'}, 1000), rand.NewChaCha8([32]byte{7}), cheap)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := string(sealed)
+	crlf := strings.ReplaceAll(file, "\n", "\r\n")
+	for name, saved := range map[string]string{
+		"with a BOM": "\ufeff" + file, "with CRLF": crlf, "with CR": strings.ReplaceAll(file, "\n", "\r"),
+		"from Latin-1 to UTF-8": fromLatin1(file), "read as UTF-8": strings.ToValidUTF8(file, "\ufffd"),
+		"redirected by PowerShell": inUTF16(fromLatin1(crlf)), "saved by Notepad": strings.ReplaceAll(file, "\x00", " "),
+		"in base64, as UTF-16": inUTF16(inBase64(file, "\r\n")), "in a mail": "Content-Transfer-Encoding: base64\r\n\r\n" + inBase64(file, "\r\n"),
+	} {
+		if _, err := Open(PurposeAccount, "correct horse", []byte(saved)); err == nil || !strings.Contains(err.Error(), "saved as text") {
+			t.Errorf("%s: %v, want the cause", name, err)
 		}
-		file := string(sealed)
-		crlf := strings.ReplaceAll(file, "\n", "\r\n")
-		for name, saved := range map[string]string{
-			"with a BOM": "\ufeff" + file, "with CRLF": crlf, "with a last line end": file + "\n", "with all three": "\ufeff" + crlf + "\r\n",
-			"from Latin-1 to UTF-8": fromLatin1(file), "in base64": inBase64(file, ""), "in base64, as UTF-16": inUTF16(inBase64(file, "\r\n")),
-			"as the API returns it": `{"name":"demes-account.sealed","file":"` + inBase64(file, "") + `"}`,
-			"in a mail":             "Content-Transfer-Encoding: base64\r\n\r\n" + inBase64(file, "\r\n") + "\r\nRegards", "quoted": "> " + inBase64(file, "\n> "),
-		} {
-			if got, err := Open(PurposeAccount, "correct horse", []byte(saved)); !bytes.Equal(got, content) {
-				t.Errorf("%d bytes %s: %v", size, name, err)
-			}
-		}
-		for name, saved := range map[string]string{
-			"read as UTF-8": strings.ToValidUTF8(file, "\ufffd"), "redirected by PowerShell": inUTF16(fromLatin1(crlf)),
-			"saved by Notepad": strings.ReplaceAll(file, "\x00", " "), "with CR": strings.ReplaceAll(file, "\n", "\r"), "with CRLF and a loss": crlf[:len(crlf)-1],
-		} {
-			if _, err := Open(PurposeAccount, "correct horse", []byte(saved)); err == nil || !strings.Contains(err.Error(), "saved as text") {
-				t.Errorf("%d bytes %s: %v, want the cause", size, name, err)
-			}
+	}
+	for _, added := range []string{"", "\n", "\r\n"} {
+		if _, err := Open(PurposeAccount, "correct horse", []byte(file+added)); err != nil {
+			t.Errorf("with %q at its end: %v", added, err)
 		}
 	}
 }
@@ -95,16 +88,4 @@ func TestEarlierPassphrasesStillOpen(t *testing.T) {
 			}
 		}
 	}
-}
-
-func FuzzMend(f *testing.F) {
-	file := string(sealCheaply(f, "content"))
-	for _, seed := range []string{file, fromLatin1(file), inBase64(file, "\n"), inUTF16(sealedMagic), strings.ReplaceAll(file, "\n", "\r\n")} {
-		f.Add([]byte(seed))
-	}
-	f.Fuzz(func(t *testing.T, file []byte) {
-		if sealed, _, _ := repairTextDamage(file); len(sealed) > 2*len(file) {
-			t.Errorf("%d bytes grew to %d", len(file), len(sealed))
-		}
-	})
 }
