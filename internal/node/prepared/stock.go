@@ -172,7 +172,17 @@ func (s *Stock) Step(from demes.DeviceID, m *wire.PreparedJoin) {
 	c.Requests[from] = m.GetLetter()
 	if err := s.replace(s.all); err != nil {
 		s.cfg.Log.Warn("the answer for a prepared chat is not stored", "err", err)
+		return
 	}
+	if !hasAnswered && !slices.ContainsFunc(s.all, func(c *Chat) bool { return s.awaits(c, from) }) {
+		s.cfg.Log.Info("new chats with a device are prepared", "device", from.Short())
+	}
+}
+
+// awaits reports whether a device is asked to answer for a chat.
+func (s *Stock) awaits(c *Chat, d demes.DeviceID) bool {
+	_, hasAnswered := c.Requests[d]
+	return !hasAnswered && s.isFresh(c)
 }
 
 // isRequest reports whether a letter is a device's request with its person's invite. The chat checks the rest.
@@ -257,7 +267,7 @@ func (s *Stock) unansweredBy(d demes.DeviceID, account demes.AccountID) *wire.Pr
 	defer s.mu.Unlock()
 	list := &wire.Prepared{}
 	for _, c := range s.all {
-		if _, hasAnswered := c.Requests[d]; !hasAnswered && s.isFresh(c) {
+		if s.awaits(c, d) {
 			list.Links = append(list.Links, &wire.Link{Chat: c.ID[:], Secret: c.secretFor(account), NotAfterMs: c.MadeAt + requestLifetime, Suite: c.Suite})
 		}
 	}

@@ -7,9 +7,6 @@ import { WEBAPP_TEST } from '../../fixtures/webapp/site.mjs'
 import { button, chatMenu, choose, eventually, join, look } from '../../fixtures/webapp/visitor.mjs'
 import { test } from '../../fixtures/webapp/test.ts'
 
-/** Three times announceInterval in internal/node. A node answers a step of the preparation in its next round. */
-const QUIET_MS = 6_000
-
 /** Counts the events of a page's node that its relay has confirmed. */
 function countPosts(page) {
   let count = 0
@@ -19,17 +16,11 @@ function countPosts(page) {
   return () => count
 }
 
-/**
- * Waits until the nodes have prepared their private chats. Nothing shows that, so it waits until they have stopped posting.
- * `counts` are results of countPosts.
- */
-async function awaitPrepared(...counts) {
-  let [last, since] = ['', Date.now()]
-  await eventually('the phones stop posting', async () => {
-    const now = counts.map((count) => count()).join()
-    if (now !== last) [last, since] = [now, Date.now()]
-    return Date.now() - since >= QUIET_MS
-  })
+/** Returns a function that waits until a page's node has prepared new chats with another device. Only its log shows that. */
+function nextPrepared(page) {
+  let isPrepared = false
+  page.on('console', (message) => { isPrepared ||= message.text().includes('new chats with a device are prepared') })
+  return () => eventually('new chats are prepared', async () => isPrepared)
 }
 
 test.use({
@@ -44,12 +35,12 @@ test.use({
 test('a closed phone is woken by a first private message, and answers it at one visit', { tag: '@chromium' }, async ({ adoptBrowser, nodes, step, watch }) => {
   const { server, phones: [ana, ben] } = await startScene({ adoptBrowser, nodes, watch }, 'Ana', 'Ben')
   step('closed phones: Ana and Ben share the server’s chat, with notifications')
-  const counts = [ana, ben].map(countPosts)
+  const prepared = nextPrepared(ana)
   await join(ben, await found(server, ana), 'Ben')
   await Promise.all([turnNotificationsOn(ana), turnNotificationsOn(ben)])
   await say(ana, 'Hello Ben')
   await row(ben, 'Hello Ben').waitFor()
-  await awaitPrepared(...counts)
+  await prepared()
   await close(ben)
 
   step('closed phones: Ana writes to Ben in private, and closes her page')
