@@ -135,6 +135,9 @@ func (w *mailWorld) reopenMailbox() {
 }
 
 func moveMailbox(w *mailWorld) {
+	if w.chosenRelay == "" {
+		w.reopenMailbox()
+	}
 	order := w.Perm(len(w.allRelays))
 	w.during(w.founder(), func() { w.setRelays(w.founder(), order[0], order[1:1+w.IntN(2)]...) })
 }
