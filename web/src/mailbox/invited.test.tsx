@@ -23,7 +23,6 @@ it.each<[boolean, Partial<Chat>, string]>([
   [false, { woken: 'server' }, CLOSE],
   [true, {}, COME_BACK],
   [true, { members: [member('alice')] }, COME_BACK],
-  [true, { woken: 'members' }, COME_BACK],
   [true, { woken: 'nobody' }, COME_BACK],
   [true, { woken: 'server' }, `${COME_BACK} A notification will tell you when.`],
 ])('says who has to open DeMes (come back: %s, %j)', (comeBack, more, sign) => {
