@@ -49,7 +49,8 @@ function reportLifecycle(port: NodePort): void {
   document.addEventListener('visibilitychange', () => (document.hidden ? port.hidden() : port.check()))
   document.addEventListener('resume', () => port.check())
   addEventListener('pagehide', () => port.hidden())
-  for (const type of ['pageshow', 'online', 'offline', NETWORK_SUSPECTED]) addEventListener(type, () => port.check())
+  for (const type of ['pageshow', 'online', 'offline']) addEventListener(type, () => port.check())
+  addEventListener(NETWORK_SUSPECTED, () => port.checkNetwork()) // an overloaded device stalls both a call and its worker
 }
 
 const offerInvitation = ({ store }: Session, link: string) => openOrOffer(store, link)

@@ -92,6 +92,30 @@ test('two browsers and two installed members hear each other', { tag: '@chromium
   await allHear(cleo, ...installed)
 }))
 
+/** Runs in a worker. It blocks for longer than the page waits for the answer to a check. */
+function blockWorker() {
+  for (const end = Date.now() + 12_000; Date.now() < end;);
+}
+
+test('a call goes on with the same node after its device was overloaded', { tag: '@chromium' }, scene(async (setting) => {
+  const { nodes, step } = setting
+  const { alice } = await chatWithServer(nodes)
+  const link = await alice.command('invite')
+  const [ben, ann] = await Promise.all([inBrowser(setting, link, 'Ben', 500), inPage(setting, alice, 'alice', 1100)])
+  await press(ann, 'Start a call')
+  await press(ben, 'Answer')
+  await allHear(ann, ben)
+
+  step('calls: the voice stalls while the node is busy')
+  const worker = ben.page.workers().at(-1)
+  const blocked = worker.evaluate(blockWorker)
+  await ann.page.evaluate(() => window.seen.peers.forEach((peer) => peer.getSenders().forEach((sender) => void sender.replaceTrack(null))))
+  await stalls(ben)
+  await blocked
+  await allHear(ann, ben)
+  assert.ok(ben.page.workers().includes(worker))
+}))
+
 test('Chromium and Firefox call with only port 443 open', { tag: '@chromium' }, scene(async (setting) => {
   const { nodes, step } = setting
   test.skip(Boolean(process.env.DEMES_PROXY), 'a proxy passes on no calls')

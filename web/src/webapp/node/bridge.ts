@@ -16,6 +16,8 @@ export interface NodePort {
   live(query: string, onEvent: (json: string) => void, onClose: () => void): () => void
   /** Makes the node check its files and its connections to relays at once. A worker that does not respond is stopped. */
   check(): void
+  /** Makes the node check only its connections. A busy worker may take its time. */
+  checkNetwork(): void
   /** Makes the node post what waits, because the page may end without notice. */
   hidden(): void
   /** Stops the node, and resolves when another worker can open its files. */
@@ -73,6 +75,7 @@ export async function startNode({ site, chatInView, onStop }: StartOptions): Pro
       if (!document.hidden) send({ kind: 'visible' })
       checkWorker(send, life.signal, () => end(new NodeError('internal', 'the worker does not respond')))
     },
+    checkNetwork: () => send({ kind: 'network' }),
     hidden: () => send({ kind: 'hidden' }),
     async stop() {
       stopping = true

@@ -44,6 +44,7 @@ export type ToWorker =
   | { kind: 'fetch'; method: string; path: string; headers: HeaderList; body: Blob | Uint8Array }
   | { kind: 'live'; query: string }
   | { kind: 'check' }
+  | { kind: 'network' }
   | { kind: 'hidden' }
   | { kind: 'visible' }
   | { kind: 'stop' }

@@ -14,6 +14,7 @@ function nodes() {
         return () => node.listeners--
       },
       check() {},
+      checkNetwork() {},
       hidden() {},
       async stop() { node.isStopped = true },
     }

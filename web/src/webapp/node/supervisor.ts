@@ -40,6 +40,7 @@ export async function supervise(start: Start, onGiveUp: (error: unknown) => void
       }
     },
     check: () => whenRunning((port) => port.check()),
+    checkNetwork: () => whenRunning((port) => port.checkNetwork()),
     hidden: () => whenRunning((port) => port.hidden()),
     stop() {
       isStopping = true
