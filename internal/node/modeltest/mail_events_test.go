@@ -129,6 +129,13 @@ func (w *mailWorld) reopenMailbox() {
 		}
 		w.pass(meetingTime)
 	}
+	for _, d := range w.devices() {
+		if !d.owner.wantsIn && d.isBrowser() && d.isMember() && !d.view().Mailbox {
+			w.tracef("%s cannot hear of its removal, and leaves", d.name)
+			w.must(d.LeaveChat(ctx, w.chat))
+			w.pass(postTime)
+		}
+	}
 	w.stopAll()
 	w.isMeeting = false
 	w.pass(time.Hour)
