@@ -292,7 +292,7 @@ func (f NewFile) CheckSound() error {
 	return nil
 }
 
-// pictureTypes has some formats under two names: older releases send what their system calls a file.
+// pictureTypes has some formats under two names: stored messages have what their sender's system called a file.
 var pictureTypes = []string{"image/png", "image/apng", "image/vnd.mozilla.apng", "image/jpeg", "image/gif", "image/webp", "image/avif", "image/heic", "image/heif"}
 
 // IsPicture reports whether the page shows the file as a picture. None of these formats can run a script.

@@ -24,7 +24,7 @@ const (
 	StatusPosting         StatusCause = "posting"          // the mailbox lacks a message or file
 	StatusPartlyPosted    StatusCause = "partly_posted"    // see ChatView.Unposted
 	StatusOverdue         StatusCause = "overdue"          // see ChatView.OffersContinue
-	StatusIncompatible    StatusCause = "incompatible"     // a missing voter has an incompatible release
+	StatusIncompatible    StatusCause = "incompatible"     // another device has an incompatible release
 	StatusUnreachable     StatusCause = "unreachable"      // neither a link nor the mailbox reaches somebody
 	StatusUnsent          StatusCause = "unsent"           // a message waits for a link
 	StatusConsent         StatusCause = "consent"          // the user has not been asked about the chat's public mailbox

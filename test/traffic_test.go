@@ -93,8 +93,8 @@ func TestTsharkShowsFramesButNoContents(t *testing.T) {
 	packets := strings.Split(all, "<packet>")
 	for what, fields := range map[string][]string{
 		"Bob's message, as demes node frames has it": {"udp.srcport=" + ports[1], "demes.kind=events", fmt.Sprint("demes.size=", frame.Size), "demes.chat=" + g.Chat, "demes.event_body.device=" + bob.Device},
-		"a join over TCP":      {"tcp.srcport=" + ports[0], "demes.kind=join_answer", "demes.stream=/demes/join/1"},
-		"a relayed stream":     {"demes.relayed=1", "demes.stream=/demes/frames/2"},
+		"a join over TCP":      {"tcp.srcport=" + ports[0], "demes.kind=join_answer", "demes.stream=/demes/join/2"},
+		"a relayed stream":     {"demes.relayed=1", "demes.stream=/demes/frames/3"},
 		"the history":          {"udp.dstport=" + ports[3], "demes.kind=revealed"},
 		"a heartbeat":          {"demes.kind=beat", "demes.beat.seq=1"},
 		"Raft's first entries": {"demes.kind=raft", "demes.raft_message.type=3"},

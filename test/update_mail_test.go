@@ -1,7 +1,6 @@
 package test
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
@@ -10,10 +9,9 @@ import (
 	"github.com/demes-chat/demes/internal/lab/group"
 )
 
-// TestAChatByMailGoesOnWhileItsMembersUpdate has three voters of the last release who never meet again. Two of them
-// settle each change of a role, and the third follows. So each program votes with the other, and follows a majority
-// that runs the other. One change is open during each update.
-func TestAChatByMailGoesOnWhileItsMembersUpdate(t *testing.T) {
+// TestAChatByMailIsUpdatedMemberByMember has three voters of the last release who never meet again. One change of a
+// role is open during each update, and its letters wait at the relay. The majority that shares a program settles it.
+func TestAChatByMailIsUpdatedMemberByMember(t *testing.T) {
 	last := released(t, compat.Last())
 	t.Parallel()
 	g := newGroup(t)
@@ -24,30 +22,64 @@ func TestAChatByMailGoesOnWhileItsMembersUpdate(t *testing.T) {
 	ann, bo, cy := g.Nodes[0], g.Nodes[1], g.Nodes[2]
 	var before demes.ChatView
 	f.visit(ann, func() { before = ann.View() })
-
-	f.settles(f.changesRole(ann, cy, demes.RoleAdmin, "Before the updates"), ann, bo, cy)
-	for i, n := range g.Nodes {
-		next, previous := g.Nodes[(i+1)%3], g.Nodes[(i+2)%3]
-		open := f.changesRole(ann, cy, demes.RoleMember, fmt.Sprint("During update ", i+1))
-		n.Binary = binary
-		f.settles(open, n, previous, next)
-		f.settles(f.changesRole(ann, cy, demes.RoleAdmin, fmt.Sprint("After update ", i+1)), next, previous, n)
+	writes := func(n *group.Node, text string) {
+		f.visit(n, func() {
+			n.Send(text)
+			untilMailed(g, n)
+		})
 	}
+	f.settles(f.changesRole(ann, cy, demes.RoleAdmin, "Before the updates"), ann, bo, cy)
+
+	open := f.changesRole(ann, cy, demes.RoleMember, "During update 1")
+	bo.Binary = binary
+	f.settles(open, ann, cy, bo)
+	f.visit(bo, func() { shown(g, bo, ann, demes.ReleaseOlder, true) })
+	writes(bo, "Updated alone")
+
+	open = f.changesRole(ann, cy, demes.RoleAdmin, "During update 2")
+	ann.Binary = binary
+	f.settles(open, ann, bo, cy)
+	writes(cy, "Outdated alone")
+
+	open = f.changesRole(ann, cy, demes.RoleMember, "During update 3")
+	cy.Binary = binary
+	f.settles(open, cy, bo, ann)
 
 	f.oneHead(g.Nodes...)
 	for _, n := range g.Nodes {
 		f.visit(n, func() {
 			v := n.View()
-			if v.Head.Generation != before.Head.Generation {
-				t.Errorf("%s has the head %+v, and had %+v: somebody has continued without the others", n.Name, v.Head, before.Head)
+			if v.Generation != before.Generation {
+				t.Errorf("%s is in generation %d, after %d: somebody has continued without the others", n.Name, v.Generation, before.Generation)
 			}
-			if slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return !m.Council }) {
-				t.Errorf("%s shows a member without a vote: %s", n.Name, group.Describe(v))
+			if slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return !m.Council || m.Incompatible }) {
+				t.Errorf("%s shows a member without a vote, or as outdated: %s", n.Name, group.Describe(v))
 			}
 			untilShows(g, n, []string{"We have met", "Before the updates",
-				"During update 1", "After update 1", "During update 2", "After update 2", "During update 3", "After update 3"})
+				"During update 1", "Updated alone", "During update 2", "Outdated alone", "During update 3"})
 		})
 	}
+}
+
+// TestAnUpdateIsAnnouncedByMail: nobody has to write for the others to learn of it.
+func TestAnUpdateIsAnnouncedByMail(t *testing.T) {
+	last := released(t, compat.Last())
+	t.Parallel()
+	g := newGroup(t)
+	for range 3 {
+		agrees(g.AddWith(last, localMailboxes))
+	}
+	f := meetOnce(t, g)
+	ann, bo, cy := g.Nodes[0], g.Nodes[1], g.Nodes[2]
+	f.settles(f.changesRole(ann, cy, demes.RoleAdmin, "Before the updates"), ann, bo, cy)
+	ann.Binary = binary
+	f.visit(bo, func() {
+		bo.Send("Outdated")
+		untilMailed(g, bo)
+	})
+	f.visit(ann, func() { shown(g, ann, bo, demes.ReleaseOlder, true) })
+	bo.Binary = binary
+	f.inTurns("the news of the update", func(n *group.Node) bool { return !memberIn(n.View(), bo).Incompatible }, bo, ann)
 }
 
 // roleChange is a change of a member's role, and the text of the message that follows it.

@@ -86,52 +86,71 @@ func TestTheNumberOfThisReleaseFollowsTheLast(t *testing.T) {
 	}
 }
 
-// TestAChatIsUpdatedMemberByMember is promise U1 with the last release's own program. In every mix, each of
-// the two programs hosts, and everybody writes all the time.
+// TestAChatIsUpdatedMemberByMember is promise U1 with the last release's own program. Everybody writes all the time.
 func TestAChatIsUpdatedMemberByMember(t *testing.T) {
-	old := released(t, compat.Last())
-	g := lobbyWith(t, old, 3)
+	g := lobbyWith(t, released(t, compat.Last()), 3)
 	g.Start()
 	traffic := g.Send(50*time.Millisecond, 1, g.Nodes...)
-	first, second, third := g.Nodes[0], g.Nodes[1], g.Nodes[2]
+	first := g.Host()
+	second, third := g.Others(first)[0], g.Others(first)[1]
+	link, generation := third.Invite(), first.View().Generation
+	g.UntilSettled(20)
 
 	update(first, binary)
-	shown(g, first, second, demes.ReleaseOlder, false)
-	hosts(g, traffic, first)
-	oldGuest := g.AddWith(old)
-	oldGuest.Join(first.Invite())
-	hosts(g, traffic, third)
-	newGuest := g.AddWith(binary)
-	newGuest.Join(second.Invite())
+	shown(g, first, second, demes.ReleaseOlder, true)
+	shown(g, second, first, demes.ReleaseNewer, true)
+	sees(g, first, "that it waits for an update", func(v demes.ChatView) bool {
+		return v.StatusCause() == demes.StatusIncompatible && len(v.CanContinue) == 0
+	})
+	settlesMore(g, second) // the old majority
 
 	second.Kill() // with a redo log to replay
 	update(second, binary)
-	hosts(g, traffic, second)
-	hosts(g, traffic, oldGuest)
+	shown(g, first, second, "", false)
+	settlesMore(g, first) // the new majority
+
 	update(third, binary)
-	hosts(g, traffic, oldGuest)
-	update(oldGuest, binary)
-	hosts(g, traffic, newGuest)
+	g.AddWith(binary).Join(link)
+	hosts(g, traffic, third)
 
 	traffic.Stop()
 	traffic.CheckSettled(g.UntilEqual())
 	for _, n := range g.Others(first) {
 		shown(g, first, n, "", false)
 	}
+	if v := first.View(); v.Generation != generation || v.Keys.State != demes.KeysGood {
+		t.Errorf("the update has cost the chat its line or its keys: %s", group.Describe(v))
+	}
 }
 
-// TestAMemberWithTheFirstReleaseIsShownAsThat: that release speaks another protocol.
-func TestAMemberWithTheFirstReleaseIsShownAsThat(t *testing.T) {
-	g := lobbyWith(t, released(t, compat.All()[0]), 3)
+// settlesMore waits until a node has a host, and some more messages have settled there.
+func settlesMore(g *group.Group, n *group.Node) {
+	g.Helper()
+	sees(g, n, "a host", func(v demes.ChatView) bool { return v.Host != nil })
+	want := n.View().Position + 20
+	sees(g, n, "further messages", func(v demes.ChatView) bool { return v.Position >= want })
+}
+
+func TestAnOutdatedJoinerIsToldToUpdate(t *testing.T) {
+	old := released(t, compat.Last())
+	g := lobbyWith(t, binary, 1)
 	g.StartSoon()
-	update(g.Nodes[0], binary)
-	shown(g, g.Nodes[0], g.Nodes[1], demes.ReleaseOlder, true)
-	update(g.Nodes[1], binary)
-	shown(g, g.Nodes[0], g.Nodes[1], "", false)
+	link, guest := g.Nodes[0].Invite(), g.AddWith(old)
+	var join demes.JoinView
+	guest.Must("POST", "/joins", map[string]string{"link": link}, &join)
+	g.Until(group.WaitTimeout, "the refusal", func() error {
+		guest.Must("GET", "/joins/"+join.Join, nil, &join)
+		if join.State != demes.JoinFailed || join.Problem.Code != demes.CodeNeedsUpdate {
+			return fmt.Errorf("%s: %+v, tried %+v", join.State, join.Problem, join.Tried)
+		}
+		return nil
+	})
+	update(guest, binary)
+	guest.Join(link)
 }
 
 func TestAJoinerIsToldThatTheMembersHaveToUpdate(t *testing.T) {
-	g := lobbyWith(t, released(t, compat.All()[0]), 3)
+	g := lobbyWith(t, released(t, compat.Last()), 3)
 	g.StartSoon()
 	members, link := g.Running(), g.Nodes[0].Invite()
 	guest := g.AddWith(binary)

@@ -113,9 +113,9 @@ func TestAnAppCannotFloodTheChat(t *testing.T) {
 	}
 }
 
-func TestAClaimLapsesOnlyWhenAllMembersWouldSeeThat(t *testing.T) {
+func TestAClaimLapsesWhenItsPersonLeaves(t *testing.T) {
 	r := newRoom(t, 3)
-	ann, bo, cy := r.guests[0], r.guests[1], r.guests[2]
+	ann, cy := r.guests[0], r.guests[2]
 	list, err := ann.chat.At(r.clock()).Features().Polls.Send("One ticket", &wire.Poll{Options: []string{"opera"}, Places: 1}, "")
 	r.done(ann, err)
 	r.done(cy, cy.chat.At(r.clock()).Features().Polls.Choose(list, 0, false))
@@ -123,10 +123,7 @@ func TestAClaimLapsesOnlyWhenAllMembersWouldSeeThat(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.run(5_000)
-	for release, holders := range map[uint32]int{3: 1, wire.Release: 0} {
-		ann.chat.peers.RecordVersion(bo.ID, &wire.Version{Release: release})
-		if by := ann.shows(list).Poll.Options[0].By; len(by) != holders {
-			t.Errorf("with a member of release %d, the ticket is held by %v", release, by)
-		}
+	if by := ann.shows(list).Poll.Options[0].By; len(by) != 0 {
+		t.Errorf("the ticket is held by %v", by)
 	}
 }

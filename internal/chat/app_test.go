@@ -23,7 +23,7 @@ func (r *room) updatesApp(by *guest, app demes.EventID, u *wire.AppUpdate) {
 	r.done(by, by.chat.At(r.clock()).Features().Apps.Update(app, u))
 }
 
-func TestALargeUpdateIsSentOnlyIfAllMembersCanReadIt(t *testing.T) {
+func TestALargeUpdateArrivesWhole(t *testing.T) {
 	r := newRoomIn(t, mls.X25519, 2)
 	ann, bo := r.guests[0], r.guests[1]
 	app := r.sendsApp(ann)
@@ -32,10 +32,6 @@ func TestALargeUpdateIsSentOnlyIfAllMembersCanReadIt(t *testing.T) {
 	told, _ := bo.chat.Features().Apps.Updates(bo.entry(app), 0)
 	if shown := bo.shows(app).App; len(told.Updates) != 1 || string(told.Updates[0].Payload) != large.Payload || shown.Serial != told.Last || shown.Notes[0].Text != "a drawing" || shown.Summary != "1" {
 		t.Errorf("Bo's app is told %d updates, and his chat shows %+v", len(told.Updates), shown)
-	}
-	ann.chat.peers.RecordVersion(bo.ID, nil) // as release 2 says it
-	if err := ann.chat.Features().Apps.Update(app, large); err == nil || len(ann.chat.outbox.Unsigned()) > 0 || ann.chat.Features().Apps.MaxUpdate() != demes.MaxText {
-		t.Errorf("with a member of release 2, apps are told of %d bytes, and a large update gets %v", ann.chat.Features().Apps.MaxUpdate(), err)
 	}
 }
 

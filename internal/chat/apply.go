@@ -38,7 +38,7 @@ func (c *Chat) apply(s ledger.Entry) ledger.Outcome {
 		c.roster.RecordDeparture(s.Event, void, c.facts.State())
 		c.membership.Settled(s.Event, void, removals)
 		c.recordSettled(s, void, before)
-		c.proofs.Settled(s, council, host, slot)
+		c.proofs.Settled(s, council, slot)
 		if s.Record != nil {
 			c.voting.CouncilNamed(council, s.Term, s.Slot)
 			c.elections.Settled(s.Record, host)

@@ -75,7 +75,6 @@ func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first 
 	c.metadata.LoadBoard(base.GetBoard())
 	c.contents.Prologue().InitFromBase(base.GetPrologue())
 	c.mailbox.InitFromBase(base, secrets)
-	c.proofs.Begin(base.GetSigners())
 	c.keys.EnterGroup(base, secrets)
 	for _, other := range others {
 		c.keys.EnterGroup(base, other)

@@ -89,7 +89,6 @@ func applyFound(c *Chat, now demes.Now, e *demes.Event) (*Chat, error) {
 	c.owner.SetFound(wire.PutEvent(e))
 	c.changes.Begin()
 	c.contents.SkipHealingIfShort()
-	c.proofs.Begin(&wire.Signers{})
 	c.snapshots.SaveState(true)
 	c.voting.EnterLine(nil, true)
 	c.out.MakeStrict()

@@ -56,7 +56,6 @@ func (w *hostWatch) trackHost() {
 	w.notifyHostless()
 	w.replication.ReviewGaps()
 	w.audit.UpdateBeatHead()
-	w.hosting.ReviewVote()
 	w.hosting.Marks().ReportMarks()
 	w.hosting.BroadcastStatus()
 }
@@ -116,7 +115,7 @@ func (w *hostWatch) compareWithBest() {
 	soon := w.facts.Config().Timing.MaxResend
 	// If this device or the candidate is in low-power sleep, they synchronize only after recent activity.
 	for _, d := range w.hosts.Targets() {
-		switch follows, tells := w.peers.Peer(d).Hosting() != nil, w.peers.EitherSleeps(d) && w.peers.KnowsPower(d); {
+		switch follows, tells := w.peers.Peer(d).Hosting() != nil, w.peers.EitherSleeps(d); {
 		case w.heartbeat.IsSeekingHost() || follows && !tells:
 			w.replication.CompareWithin(d, soon)
 		case !w.peers.EitherSleeps(d):

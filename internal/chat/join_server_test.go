@@ -189,8 +189,8 @@ func TestAnInviteIsRefusedOnlyWhenItIsNotGood(t *testing.T) {
 	key = invite(2, 1)
 	third := r.wish(two, key, ledgertest.Start+hour)
 	answer := by.chat.HandleJoinRequest(r.clock(), two.ID, "10.0.0.9:1", third)
-	if answer.GetState() != wire.JoinAnswer_WAITING || answer.GetDetail() == "" {
-		t.Errorf("a new invite, without a host: %v, and it waits for %q", answer.GetState(), answer.GetDetail())
+	if answer.GetState() != wire.JoinAnswer_WAITING || len(answer.GetAwaited()) == 0 {
+		t.Errorf("a new invite, without a host: %v, and it waits for %q", answer.GetState(), answer.GetAwaited())
 	}
 	r.finds(by)
 	comes("an invite of before the host came back", two, third)

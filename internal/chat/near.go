@@ -7,7 +7,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/fanout"
-	"github.com/demes-chat/demes/internal/wire"
 )
 
 // ReachOutInterval is how long a member of a large chat waits without a host before it dials a member outside the
@@ -71,7 +70,7 @@ func (l *Links) NeedlessPeers() []demes.DeviceID {
 	}
 	// Two non-voters need no connection if either is in low-power sleep or the chat is very large. The user's own
 	// devices stay connected.
-	if !l.peers.PowerOf(l.facts.Self()).IsAsleep() && !l.needsOnlyVoters(host) {
+	if !l.peers.PowerOf(l.facts.Self()).IsAsleep() && !l.needsOnlyVoters() {
 		return l.nonVotersAmong(l.hosts.AsleepByHost(), host)
 	}
 	if state := l.facts.State(); l.nonVoters.head != state.Head || l.nonVoters.host != host {
@@ -101,11 +100,10 @@ func (l *Links) nonVotersAmong(among iter.Seq[demes.DeviceID], host demes.Device
 }
 
 // needsOnlyVoters reports whether this device needs connections only to the Raft voters, rather than to all
-// members. That requires a very large chat, and a host (Raft leader) whose release supports such chats.
-func (l *Links) needsOnlyVoters(host demes.DeviceID) bool {
+// members. That requires a very large chat.
+func (l *Links) needsOnlyVoters() bool {
 	// Another member might have the data that this device lacks.
 	lacks := l.history.MissingUpTo() != 0 || l.contents.Fetcher().HasDeferred()
-	// Smaller chats stay fully connected, so that members cut off from the voters can continue at once. The leader's
-	// release must support large chats.
-	return len(l.facts.State().Members) > fanout.Threshold && l.peers.HasRelease(host, wire.LargeChatRelease) && !lacks
+	// Smaller chats stay fully connected, so that members cut off from the voters can continue at once.
+	return len(l.facts.State().Members) > fanout.Threshold && !lacks
 }

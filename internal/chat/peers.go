@@ -15,7 +15,7 @@ func (l *Links) Connected(now demes.Now, d demes.DeviceID) {
 	if p.Connected() || d == l.facts.Self() || l.roster.IsRevoked(d) {
 		return
 	}
-	p.SetForeign("")
+	l.peers.SetForeign(d, "", now.Wall)
 	p.SetBarred(l.peers.IsIncompatible(d))
 	if p.Barred() {
 		l.peers.SendHave(d, true) // one of the two may have been updated

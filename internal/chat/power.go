@@ -99,7 +99,7 @@ func (l *Links) sendPower() {
 	news.at, news.wait = 0, powerBackoff.Next(news.wait)
 	for _, d := range demes.SortedDevices(news.unacked) {
 		isAwaited := news.unacked[d] && l.peers.IsConnected(d) && l.facts.State().Includes(d)
-		if !isAwaited || l.peers.Peer(d).Goodbye() || l.peers.IgnoresPower(d) {
+		if !isAwaited || l.peers.Peer(d).Goodbye() {
 			delete(news.unacked, d)
 			continue
 		}

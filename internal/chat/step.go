@@ -171,7 +171,6 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.links.recordPower(from, m.GetPower())
 	c.reads.RecordUnseen(from, m.GetUnseen())
 	c.contents.Fetcher().RequestMissedDeletions(from)
-	c.metadata.Request()
 	c.mailbox.SendBox(from)
 	c.proofs.Connected(from)
 	c.announcer.SendOffer(from)

@@ -96,20 +96,14 @@ func checkRules(state *wire.State, cfg session.Config) error {
 // notifies the UI.
 func (l *Links) SetForeign(now demes.Now, d demes.DeviceID, release demes.Release) {
 	l.owner.SetNow(now)
-	if p := l.peers.Peer(d); p.Foreign() != release {
-		p.SetForeign(release)
-		l.out.Notify(session.Notice{Kind: session.NoticeMembers})
-	}
+	l.peers.SetForeign(d, release, now.Wall)
 }
-
-// browserCallRelease is the first release whose browser app takes part in calls.
-const browserCallRelease = 7
 
 // showVersion fills in the fields of view that describe whether device d runs an older, newer or incompatible
 // release.
 func (l *Links) showVersion(view *demes.MemberView, d demes.DeviceID) {
 	v, known := l.peers.VersionOf(d)
-	switch foreign := l.peers.Peer(d).Foreign(); {
+	switch foreign := l.peers.Foreign(d); {
 	case foreign != "":
 		view.Release, view.Incompatible = foreign, true
 	case !known:
@@ -118,9 +112,6 @@ func (l *Links) showVersion(view *demes.MemberView, d demes.DeviceID) {
 	case v.Release < wire.Release || v.Rules < l.facts.Config().Rules:
 		view.Release, view.Incompatible = demes.ReleaseOlder, l.peers.IsIncompatible(d)
 	}
-	view.IgnoresAdminsPost = known && v.Release < session.BoardRelease
-	view.CallsNeedUpdate = view.Browser && known && v.Release < browserCallRelease
-	view.HistoryNeedsUpdate = l.history.NeedsUpdate(d)
 	view.Online = view.Online && !view.Incompatible
 	view.Asleep = view.Asleep && view.Online
 }

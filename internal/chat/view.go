@@ -39,10 +39,6 @@ func (c *Chat) View() demes.ChatView {
 			v.Dissenters = append(v.Dissenters, *c.roster.PeerView(d))
 		}
 	}
-	if v.Problem == nil && v.Apart != nil && c.recovery.LeftBehind() {
-		v.Problem = demes.Problem(demes.CodeWrongPhase, "The others continue without this device",
-			"It is not a member in their copy of the chat. Ask a member for a new invite. What you wrote stays here.").View()
-	}
 	shown.Show(&v)
 	relays := c.mailbox.ProvisionalRelays(shown.Unsettled)
 	v.Mailbox, v.OwnMailbox = len(relays) > 0, c.mailbox.Servers().HasAny(relays)
@@ -96,15 +92,24 @@ func (c *Chat) View() demes.ChatView {
 }
 
 // missingVoters returns the devices without which the chat could continue, and whether a change has waited for them
-// so long that the user should be asked.
+// so long that the user should be asked. It returns none while an update would bring one of them back.
 func missingVoters(c *Chat) (missing []demes.Peer, isOverdue bool) {
-	if overdue := c.recovery.Overdue(); len(overdue) > 0 {
-		return overdue, true
+	missing = c.recovery.Overdue()
+	isOverdue = len(missing) > 0
+	if !isOverdue {
+		missing = slices.DeleteFunc(c.recovery.CouldContinue(), func(p demes.Peer) bool {
+			d, _ := demes.ParseDeviceID(p.Device)
+			return c.mailbox.WroteRecently(d) && !c.peers.IsConnected(d)
+		})
 	}
-	return slices.DeleteFunc(c.recovery.CouldContinue(), func(p demes.Peer) bool {
+	awaitsUpdate := slices.ContainsFunc(missing, func(p demes.Peer) bool {
 		d, _ := demes.ParseDeviceID(p.Device)
-		return c.mailbox.WroteRecently(d) && !c.peers.IsConnected(d)
-	}), false
+		return c.peers.Foreign(d) != ""
+	})
+	if awaitsUpdate {
+		return nil, false
+	}
+	return missing, isOverdue
 }
 
 // titleFromMembers builds the display title of an untitled chat from the other people's names, or returns "" if
@@ -228,7 +233,7 @@ func memberViews(c *Chat) []demes.MemberView {
 		}
 		c.links.showVersion(&view, d)
 		if c.mailbox.IsOn() && !view.Online && !c.roster.IsOut(d) {
-			view.MailLimit = c.mailbox.FileLimit(d)
+			view.MailLimit = demes.MaxMailedInParts
 		}
 		out = append(out, view)
 	}

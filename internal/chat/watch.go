@@ -22,7 +22,7 @@ func (l *Links) reviewWatch() {
 	l.heartbeat.Alarm()
 	state := l.facts.State()
 	host := state.Host
-	// A withdrawn suspicion alarms a voter, also of an older release, and counts towards no majority.
+	// A withdrawn suspicion alarms a voter, and counts towards no majority.
 	alert := &wire.Suspicion{Term: state.Term, Suspect: host[:], Withdrawn: true}
 	for _, d := range state.Council {
 		if l.peers.SameLine(d) {

@@ -26,7 +26,6 @@ import (
 //	mail_elect.go   votes, and when to campaign
 //	mail_lead.go    the leader's appends and commits
 //	mail_follow.go  the follower's side of those
-//	mail_releases.go what only earlier releases need
 type Mail struct {
 	peers    *peers
 	replica  *replica

@@ -10,9 +10,6 @@ import (
 )
 
 func TestPlantedBugsOfElectionsAreCaught(t *testing.T) {
-	if campaignsAsNominee(planted.Only(planted.Aloof)) {
-		t.Error("the scene does not depend on the nomination")
-	}
 	for name, c := range map[string]struct {
 		bug   planted.Bug
 		scope scope

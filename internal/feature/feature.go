@@ -142,6 +142,4 @@ type People interface {
 	Certified(cert *wire.DeviceCert, d demes.DeviceID) (person demes.AccountID, ok bool)
 	// Departure returns the first log index above after at which a person left or was removed, or 0.
 	Departure(person demes.AccountID, after uint64) uint64
-	// OlderThan returns a member that is known to have an earlier release.
-	OlderThan(release uint32) (d demes.DeviceID, found bool)
 }

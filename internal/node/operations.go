@@ -9,7 +9,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/node/multihop"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -180,7 +179,7 @@ func (cs *chats) ContinueChat(ctx context.Context, id demes.ChatID, without []de
 		switch name := stillAwaited(v, without); {
 		case name == "":
 			return c.At(now).Recovery().Continue(without)
-		case restDecidesByMail(v, without, c.Peers().VersionOf):
+		case restDecidesByMail(v, without):
 			return demes.Problem(demes.CodeBadInput, "The chat can go on as it is",
 				"Enough members use the mailbox to let people join and to remove them. To take a member out, remove it.")
 		default:
@@ -191,7 +190,7 @@ func (cs *chats) ContinueChat(ctx context.Context, id demes.ChatID, without []de
 }
 
 // restDecidesByMail reports whether the voters other than the given devices are a quorum that can decide by mail.
-func restDecidesByMail(v demes.ChatView, without []demes.DeviceID, versionOf func(demes.DeviceID) (session.Version, bool)) bool {
+func restDecidesByMail(v demes.ChatView, without []demes.DeviceID) bool {
 	voters, rest := 0, 0
 	for _, m := range v.Members {
 		if !m.Council {
@@ -199,11 +198,9 @@ func restDecidesByMail(v demes.ChatView, without []demes.DeviceID, versionOf fun
 		}
 		voters++
 		device, _ := demes.ParseDeviceID(m.Device) // the view has formatted it
-		version, known := versionOf(device)
-		cannotVote := m.Incompatible || known && version.Release < wire.MailVoteRelease
 		isLost := slices.Contains(without, device)
 		usesMailbox := m.ByMail || m.Online && !m.NoMailbox
-		if !isLost && usesMailbox && !cannotVote {
+		if !isLost && usesMailbox && !m.Incompatible {
 			rest++
 		}
 	}

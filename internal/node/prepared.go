@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/prepared"
 	"github.com/demes-chat/demes/internal/node/servers"
+	"github.com/demes-chat/demes/internal/node/view"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -28,7 +29,7 @@ func (n *Node) openPrepared() (err error) {
 func (p preparer) Homes() (homes []prepared.Home) {
 	for _, r := range p.runners() {
 		v := r.feed.Last()
-		if v.Request != nil || v.Problem != nil || !slices.ContainsFunc(v.Members, servers.IsHomeServer) {
+		if v.Request != nil || view.IsTroubled(&v) || !slices.ContainsFunc(v.Members, servers.IsHomeServer) {
 			continue
 		}
 		readers := r.mailReaders()

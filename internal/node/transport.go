@@ -50,7 +50,8 @@ type Transport interface {
 	NetworkChanged()
 
 	// Join sends one request of the join protocol to the node at an address, or to a known device, and returns its
-	// response. The error is wire.ErrBusy if the device was reached but did not respond.
+	// response. The error is wire.ErrBusy if the device was reached but did not respond, and
+	// wire.ErrOutdated if it lacks the protocol.
 	Join(ctx context.Context, contact wire.Target, ask []byte) (answer []byte, from demes.DeviceID, err error)
 
 	// OpenFiles opens a stream of the file protocol to a connected device, whose handler gets

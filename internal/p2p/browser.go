@@ -27,8 +27,7 @@ func (c dialPolicy) withBrowser() dialPolicy {
 	return c
 }
 
-// reportReached tells the Handler of a successful dial. A browser does not: earlier releases refuse it although it is
-// in their chat.
+// reportReached tells the Handler of a successful dial. A link with a browser does not count.
 func (p *pair) reportReached() {
 	if !p.hasBrowser() {
 		p.t.handler.Reached(p.device)

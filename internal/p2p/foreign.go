@@ -10,7 +10,25 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/p2p/libhost"
+	"github.com/demes-chat/demes/internal/wire"
 )
+
+// retiredJoinProtocol is served only to tell a guest that it has to update.
+const retiredJoinProtocol protocol.ID = "/demes/join/1"
+
+// refuseOutdatedGuest returns the response to a request of retiredJoinProtocol, or nil for none. Only a guest is
+// refused. Any other sender would take a refusal as final, whereas it retries a request that got no response.
+func refuseOutdatedGuest(raw []byte) []byte {
+	ask := &wire.JoinAsk{}
+	if wire.Unmarshal(raw, ask) != nil {
+		return nil
+	}
+	isMember := ask.GetReturns() || ask.GetCard() != nil
+	if ask.GetRequest() == nil || isMember {
+		return nil
+	}
+	return wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeNeedsUpdate)})
+}
 
 // watchProtocols starts a goroutine that reports members with an incompatible protocol version to the Handler. No
 // link to such a member can be set up. The versions come from libp2p's identify, which runs on every connection.

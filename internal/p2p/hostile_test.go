@@ -23,14 +23,15 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node/transporttest"
 	"github.com/demes-chat/demes/internal/p2p"
+	"github.com/demes-chat/demes/internal/p2p/framing"
 	"github.com/demes-chat/demes/internal/p2p/libhost"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
 const (
-	frames protocol.ID = "/demes/frames/2"
+	frames protocol.ID = "/demes/frames/3"
 	beats  protocol.ID = "/demes/beats/1"
-	join   protocol.ID = "/demes/join/1"
+	join   protocol.ID = "/demes/join/2"
 )
 
 func target(address string, id demes.DeviceID) wire.Target {
@@ -190,21 +191,52 @@ func TestStrangersReachTheJoinProtocolOnly(t *testing.T) {
 	}
 }
 
+func TestTheRetiredJoinProtocolOnlyRefusesGuests(t *testing.T) {
+	victim := newDevice(t, true)
+	victim.Answer = func(context.Context, demes.DeviceID, []byte) []byte {
+		t.Error("a request of the retired protocol has reached the node")
+		return nil
+	}
+	info, request := infoOf(t, victim), &wire.JoinRequest{Body: []byte("x")}
+	refusal := wire.Marshal(&wire.JoinAnswer{State: wire.JoinAnswer_REFUSED, Code: string(demes.CodeNeedsUpdate)})
+	for name, one := range map[string]struct {
+		ask  *wire.JoinAsk
+		want []byte
+	}{
+		"a guest":                    {&wire.JoinAsk{Request: request}, refusal},
+		"a device that returns":      {&wire.JoinAsk{Request: request, Returns: true}, nil},
+		"a device that enters again": {&wire.JoinAsk{Request: request, Card: &wire.Card{}}, nil},
+		"an offer of a further chat": {&wire.JoinAsk{Offer: &wire.Link{}}, nil},
+	} {
+		stranger := newAttacker(t, nil)
+		if err := stranger.Connect(short(t), info); err != nil {
+			t.Fatalf("connect: %v", err)
+		}
+		got, err := stranger.askBy(t, info.ID, "/demes/join/1", wire.Marshal(one.ask))
+		if got != string(one.want) || (err == nil) != (one.want != nil) {
+			t.Errorf("%s got %q (%v), want %q", name, got, err, one.want)
+		}
+	}
+}
+
 // ask asks one question over the join protocol.
 func (a *attacker) ask(t testing.TB, victim peer.ID) (string, error) {
-	stream, err := a.NewStream(short(t), victim, join)
+	return a.askBy(t, victim, join, []byte("ask"))
+}
+
+func (a *attacker) askBy(t testing.TB, victim peer.ID, id protocol.ID, question []byte) (string, error) {
+	stream, err := a.NewStream(short(t), victim, id)
 	if err != nil {
 		return "", err
 	}
 	if err := stream.SetDeadline(time.Now().Add(5 * time.Second)); err != nil {
 		return "", err
 	}
-	if _, err := stream.Write(prefixed([]byte("ask"))); err != nil {
+	if _, err := stream.Write(prefixed(question)); err != nil {
 		return "", err
 	}
-	answer := make([]byte, 7)
-	_, err = io.ReadFull(stream, answer)
-	return string(answer[4:]), err
+	answer, err := framing.NewReader(stream, wire.MaxJoinAnswer).Next(time.Now().Add(5 * time.Second))
+	return string(answer), err
 }
 
 func TestOversizedQuestionIsNotRead(t *testing.T) {

@@ -24,7 +24,7 @@ import (
 
 // joinProtocol is the only protocol open to non-members. A stream carries one request and one response
 // (spec/members.md#joining).
-const joinProtocol protocol.ID = "/demes/join/1"
+const joinProtocol protocol.ID = "/demes/join/2"
 
 const (
 	// joinTimeout bounds a request and its response, on either side.
@@ -51,18 +51,20 @@ func newJoinServer(t *Transport) *joinServer {
 		mux: multistream.NewMultistreamMuxer[protocol.ID](),
 	}
 	j.mux.AddHandler(joinProtocol, nil)
+	j.mux.AddHandler(retiredJoinProtocol, nil)
 	return j
 }
 
 // handleStrangerStream negotiates and serves a stream from a non-member. It resets the stream unless it is for the
 // join protocol.
 func (j *joinServer) handleStrangerStream(stream network.Stream) {
+	var id protocol.ID
 	err := stream.SetDeadline(time.Now().Add(negotiateTimeout))
 	if err == nil {
-		_, _, err = j.mux.Negotiate(stream)
+		id, _, err = j.mux.Negotiate(stream)
 	}
 	if err == nil {
-		err = stream.SetProtocol(joinProtocol)
+		err = stream.SetProtocol(id)
 	}
 	if err != nil {
 		_ = stream.Reset()
@@ -114,7 +116,12 @@ func (j *joinServer) serve(stream network.Stream) error {
 	if err := j.t.faults.Apply(ctx, device); err != nil {
 		return err
 	}
-	answer := j.t.handler.HandleJoin(ctx, device, stream.Conn().RemoteMultiaddr().String(), ask)
+	var answer []byte
+	if stream.Protocol() == retiredJoinProtocol {
+		answer = refuseOutdatedGuest(ask)
+	} else {
+		answer = j.t.handler.HandleJoin(ctx, device, stream.Conn().RemoteMultiaddr().String(), ask)
+	}
 	if answer == nil || len(answer) > wire.MaxJoinAnswer {
 		return errors.New("no answer to give")
 	}
@@ -172,7 +179,7 @@ const (
 // Join sends a request to join a chat to the given device, and returns the response and the responder's id.
 //
 // On failure it returns a *demes.Error with CodeUnreachable, although the request may have arrived. If the device
-// was reached but did not respond, the error wraps wire.ErrBusy.
+// was reached but did not respond, the error wraps wire.ErrBusy; if it lacks the protocol, wire.ErrOutdated.
 func (t *Transport) Join(ctx context.Context, contact wire.Target, ask []byte) ([]byte, demes.DeviceID, error) {
 	var device demes.DeviceID
 	if len(ask) > wire.MaxJoinAsk {
@@ -267,6 +274,9 @@ func (t *Transport) dialAndRequest(ctx context.Context, id peer.ID, addrs []ma.M
 		return nil, fmt.Errorf("dial: %w", err)
 	}
 	answer, err := t.requestJoin(ctx, conn, ask)
+	if errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}) {
+		return nil, fmt.Errorf("%w: %w", wire.ErrOutdated, err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", wire.ErrBusy, err)
 	}

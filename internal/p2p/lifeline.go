@@ -29,7 +29,7 @@ func (l *link) prepareLifeline(ctx context.Context) (dial func(isWanted bool)) {
 		t.lifelines.Serve(ctx, secrets, func(ctx context.Context, line net.Conn) { l.monitorLifeline(ctx, line, conn) })
 		return func(bool) {}
 	}
-	// Behind a firewall, or with an older release, this fails, and heartbeats alone monitor the link.
+	// Behind a firewall, this fails, and heartbeats alone monitor the link.
 	connect := func(attempt uint32) (net.Conn, error) {
 		return lifeline.Dial(ctx, conn.RemoteAddr().String(), secrets(attempt))
 	}

@@ -19,7 +19,7 @@ import (
 
 // The protocols between members (spec/wire.md#links).
 const (
-	framesProtocol protocol.ID = "/demes/frames/2"
+	framesProtocol protocol.ID = "/demes/frames/3"
 	beatsProtocol  protocol.ID = "/demes/beats/1"
 )
 

@@ -126,7 +126,7 @@ func (o outreachNode) FoundInviter(id peer.ID, addrs []ma.Multiaddr) {
 }
 
 // FoundGuest starts NAT hole punching towards an invitee's addresses, unless that is already in progress. It
-// does not wait for a handshake, because guests with an earlier release make none.
+// does not wait for a handshake.
 func (o outreachNode) FoundGuest(from []ma.Multiaddr) {
 	t, guest := o.t, fmt.Sprint(from)
 	if _, underWay := t.punching.LoadOrStore(guest, nil); underWay {

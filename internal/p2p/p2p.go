@@ -192,6 +192,7 @@ func (t *Transport) start(cfg Config) error {
 		_ = s.Reset()
 	})
 	t.host.SetStreamHandler(joinProtocol, t.joins.handleStream)
+	t.host.SetStreamHandler(retiredJoinProtocol, t.joins.handleStream)
 	t.host.SetStreamHandler(filesProtocol, t.serveFiles)
 	t.host.SetStreamHandler(packets.Protocol, t.packets.Serve)
 	t.host.SetStreamHandler(addressesProtocol, t.serveAddressExchange)

@@ -87,7 +87,6 @@ const (
 	Modest                         // L8: a voter whose log is ahead of the candidate's does not campaign
 	Stubborn                       // L8: a candidate does not campaign again after a split vote
 	Uninformed                     // L8: a voter ignores the terms and steps that only others have read
-	Aloof                          // L8: a voter ignores its nomination by an earlier release
 	Clinging                       // L8: a leader keeps a term in which a liar has settled entries
 	Torn                           // L8: a voter does not campaign when two claim to lead its term
 	Unbending                      // L8: a voter keeps a commit of a liar that its leader's log contradicts

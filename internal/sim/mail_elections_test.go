@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
@@ -84,59 +83,6 @@ func (p *parted) campaignUnheard(n *Node) {
 	p.Run(100)
 	n.Crash()
 	p.skip(hour)
-}
-
-// The nominated term is won over links, and its host shrinks the council until nominator and nominee are a majority.
-func TestALateNominationGivesATermNoSecondLeader(t *testing.T) {
-	longtest.Only(t)
-	cryptotest.SetGlobalRandom(t, 1)
-	w, r := withMailbox(t, 1, 5, lan.Planted)
-	p, rest := &parted{World: w, t: t, relay: r}, others(w, w.Host())
-	behind, nominee := rest[0], rest[1]
-	behind.Crash()
-	_ = w.Host().Say("one voter misses this")
-	w.Run(5_000)
-	for _, n := range w.Nodes {
-		n.Crash()
-	}
-	w.Run(1_000)
-	p.visit(rest[1], func() { rest[1].inviteAnybody() })
-	p.visit(rest[2])
-	p.visit(behind)
-	nomination := p.lastLetter(behind).body // as version 0.0.6 would have written it
-	state := nomination.Council.State
-	state.Role, state.Term, state.Vote = wire.VoterState_NOMINATOR, state.Term+1, binary.BigEndian.Uint64(nominee.ID[:])
-	nomination.Number++
-	r.postAs(behind, nomination)
-
-	r.setDown(true)
-	early := except(w.Nodes, behind, nominee)
-	startAll(t, early)
-	awaits(t, w, 20_000, "a host", func() bool { return w.Host() != nil })
-	host := w.Host()
-	startAll(t, []*Node{behind, nominee})
-	w.Run(2_000)
-	for _, n := range except(early, host) {
-		n.Crash()
-	}
-	w.Run(30_000) // five voters become three
-	nominee.Crash()
-	_ = behind.Say("settled at the meeting")
-	w.Run(5_000)
-	host.Crash()
-	behind.Crash()
-	w.Run(1_000)
-
-	r.setDown(false)
-	p.visit(nominee, func() {
-		for range 3 {
-			nominee.inviteAnybody()
-			p.Run(3_000)
-		}
-	})
-	p.visit(behind)
-	p.visit(nominee)
-	p.decides(10, w.Nodes...)
 }
 
 // The founder loses, and never returns. A new voter's first configuration has only the founder.

@@ -1,10 +1,13 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
 	"testing/cryptotest"
+
+	"google.golang.org/protobuf/proto"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
@@ -46,8 +49,15 @@ func (r *relay) postAs(liar *Node, body *wire.LetterBody) {
 			secret = l.secret
 		}
 	}
+	speaksToday(body)
 	r.lies, r.check.orders.liars[liar.ID] = append(r.lies, body), true
 	r.store(stored{secret, wire.SealLetter(liar.key, body), body, liar, liar.clock().Wall})
+}
+
+// speaksToday gives a forged letter this release, without which its votes and requests would not even be read.
+func speaksToday(body *wire.LetterBody) {
+	body.Have = cmp.Or(proto.CloneOf(body.Have), &wire.Have{})
+	body.Have.Version = &wire.Version{Release: wire.Release}
 }
 
 // withLiar returns a chat at rest, its state, and a voter that is neither its founder nor its host.

@@ -17,6 +17,7 @@ import (
 func (r *relay) postFrom(secret demes.Hash, liar *Node, body *wire.LetterBody) {
 	r.lies, r.check.orders.liars[liar.ID] = append(r.lies, body), true
 	for range 6 {
+		speaksToday(body)
 		r.store(stored{secret, wire.SealLetter(liar.key, body), body, liar, liar.clock().Wall})
 		secret = wire.NextSecret(secret)
 	}

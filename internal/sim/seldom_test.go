@@ -79,8 +79,8 @@ func TestARestartedHostOfTwoNamesItsPartner(t *testing.T) {
 	for _, link := range [][]byte{oldLink, newLink} {
 		answer := host.chat.HandleJoinRequest(host.clock(), guest.ID, "127.0.0.1:1", guest.request(w.inviteKey(link)))
 		host.turn()
-		if answer.GetState() != wire.JoinAnswer_WAITING || answer.GetDetail() != partner.Name {
-			t.Errorf("link %q: the answer is %s for %q, not WAITING for %s", link, answer.GetState(), answer.GetDetail(), partner.Name)
+		if answer.GetState() != wire.JoinAnswer_WAITING || !slices.Equal(answer.GetAwaited(), []string{partner.Name}) {
+			t.Errorf("link %q: the answer is %s for %q, not WAITING for %s", link, answer.GetState(), answer.GetAwaited(), partner.Name)
 		}
 	}
 	w.JoinBy(guest.index, host.index, newLink)

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
@@ -30,8 +31,8 @@ func TestAdmissionWaitsForAHostAndSaysSo(t *testing.T) {
 		there.turn()
 		w.Run(200)
 	}
-	if answer.GetState() != wire.JoinAnswer_WAITING || answer.GetDetail() != other.Name {
-		t.Fatalf("answer %s, waits for %q; want WAITING for %s", answer.GetState(), answer.GetDetail(), other.Name)
+	if answer.GetState() != wire.JoinAnswer_WAITING || !slices.Equal(answer.GetAwaited(), []string{other.Name}) {
+		t.Fatalf("answer %s, waits for %q; want WAITING for %s", answer.GetState(), answer.GetAwaited(), other.Name)
 	}
 	if err := other.Start(); err != nil {
 		t.Fatal(err)

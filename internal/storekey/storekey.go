@@ -27,7 +27,7 @@ const (
 	// InBackup copies the value into backups.
 	InBackup
 	// InExport copies a value of the profile into the exported account, which every backup contains. It is for the
-	// user's settings. The oldest of them are InBackup too, where earlier releases look for them.
+	// user's settings. The oldest of them are InBackup too, where old backups have them.
 	InExport
 	// SavedByOwner says that the owner's own code puts the data into exports or backups, in another form.
 	SavedByOwner

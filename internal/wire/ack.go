@@ -7,8 +7,8 @@ import (
 	"github.com/demes-chat/demes"
 )
 
-// ackLabel returns the label under which a head is signed. An unsettled head has its own, or an earlier release would
-// take it for a settled one.
+// ackLabel returns the label under which a head is signed. An unsettled head has its own, so that it cannot
+// pass for a settled one.
 func ackLabel(body *HeadBody) Label {
 	if body.GetUnsettled() > 0 {
 		return LabelAck

@@ -60,7 +60,7 @@ func IsUsersAmend(plain []byte) bool {
 	return a != nil && a.GetBoard() == nil && a.GetAction().GetCallStep() == nil
 }
 
-// IsFallback reports whether a stored content only tells an older release of a change of the board.
+// IsFallback reports whether a stored content only repeats a change of the board as a text.
 func IsFallback(plain []byte) bool { return readStored(plain).GetFallback() }
 
 // checkBoard checks the form of an amend that changes the board.

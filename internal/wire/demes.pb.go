@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126, 0}
+	return file_demes_proto_rawDescGZIP(), []int{125, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145, 0}
+	return file_demes_proto_rawDescGZIP(), []int{144, 0}
 }
 
 type VoterState_Role int32
@@ -500,7 +500,6 @@ const (
 	VoterState_FOLLOWER  VoterState_Role = 0
 	VoterState_CANDIDATE VoterState_Role = 1 // it has begun this term by mail
 	VoterState_LEADER    VoterState_Role = 2 // and has won it
-	VoterState_NOMINATOR VoterState_Role = 3 // an earlier release has begun this term with a vote for another device
 )
 
 // Enum value maps for VoterState_Role.
@@ -509,13 +508,11 @@ var (
 		0: "FOLLOWER",
 		1: "CANDIDATE",
 		2: "LEADER",
-		3: "NOMINATOR",
 	}
 	VoterState_Role_value = map[string]int32{
 		"FOLLOWER":  0,
 		"CANDIDATE": 1,
 		"LEADER":    2,
-		"NOMINATOR": 3,
 	}
 )
 
@@ -543,7 +540,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150, 0}
+	return file_demes_proto_rawDescGZIP(), []int{149, 0}
 }
 
 type JoinAnswer_State int32
@@ -601,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168, 0}
+	return file_demes_proto_rawDescGZIP(), []int{167, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -651,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172, 0}
+	return file_demes_proto_rawDescGZIP(), []int{171, 0}
 }
 
 type Sleep_Minder int32
@@ -700,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173, 0}
+	return file_demes_proto_rawDescGZIP(), []int{172, 0}
 }
 
 // Why there are no notes, or not all.
@@ -765,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184, 0}
+	return file_demes_proto_rawDescGZIP(), []int{183, 0}
 }
 
 type Event struct {
@@ -1664,7 +1661,7 @@ type HostRecord struct {
 	Council       [][]byte               `protobuf:"bytes,1,rep,name=council,proto3" json:"council,omitempty"`                             // devices
 	Cause         HostRecord_Cause       `protobuf:"varint,2,opt,name=cause,proto3,enum=demes.v1.HostRecord_Cause" json:"cause,omitempty"` // in the first record of a term
 	WallMs        int64                  `protobuf:"varint,3,opt,name=wall_ms,json=wallMs,proto3" json:"wall_ms,omitempty"`                // with cause: the author's clock, since log time may stand still at a takeover
-	Author        []byte                 `protobuf:"bytes,4,opt,name=author,proto3" json:"author,omitempty"`                               // the signer, whom the entry hash does not cover otherwise; empty: an earlier release
+	Author        []byte                 `protobuf:"bytes,4,opt,name=author,proto3" json:"author,omitempty"`                               // the signer, whom the entry hash does not cover otherwise; empty: stored by an earlier release
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3412,7 +3409,7 @@ type MessageContent struct {
 	File             *File                  `protobuf:"bytes,60,opt,name=file,proto3" json:"file,omitempty"`                                                         // the text is its caption then, and may be empty
 	Activity         *Activity              `protobuf:"bytes,80,opt,name=activity,proto3" json:"activity,omitempty"`                                                 // what the members can do together in this message
 	MoreFiles        []*File                `protobuf:"bytes,300,rep,name=more_files,json=moreFiles,proto3" json:"more_files,omitempty"`                             // that were sent together with file
-	Fallback         bool                   `protobuf:"varint,500,opt,name=fallback,proto3" json:"fallback,omitempty"`                                               // the text tells 2b75ff3 of a change of the board; later releases hide it
+	Fallback         bool                   `protobuf:"varint,500,opt,name=fallback,proto3" json:"fallback,omitempty"`                                               // only in stored messages, whose text repeats a change of the board; they are hidden
 	Forwarded        bool                   `protobuf:"varint,700,opt,name=forwarded,proto3" json:"forwarded,omitempty"`                                             // the author says that it is a copy of another message
 	LinkPreview      *LinkPreview           `protobuf:"bytes,800,opt,name=link_preview,json=linkPreview,proto3" json:"link_preview,omitempty"`
 	unknownFields    protoimpl.UnknownFields
@@ -3688,7 +3685,7 @@ func (*Activity_App) isActivity_Kind() {}
 
 func (*Activity_Call) isActivity_Kind() {}
 
-// Call says that its author has started a call. The message's text is for releases that have none (spec/contents.md#calls).
+// Call says that its author has started a call. The message's text is not shown (spec/contents.md#calls).
 type Call struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -6204,7 +6201,6 @@ type Base struct {
 	Board         []*Retitled            `protobuf:"bytes,500,rep,name=board,proto3" json:"board,omitempty"`         // the changes of the board that are in force, without pins
 	Mailboxes     []*Mailbox             `protobuf:"bytes,501,rep,name=mailboxes,proto3" json:"mailboxes,omitempty"` // the box that is in force at the state, and later ones
 	Prologue      *PrologueGrants        `protobuf:"bytes,900,opt,name=prologue,proto3" json:"prologue,omitempty"`
-	Signers       *Signers               `protobuf:"bytes,10,opt,name=signers,proto3" json:"signers,omitempty"` // absent: the sender does not know them
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6319,13 +6315,6 @@ func (x *Base) GetMailboxes() []*Mailbox {
 func (x *Base) GetPrologue() *PrologueGrants {
 	if x != nil {
 		return x.Prologue
-	}
-	return nil
-}
-
-func (x *Base) GetSigners() *Signers {
-	if x != nil {
-		return x.Signers
 	}
 	return nil
 }
@@ -8993,7 +8982,7 @@ type HeadBody struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Chat      []byte                 `protobuf:"bytes,1,opt,name=chat,proto3" json:"chat,omitempty"`
 	Head      *Head                  `protobuf:"bytes,2,opt,name=head,proto3" json:"head,omitempty"`
-	Term      uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`           // of the signer's leader; 0: in a Status, or from an earlier release
+	Term      uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"`           // of the signer's leader; 0: in a Status, or stored by 0.0.7
 	Unsettled uint64                 `protobuf:"varint,4,opt,name=unsettled,proto3" json:"unsettled,omitempty"` // how many entries up to head the signer has not settled yet
 	Seated    bool                   `protobuf:"varint,5,opt,name=seated,proto3" json:"seated,omitempty"`       // the signer's Raft configuration is the settled council
 	// Index, slot and term of the first entry in each of the last runs up to head, oldest first (spec/log.md#places).
@@ -9074,7 +9063,7 @@ func (x *HeadBody) GetPlaces() []uint64 {
 	return nil
 }
 
-// ProofLetter is the part of a letter about proofs (spec/log.md#proofs). Earlier releases have none.
+// ProofLetter is the part of a letter about proofs (spec/log.md#proofs).
 type ProofLetter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Acks          []*SignedHead          `protobuf:"bytes,1,rep,name=acks,proto3" json:"acks,omitempty"`         // the sender's own
@@ -9135,51 +9124,6 @@ func (x *ProofLetter) GetSamples() []*Head {
 	return nil
 }
 
-// Signers tells a guest which members sign no acks.
-type Signers struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Except        [][]byte               `protobuf:"bytes,1,rep,name=except,proto3" json:"except,omitempty"` // devices
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Signers) Reset() {
-	*x = Signers{}
-	mi := &file_demes_proto_msgTypes[97]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Signers) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Signers) ProtoMessage() {}
-
-func (x *Signers) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Signers.ProtoReflect.Descriptor instead.
-func (*Signers) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
-}
-
-func (x *Signers) GetExcept() [][]byte {
-	if x != nil {
-		return x.Except
-	}
-	return nil
-}
-
 // ContinueAsk asks a member that has settled more, or that has the keys, to continue
 // the chat without the devices that are gone.
 type ContinueAsk struct {
@@ -9190,7 +9134,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9202,7 +9146,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9215,7 +9159,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9228,7 +9172,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9240,7 +9184,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9253,7 +9197,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9273,7 +9217,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9285,7 +9229,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9298,7 +9242,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9326,7 +9270,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9338,7 +9282,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9351,7 +9295,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9379,7 +9323,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9391,7 +9335,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9404,7 +9348,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9434,7 +9378,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9446,7 +9390,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9459,7 +9403,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9503,7 +9447,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9515,7 +9459,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9528,7 +9472,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9578,7 +9522,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9590,7 +9534,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9603,7 +9547,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9639,7 +9583,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9651,7 +9595,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9664,7 +9608,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9690,7 +9634,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9702,7 +9646,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9715,7 +9659,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9737,7 +9681,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9749,7 +9693,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9762,7 +9706,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9792,7 +9736,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9804,7 +9748,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9817,7 +9761,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -9861,7 +9805,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9873,7 +9817,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9886,7 +9830,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9927,7 +9871,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9939,7 +9883,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9952,7 +9896,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9979,7 +9923,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9991,7 +9935,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10004,7 +9948,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -10082,7 +10026,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10094,7 +10038,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10107,7 +10051,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10205,17 +10149,17 @@ type Have struct {
 	RememberedHead *Head                  `protobuf:"bytes,6,opt,name=remembered_head,json=rememberedHead,proto3" json:"remembered_head,omitempty"` // the newest settled head that the receiver ever reported to the sender
 	Lines          []byte                 `protobuf:"bytes,7,opt,name=lines,proto3" json:"lines,omitempty"`                                         // hash of the sender's Lines; empty: it knows none
 	Seatless       bool                   `protobuf:"varint,8,opt,name=seatless,proto3" json:"seatless,omitempty"`                                  // the sender may have forgotten how it voted in this line, so it does not vote
-	Version        *Version               `protobuf:"bytes,9,opt,name=version,proto3" json:"version,omitempty"`                                     // absent: release 2, which knows the base rules
+	Version        *Version               `protobuf:"bytes,9,opt,name=version,proto3" json:"version,omitempty"`                                     // a letter names only the release; absent: an earlier protocol (spec/wire.md#versions)
 	Removals       []*RemovalNote         `protobuf:"bytes,10,rep,name=removals,proto3" json:"removals,omitempty"`                                  // that the receiver's log may lack
-	Power          *Power                 `protobuf:"bytes,11,opt,name=power,proto3" json:"power,omitempty"`                                        // absent: its release knows of none
-	Unseen         uint64                 `protobuf:"varint,12,opt,name=unseen,proto3" json:"unseen,omitempty"`                                     // as in Marks
+	Power          *Power                 `protobuf:"bytes,11,opt,name=power,proto3" json:"power,omitempty"`
+	Unseen         uint64                 `protobuf:"varint,12,opt,name=unseen,proto3" json:"unseen,omitempty"` // as in Marks
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10227,7 +10171,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10240,7 +10184,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10341,7 +10285,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10353,7 +10297,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10366,7 +10310,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10414,7 +10358,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10426,7 +10370,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10439,7 +10383,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10461,7 +10405,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10473,7 +10417,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10486,7 +10430,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10520,7 +10464,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10532,7 +10476,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10545,7 +10489,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10566,7 +10510,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10578,7 +10522,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10591,7 +10535,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10626,7 +10570,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10638,7 +10582,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10651,7 +10595,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10680,7 +10624,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10692,7 +10636,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10705,7 +10649,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10740,7 +10684,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10752,7 +10696,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10765,7 +10709,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10790,7 +10734,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10802,7 +10746,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10815,7 +10759,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10883,7 +10827,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10895,7 +10839,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10908,7 +10852,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10974,7 +10918,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10986,7 +10930,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10999,7 +10943,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -11042,7 +10986,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11054,7 +10998,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11067,7 +11011,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -11104,7 +11048,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11116,7 +11060,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11129,7 +11073,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11171,7 +11115,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11183,7 +11127,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11196,7 +11140,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11227,7 +11171,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11239,7 +11183,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11252,7 +11196,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11301,7 +11245,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11313,7 +11257,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11326,7 +11270,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11354,7 +11298,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11366,7 +11310,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11379,7 +11323,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11416,7 +11360,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11428,7 +11372,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11441,7 +11385,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11526,7 +11470,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11538,7 +11482,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11551,7 +11495,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11584,7 +11528,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11596,7 +11540,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11609,7 +11553,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11624,7 +11568,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11636,7 +11580,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11649,7 +11593,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11686,7 +11630,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11698,7 +11642,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11711,7 +11655,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11757,7 +11701,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11769,7 +11713,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11782,7 +11726,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11796,7 +11740,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11808,7 +11752,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11821,7 +11765,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11849,7 +11793,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11861,7 +11805,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11874,7 +11818,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11901,7 +11845,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11913,7 +11857,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11926,7 +11870,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11953,7 +11897,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11965,7 +11909,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11978,7 +11922,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -12049,7 +11993,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12061,7 +12005,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12074,7 +12018,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12120,7 +12064,7 @@ type LetterBody struct {
 	Keys             *Frame                 `protobuf:"bytes,18,opt,name=keys,proto3" json:"keys,omitempty"`               // a KeysAsk, KeysInfo or Rejoin, for any member of the sender's line
 	Believes         [][]byte               `protobuf:"bytes,19,rep,name=believes,proto3" json:"believes,omitempty"`       // with join: the devices whose answer the joiner accepts
 	Lacks            *Positions             `protobuf:"bytes,21,opt,name=lacks,proto3" json:"lacks,omitempty"`             // as in Marks
-	Box              uint64                 `protobuf:"varint,22,opt,name=box,proto3" json:"box,omitempty"`                // the index of the sender's newest box; 0: an earlier release
+	Box              uint64                 `protobuf:"varint,22,opt,name=box,proto3" json:"box,omitempty"`                // the index of the sender's newest box
 	Revoked          []byte                 `protobuf:"bytes,23,opt,name=revoked,proto3" json:"revoked,omitempty"`         // hash of the revoked devices of the members' accounts; empty: none
 	Revocations      []*Revocation          `protobuf:"bytes,24,rep,name=revocations,proto3" json:"revocations,omitempty"` // those, while a reader has named another hash
 	Farewells        [][]byte               `protobuf:"bytes,25,rep,name=farewells,proto3" json:"farewells,omitempty"`     // Letters of members who use no mailbox any more
@@ -12136,7 +12080,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12148,7 +12092,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12161,7 +12105,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12385,7 +12329,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12397,7 +12341,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12410,7 +12354,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12447,7 +12391,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12459,7 +12403,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12472,7 +12416,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12603,7 +12547,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12615,7 +12559,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12628,7 +12572,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12672,7 +12616,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12684,7 +12628,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12697,7 +12641,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12742,7 +12686,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12754,7 +12698,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12767,7 +12711,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12819,7 +12763,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12831,7 +12775,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12844,7 +12788,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12896,7 +12840,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12908,7 +12852,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12921,7 +12865,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -13012,7 +12956,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13024,7 +12968,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13037,7 +12981,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -13064,7 +13008,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13076,7 +13020,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13089,7 +13033,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -13110,7 +13054,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13122,7 +13066,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13135,7 +13079,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13163,7 +13107,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13175,7 +13119,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13188,7 +13132,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -13222,7 +13166,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13234,7 +13178,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13247,7 +13191,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13319,7 +13263,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13331,7 +13275,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13344,7 +13288,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13390,7 +13334,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13402,7 +13346,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13415,7 +13359,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13471,7 +13415,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13483,7 +13427,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13496,7 +13440,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13527,7 +13471,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13539,7 +13483,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13552,7 +13496,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13603,7 +13547,7 @@ type Enclosed struct {
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13615,7 +13559,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13628,7 +13572,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13682,7 +13626,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13694,7 +13638,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13707,7 +13651,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13766,7 +13710,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13778,7 +13722,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13791,7 +13735,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13859,7 +13803,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13871,7 +13815,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13884,7 +13828,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -14002,7 +13946,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14014,7 +13958,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14027,7 +13971,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Card) GetChat() []byte {
@@ -14140,7 +14084,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14152,7 +14096,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14165,7 +14109,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14203,7 +14147,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14215,7 +14159,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14228,7 +14172,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14286,7 +14230,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14298,7 +14242,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14311,7 +14255,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14339,7 +14283,7 @@ type JoinAnswer struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	State    JoinAnswer_State       `protobuf:"varint,1,opt,name=state,proto3,enum=demes.v1.JoinAnswer_State" json:"state,omitempty"`
 	Code     string                 `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`     // why refused
-	Detail   string                 `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"` // WAITING: who or what is missing
+	Detail   string                 `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"` // WAITING: that the invite has not settled
 	Base     *Base                  `protobuf:"bytes,4,opt,name=base,proto3" json:"base,omitempty"`
 	Contacts []*Contact             `protobuf:"bytes,5,rep,name=contacts,proto3" json:"contacts,omitempty"` // whom else to ask; only for a device with a valid invite
 	// The answer to an empty JoinAsk: the chat that accepts knocks here.
@@ -14355,7 +14299,7 @@ type JoinAnswer struct {
 	OwnVoters []*DeviceCert `protobuf:"bytes,14,rep,name=own_voters,json=ownVoters,proto3" json:"own_voters,omitempty"` // the voters of its account
 	NeedsOwn  bool          `protobuf:"varint,15,opt,name=needs_own,json=needsOwn,proto3" json:"needs_own,omitempty"`   // the other voters are no majority
 	Server    *ServerOffer  `protobuf:"bytes,16,opt,name=server,proto3" json:"server,omitempty"`                        // in answer to a ServeAsk, without a pass
-	// WAITING: what detail says in English, for a receiver that translates it. Earlier releases send only detail.
+	// WAITING: who has to come online.
 	Awaited       []string `protobuf:"bytes,17,rep,name=awaited,proto3" json:"awaited,omitempty"`                            // the names of members who are offline
 	Needed        uint32   `protobuf:"varint,18,opt,name=needed,proto3" json:"needed,omitempty"`                             // how many of them have to come online
 	Departure     []*Event `protobuf:"bytes,19,rep,name=departure,proto3" json:"departure,omitempty"`                        // of a device that is out, to a member that still lists it (spec/log.md#cards)
@@ -14366,7 +14310,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14378,7 +14322,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14391,7 +14335,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14548,7 +14492,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14560,7 +14504,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14573,7 +14517,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14628,7 +14572,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14640,7 +14584,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14653,7 +14597,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14736,7 +14680,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14748,7 +14692,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14761,7 +14705,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14845,7 +14789,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14857,7 +14801,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14870,7 +14814,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14952,7 +14896,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14964,7 +14908,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14977,7 +14921,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15089,7 +15033,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15101,7 +15045,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15114,7 +15058,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15191,7 +15135,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15203,7 +15147,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15216,7 +15160,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15243,7 +15187,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15255,7 +15199,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15268,7 +15212,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15285,18 +15229,17 @@ func (x *ListRow) GetValue() uint64 {
 	return 0
 }
 
-// ListAnswer answers ListChanges. It is never empty, as the answer of an earlier release is.
+// ListAnswer answers ListChanges.
 type ListAnswer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Same          bool                   `protobuf:"varint,1,opt,name=same,proto3" json:"same,omitempty"`       // the sums are the receiver's
-	Differs       bool                   `protobuf:"varint,2,opt,name=differs,proto3" json:"differs,omitempty"` // they are not: it needs the whole lists
+	Same          bool                   `protobuf:"varint,1,opt,name=same,proto3" json:"same,omitempty"` // the sums are the receiver's; otherwise it needs the whole lists
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15308,7 +15251,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15321,19 +15264,12 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *ListAnswer) GetSame() bool {
 	if x != nil {
 		return x.Same
-	}
-	return false
-}
-
-func (x *ListAnswer) GetDiffers() bool {
-	if x != nil {
-		return x.Differs
 	}
 	return false
 }
@@ -15351,7 +15287,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15363,7 +15299,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15376,7 +15312,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15418,7 +15354,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15430,7 +15366,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15443,7 +15379,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15472,7 +15408,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15484,7 +15420,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15497,7 +15433,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15533,7 +15469,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15545,7 +15481,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15558,7 +15494,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15597,7 +15533,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15609,7 +15545,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15622,7 +15558,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15686,7 +15622,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15698,7 +15634,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15711,7 +15647,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15741,7 +15677,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15753,7 +15689,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15766,7 +15702,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15815,7 +15751,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15827,7 +15763,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15840,7 +15776,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15875,7 +15811,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15887,7 +15823,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15900,7 +15836,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15928,7 +15864,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15940,7 +15876,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15953,7 +15889,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15973,7 +15909,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15985,7 +15921,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15998,7 +15934,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -16026,7 +15962,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16038,7 +15974,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16051,7 +15987,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16081,7 +16017,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16093,7 +16029,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16106,7 +16042,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16161,7 +16097,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16173,7 +16109,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16186,7 +16122,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{191}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16259,7 +16195,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16271,7 +16207,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16284,7 +16220,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{192}
+	return file_demes_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16332,7 +16268,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16344,7 +16280,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16384,7 +16320,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[193]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16396,7 +16332,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[194]
+	mi := &file_demes_proto_msgTypes[193]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16877,7 +16813,7 @@ const file_demes_proto_rawDesc = "" +
 	"HistoryEnd\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1d\n" +
 	"\n" +
-	"state_hash\x18\x02 \x01(\fR\tstateHash\"\x8a\x04\n" +
+	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xec\x03\n" +
 	"\x04Base\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.demes.v1.StateR\x05state\x12%\n" +
 	"\x05lines\x18\x02 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12%\n" +
@@ -16890,9 +16826,8 @@ const file_demes_proto_rawDesc = "" +
 	"\bremovals\x18\t \x03(\v2\x11.demes.v1.RemovalR\bremovals\x12)\n" +
 	"\x05board\x18\xf4\x03 \x03(\v2\x12.demes.v1.RetitledR\x05board\x120\n" +
 	"\tmailboxes\x18\xf5\x03 \x03(\v2\x11.demes.v1.MailboxR\tmailboxes\x125\n" +
-	"\bprologue\x18\x84\a \x01(\v2\x18.demes.v1.PrologueGrantsR\bprologue\x12+\n" +
-	"\asigners\x18\n" +
-	" \x01(\v2\x11.demes.v1.SignersR\asigners\"X\n" +
+	"\bprologue\x18\x84\a \x01(\v2\x18.demes.v1.PrologueGrantsR\bprologueJ\x04\b\n" +
+	"\x10\vR\asigners\"X\n" +
 	"\x0ePrologueGrants\x12\x18\n" +
 	"\ainvites\x18\x01 \x03(\fR\ainvites\x12\x1a\n" +
 	"\baccounts\x18\x02 \x03(\fR\baccounts\x12\x10\n" +
@@ -17151,9 +17086,7 @@ const file_demes_proto_rawDesc = "" +
 	"\vProofLetter\x12(\n" +
 	"\x04acks\x18\x01 \x03(\v2\x14.demes.v1.SignedHeadR\x04acks\x12*\n" +
 	"\bunproven\x18\x02 \x01(\v2\x0e.demes.v1.HeadR\bunproven\x12(\n" +
-	"\asamples\x18\x03 \x03(\v2\x0e.demes.v1.HeadR\asamples\"!\n" +
-	"\aSigners\x12\x16\n" +
-	"\x06except\x18\x01 \x03(\fR\x06except\"\r\n" +
+	"\asamples\x18\x03 \x03(\v2\x0e.demes.v1.HeadR\asamples\"\r\n" +
 	"\vContinueAsk\"\x1f\n" +
 	"\aKeysAsk\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\"?\n" +
@@ -17448,7 +17381,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x05state\x18\x01 \x01(\v2\x14.demes.v1.VoterStateR\x05state\x12\x1a\n" +
 	"\bsnapshot\x18\x02 \x01(\fR\bsnapshot\x12\x16\n" +
 	"\x06append\x18\x03 \x01(\fR\x06append\x12+\n" +
-	"\asettled\x18\x04 \x01(\v2\x11.demes.v1.SettledR\asettled\"\x87\x03\n" +
+	"\asettled\x18\x04 \x01(\v2\x11.demes.v1.SettledR\asettled\"\x89\x03\n" +
 	"\n" +
 	"VoterState\x12\x12\n" +
 	"\x04line\x18\x01 \x01(\x04R\x04line\x12\x1a\n" +
@@ -17463,13 +17396,12 @@ const file_demes_proto_rawDesc = "" +
 	"\fawaited_term\x18\t \x01(\x04R\vawaitedTerm\x12!\n" +
 	"\fawaited_step\x18\n" +
 	" \x01(\x04R\vawaitedStep\x12\x16\n" +
-	"\x06rounds\x18\v \x01(\rR\x06rounds\">\n" +
+	"\x06rounds\x18\v \x01(\rR\x06rounds\"@\n" +
 	"\x04Role\x12\f\n" +
 	"\bFOLLOWER\x10\x00\x12\r\n" +
 	"\tCANDIDATE\x10\x01\x12\n" +
 	"\n" +
-	"\x06LEADER\x10\x02\x12\r\n" +
-	"\tNOMINATOR\x10\x03\"S\n" +
+	"\x06LEADER\x10\x02\"\x04\b\x03\x10\x03*\tNOMINATOR\"S\n" +
 	"\bDispatch\x12%\n" +
 	"\x05frame\x18\x01 \x01(\v2\x0f.demes.v1.FrameR\x05frame\x12 \n" +
 	"\fnot_after_ms\x18\x02 \x01(\x03R\n" +
@@ -17692,11 +17624,10 @@ const file_demes_proto_rawDesc = "" +
 	"\x03sum\x18\x02 \x01(\fR\x03sum\"3\n" +
 	"\aListRow\x12\x12\n" +
 	"\x04file\x18\x01 \x01(\fR\x04file\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x04R\x05value\":\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value\"/\n" +
 	"\n" +
 	"ListAnswer\x12\x12\n" +
-	"\x04same\x18\x01 \x01(\bR\x04same\x12\x18\n" +
-	"\adiffers\x18\x02 \x01(\bR\adiffers\"j\n" +
+	"\x04same\x18\x01 \x01(\bR\x04sameJ\x04\b\x02\x10\x03R\adiffers\"j\n" +
 	"\n" +
 	"FileAnswer\x12\x12\n" +
 	"\x04list\x18\x01 \x01(\fR\x04list\x12\x18\n" +
@@ -17801,7 +17732,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 195)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 194)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -17914,104 +17845,103 @@ var file_demes_proto_goTypes = []any{
 	(*SignedHead)(nil),         // 108: demes.v1.SignedHead
 	(*HeadBody)(nil),           // 109: demes.v1.HeadBody
 	(*ProofLetter)(nil),        // 110: demes.v1.ProofLetter
-	(*Signers)(nil),            // 111: demes.v1.Signers
-	(*ContinueAsk)(nil),        // 112: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 113: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 114: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 115: demes.v1.Rejoin
-	(*Judge)(nil),              // 116: demes.v1.Judge
-	(*RevealAsk)(nil),          // 117: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 118: demes.v1.Revealed
-	(*Content)(nil),            // 119: demes.v1.Content
-	(*Raft)(nil),               // 120: demes.v1.Raft
-	(*Events)(nil),             // 121: demes.v1.Events
-	(*Appended)(nil),           // 122: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 123: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 124: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 125: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 126: demes.v1.Settled
-	(*SettledEntry)(nil),       // 127: demes.v1.SettledEntry
-	(*Have)(nil),               // 128: demes.v1.Have
-	(*Power)(nil),              // 129: demes.v1.Power
-	(*PowerHeard)(nil),         // 130: demes.v1.PowerHeard
-	(*Version)(nil),            // 131: demes.v1.Version
-	(*Versions)(nil),           // 132: demes.v1.Versions
-	(*VersionKnown)(nil),       // 133: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 134: demes.v1.Fetch
-	(*Suspicion)(nil),          // 135: demes.v1.Suspicion
-	(*Latency)(nil),            // 136: demes.v1.Latency
-	(*Report)(nil),             // 137: demes.v1.Report
-	(*Status)(nil),             // 138: demes.v1.Status
-	(*StatusDelta)(nil),        // 139: demes.v1.StatusDelta
-	(*Cells)(nil),              // 140: demes.v1.Cells
-	(*Forward)(nil),            // 141: demes.v1.Forward
-	(*Forwarded)(nil),          // 142: demes.v1.Forwarded
-	(*Held)(nil),               // 143: demes.v1.Held
-	(*KnownMarks)(nil),         // 144: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 145: demes.v1.Delivered
-	(*Marks)(nil),              // 146: demes.v1.Marks
-	(*Positions)(nil),          // 147: demes.v1.Positions
-	(*Goodbye)(nil),            // 148: demes.v1.Goodbye
-	(*Handover)(nil),           // 149: demes.v1.Handover
-	(*HandoverBody)(nil),       // 150: demes.v1.HandoverBody
-	(*Typing)(nil),             // 151: demes.v1.Typing
-	(*Hint)(nil),               // 152: demes.v1.Hint
-	(*Realtime)(nil),           // 153: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 154: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 155: demes.v1.Mailbox
-	(*Letter)(nil),             // 156: demes.v1.Letter
-	(*LetterBody)(nil),         // 157: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 158: demes.v1.Acceptance
-	(*Slip)(nil),               // 159: demes.v1.Slip
-	(*Expulsion)(nil),          // 160: demes.v1.Expulsion
-	(*Subscription)(nil),       // 161: demes.v1.Subscription
-	(*Side)(nil),               // 162: demes.v1.Side
-	(*CouncilLetter)(nil),      // 163: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 164: demes.v1.VoterState
-	(*Dispatch)(nil),           // 165: demes.v1.Dispatch
-	(*Prepared)(nil),           // 166: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 167: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 168: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 169: demes.v1.FileLetter
-	(*FilePart)(nil),           // 170: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 171: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 172: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 173: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 174: demes.v1.Enclosed
-	(*Beat)(nil),               // 175: demes.v1.Beat
-	(*Hosting)(nil),            // 176: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 177: demes.v1.JoinAsk
-	(*Card)(nil),               // 178: demes.v1.Card
-	(*Admission)(nil),          // 179: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 180: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 181: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 182: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 183: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 184: demes.v1.AddedChat
-	(*Contact)(nil),            // 185: demes.v1.Contact
-	(*Ways)(nil),               // 186: demes.v1.Ways
-	(*Sleep)(nil),              // 187: demes.v1.Sleep
-	(*FileAsk)(nil),            // 188: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 189: demes.v1.ListChanges
-	(*ListRow)(nil),            // 190: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 191: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 192: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 193: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 194: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 195: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 196: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 197: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 198: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 199: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 200: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 201: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 202: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 203: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 204: demes.v1.FileKnown
-	(*Link)(nil),               // 205: demes.v1.Link
-	(*DeviceLink)(nil),         // 206: demes.v1.DeviceLink
-	(*MoveAsk_Chat)(nil),       // 207: demes.v1.MoveAsk.Chat
-	(*Previews_Reader)(nil),    // 208: demes.v1.Previews.Reader
+	(*ContinueAsk)(nil),        // 111: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 112: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 113: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 114: demes.v1.Rejoin
+	(*Judge)(nil),              // 115: demes.v1.Judge
+	(*RevealAsk)(nil),          // 116: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 117: demes.v1.Revealed
+	(*Content)(nil),            // 118: demes.v1.Content
+	(*Raft)(nil),               // 119: demes.v1.Raft
+	(*Events)(nil),             // 120: demes.v1.Events
+	(*Appended)(nil),           // 121: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 122: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 123: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 124: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 125: demes.v1.Settled
+	(*SettledEntry)(nil),       // 126: demes.v1.SettledEntry
+	(*Have)(nil),               // 127: demes.v1.Have
+	(*Power)(nil),              // 128: demes.v1.Power
+	(*PowerHeard)(nil),         // 129: demes.v1.PowerHeard
+	(*Version)(nil),            // 130: demes.v1.Version
+	(*Versions)(nil),           // 131: demes.v1.Versions
+	(*VersionKnown)(nil),       // 132: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 133: demes.v1.Fetch
+	(*Suspicion)(nil),          // 134: demes.v1.Suspicion
+	(*Latency)(nil),            // 135: demes.v1.Latency
+	(*Report)(nil),             // 136: demes.v1.Report
+	(*Status)(nil),             // 137: demes.v1.Status
+	(*StatusDelta)(nil),        // 138: demes.v1.StatusDelta
+	(*Cells)(nil),              // 139: demes.v1.Cells
+	(*Forward)(nil),            // 140: demes.v1.Forward
+	(*Forwarded)(nil),          // 141: demes.v1.Forwarded
+	(*Held)(nil),               // 142: demes.v1.Held
+	(*KnownMarks)(nil),         // 143: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 144: demes.v1.Delivered
+	(*Marks)(nil),              // 145: demes.v1.Marks
+	(*Positions)(nil),          // 146: demes.v1.Positions
+	(*Goodbye)(nil),            // 147: demes.v1.Goodbye
+	(*Handover)(nil),           // 148: demes.v1.Handover
+	(*HandoverBody)(nil),       // 149: demes.v1.HandoverBody
+	(*Typing)(nil),             // 150: demes.v1.Typing
+	(*Hint)(nil),               // 151: demes.v1.Hint
+	(*Realtime)(nil),           // 152: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 153: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 154: demes.v1.Mailbox
+	(*Letter)(nil),             // 155: demes.v1.Letter
+	(*LetterBody)(nil),         // 156: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 157: demes.v1.Acceptance
+	(*Slip)(nil),               // 158: demes.v1.Slip
+	(*Expulsion)(nil),          // 159: demes.v1.Expulsion
+	(*Subscription)(nil),       // 160: demes.v1.Subscription
+	(*Side)(nil),               // 161: demes.v1.Side
+	(*CouncilLetter)(nil),      // 162: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 163: demes.v1.VoterState
+	(*Dispatch)(nil),           // 164: demes.v1.Dispatch
+	(*Prepared)(nil),           // 165: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 166: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 167: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 168: demes.v1.FileLetter
+	(*FilePart)(nil),           // 169: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 170: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 171: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 172: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 173: demes.v1.Enclosed
+	(*Beat)(nil),               // 174: demes.v1.Beat
+	(*Hosting)(nil),            // 175: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 176: demes.v1.JoinAsk
+	(*Card)(nil),               // 177: demes.v1.Card
+	(*Admission)(nil),          // 178: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 179: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 180: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 181: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 182: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 183: demes.v1.AddedChat
+	(*Contact)(nil),            // 184: demes.v1.Contact
+	(*Ways)(nil),               // 185: demes.v1.Ways
+	(*Sleep)(nil),              // 186: demes.v1.Sleep
+	(*FileAsk)(nil),            // 187: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 188: demes.v1.ListChanges
+	(*ListRow)(nil),            // 189: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 190: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 191: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 192: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 193: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 194: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 195: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 196: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 197: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 198: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 199: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 200: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 201: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 202: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 203: demes.v1.FileKnown
+	(*Link)(nil),               // 204: demes.v1.Link
+	(*DeviceLink)(nil),         // 205: demes.v1.DeviceLink
+	(*MoveAsk_Chat)(nil),       // 206: demes.v1.MoveAsk.Chat
+	(*Previews_Reader)(nil),    // 207: demes.v1.Previews.Reader
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -18023,7 +17953,7 @@ var file_demes_proto_depIdxs = []int32{
 	23,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
 	21,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
 	22,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
-	207, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	206, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
 	18,  // 10: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
 	26,  // 11: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
 	27,  // 12: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
@@ -18062,7 +17992,7 @@ var file_demes_proto_depIdxs = []int32{
 	59,  // 45: demes.v1.Amend.action:type_name -> demes.v1.Action
 	66,  // 46: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	68,  // 47: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	155, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	154, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	67,  // 49: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
 	18,  // 50: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	14,  // 51: demes.v1.Entry.event:type_name -> demes.v1.Event
@@ -18086,224 +18016,223 @@ var file_demes_proto_depIdxs = []int32{
 	74,  // 69: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	14,  // 70: demes.v1.Base.found:type_name -> demes.v1.Event
 	88,  // 71: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	179, // 72: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	178, // 72: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	40,  // 73: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	88,  // 74: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	155, // 75: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	154, // 75: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	84,  // 76: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	111, // 77: demes.v1.Base.signers:type_name -> demes.v1.Signers
-	87,  // 78: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	86,  // 79: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	18,  // 80: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	69,  // 81: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	87,  // 82: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	14,  // 83: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	14,  // 84: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	120, // 85: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	121, // 86: demes.v1.Frame.events:type_name -> demes.v1.Events
-	126, // 87: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	128, // 88: demes.v1.Frame.have:type_name -> demes.v1.Have
-	134, // 89: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	135, // 90: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	74,  // 91: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	112, // 92: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	136, // 93: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	138, // 94: demes.v1.Frame.status:type_name -> demes.v1.Status
-	148, // 95: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	149, // 96: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	154, // 97: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	151, // 98: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	146, // 99: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	122, // 100: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	113, // 101: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	114, // 102: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	115, // 103: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	116, // 104: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	117, // 105: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	118, // 106: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	108, // 107: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	107, // 108: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	104, // 109: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	105, // 110: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	153, // 111: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	129, // 112: demes.v1.Frame.power:type_name -> demes.v1.Power
-	130, // 113: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	103, // 114: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	98,  // 115: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	155, // 116: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	205, // 117: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	186, // 118: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	168, // 119: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	184, // 120: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	90,  // 121: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	166, // 122: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	167, // 123: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	141, // 124: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	142, // 125: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	152, // 126: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 127: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 128: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	100, // 129: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	92,  // 130: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
-	91,  // 131: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	69,  // 132: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 133: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	208, // 134: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
-	16,  // 135: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	92,  // 136: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	93,  // 137: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	205, // 138: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	185, // 139: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 140: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	69,  // 141: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 142: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 143: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	99,  // 144: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 145: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 146: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	106, // 147: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 148: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	177, // 149: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	108, // 150: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 151: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	108, // 152: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 153: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 154: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	69,  // 155: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	119, // 156: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	41,  // 157: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	149, // 158: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	14,  // 159: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 160: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	123, // 161: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	147, // 162: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	124, // 163: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	147, // 164: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	124, // 165: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	127, // 166: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 167: demes.v1.Settled.head:type_name -> demes.v1.Head
-	108, // 168: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	14,  // 169: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	24,  // 170: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 171: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 172: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 173: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 174: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	131, // 175: demes.v1.Have.version:type_name -> demes.v1.Version
-	41,  // 176: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	129, // 177: demes.v1.Have.power:type_name -> demes.v1.Power
-	133, // 178: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	131, // 179: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	137, // 180: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	143, // 181: demes.v1.Status.held:type_name -> demes.v1.Held
-	137, // 182: demes.v1.Status.reports:type_name -> demes.v1.Report
-	108, // 183: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	139, // 184: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	140, // 185: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 186: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	147, // 187: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	143, // 188: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	145, // 189: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	147, // 190: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 191: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 192: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	147, // 193: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	147, // 194: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 195: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	69,  // 196: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	69,  // 197: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	128, // 198: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 199: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	126, // 200: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	171, // 201: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	173, // 202: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	177, // 203: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	163, // 204: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	162, // 205: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	89,  // 206: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	147, // 207: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 208: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	158, // 209: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	159, // 210: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	110, // 211: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	124, // 212: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 213: demes.v1.Slip.head:type_name -> demes.v1.Head
-	173, // 214: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	155, // 215: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	160, // 216: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 217: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	173, // 218: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	41,  // 219: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	74,  // 220: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	164, // 221: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	126, // 222: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 223: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	89,  // 224: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	205, // 225: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	184, // 226: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	170, // 227: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	69,  // 228: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	172, // 229: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	104, // 230: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	172, // 231: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	172, // 232: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	127, // 233: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	119, // 234: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	85,  // 235: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	105, // 236: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	87,  // 237: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	176, // 238: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 239: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	49,  // 240: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	181, // 241: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	205, // 242: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	184, // 243: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	184, // 244: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	178, // 245: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 246: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	95,  // 247: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	96,  // 248: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 249: demes.v1.Card.head:type_name -> demes.v1.Head
-	179, // 250: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	41,  // 251: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 252: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	83,  // 253: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	185, // 254: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	183, // 255: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	178, // 256: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 257: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 258: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	90,  // 259: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 260: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 261: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	184, // 262: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	185, // 263: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 264: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 265: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	193, // 266: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	201, // 267: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	194, // 268: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	197, // 269: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	189, // 270: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	189, // 271: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	190, // 272: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 273: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 274: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 275: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 276: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	69,  // 277: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	200, // 278: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 279: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	199, // 280: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	202, // 281: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	204, // 282: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	185, // 283: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	185, // 284: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	285, // [285:285] is the sub-list for method output_type
-	285, // [285:285] is the sub-list for method input_type
-	285, // [285:285] is the sub-list for extension type_name
-	285, // [285:285] is the sub-list for extension extendee
-	0,   // [0:285] is the sub-list for field type_name
+	87,  // 77: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
+	86,  // 78: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
+	18,  // 79: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
+	69,  // 80: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
+	87,  // 81: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
+	14,  // 82: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
+	14,  // 83: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	119, // 84: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	120, // 85: demes.v1.Frame.events:type_name -> demes.v1.Events
+	125, // 86: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	127, // 87: demes.v1.Frame.have:type_name -> demes.v1.Have
+	133, // 88: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	134, // 89: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	74,  // 90: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	111, // 91: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	135, // 92: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	137, // 93: demes.v1.Frame.status:type_name -> demes.v1.Status
+	147, // 94: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	148, // 95: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	153, // 96: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	150, // 97: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	145, // 98: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	121, // 99: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	112, // 100: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	113, // 101: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	114, // 102: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	115, // 103: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	116, // 104: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	117, // 105: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	108, // 106: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	107, // 107: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	104, // 108: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	105, // 109: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	152, // 110: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	128, // 111: demes.v1.Frame.power:type_name -> demes.v1.Power
+	129, // 112: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	103, // 113: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	98,  // 114: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	154, // 115: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	204, // 116: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	185, // 117: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	167, // 118: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	183, // 119: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	90,  // 120: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	165, // 121: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	166, // 122: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	140, // 123: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	141, // 124: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	151, // 125: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 126: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 127: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	100, // 128: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	92,  // 129: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	91,  // 130: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	69,  // 131: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 132: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	207, // 133: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	16,  // 134: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	92,  // 135: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	93,  // 136: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	204, // 137: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	184, // 138: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 139: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	69,  // 140: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 141: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 142: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	99,  // 143: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 144: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 145: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	106, // 146: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 147: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	176, // 148: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	108, // 149: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 150: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	108, // 151: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 152: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 153: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	69,  // 154: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	118, // 155: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	41,  // 156: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	148, // 157: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 158: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 159: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	122, // 160: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	146, // 161: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	123, // 162: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	146, // 163: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	123, // 164: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	126, // 165: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 166: demes.v1.Settled.head:type_name -> demes.v1.Head
+	108, // 167: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	14,  // 168: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	24,  // 169: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 170: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 171: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 172: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 173: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	130, // 174: demes.v1.Have.version:type_name -> demes.v1.Version
+	41,  // 175: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	128, // 176: demes.v1.Have.power:type_name -> demes.v1.Power
+	132, // 177: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	130, // 178: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	136, // 179: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	142, // 180: demes.v1.Status.held:type_name -> demes.v1.Held
+	136, // 181: demes.v1.Status.reports:type_name -> demes.v1.Report
+	108, // 182: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	138, // 183: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	139, // 184: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 185: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	146, // 186: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	142, // 187: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	144, // 188: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	146, // 189: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 190: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 191: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	146, // 192: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	146, // 193: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 194: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	69,  // 195: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	69,  // 196: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	127, // 197: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 198: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	125, // 199: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	170, // 200: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	172, // 201: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	176, // 202: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	162, // 203: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	161, // 204: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	89,  // 205: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	146, // 206: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 207: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	157, // 208: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	158, // 209: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	110, // 210: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	123, // 211: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 212: demes.v1.Slip.head:type_name -> demes.v1.Head
+	172, // 213: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	154, // 214: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	159, // 215: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 216: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	172, // 217: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	41,  // 218: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	74,  // 219: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	163, // 220: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	125, // 221: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 222: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	89,  // 223: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	204, // 224: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	183, // 225: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	169, // 226: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	69,  // 227: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	171, // 228: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	104, // 229: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	171, // 230: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	171, // 231: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	126, // 232: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	118, // 233: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	85,  // 234: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
+	105, // 235: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	87,  // 236: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
+	175, // 237: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 238: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	49,  // 239: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	180, // 240: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	204, // 241: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	183, // 242: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	183, // 243: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	177, // 244: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 245: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	95,  // 246: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	96,  // 247: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 248: demes.v1.Card.head:type_name -> demes.v1.Head
+	178, // 249: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	41,  // 250: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 251: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	83,  // 252: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	184, // 253: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	182, // 254: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	177, // 255: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 256: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 257: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	90,  // 258: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 259: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 260: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	183, // 261: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	184, // 262: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 263: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 264: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	192, // 265: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	200, // 266: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	193, // 267: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	196, // 268: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	188, // 269: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	188, // 270: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	189, // 271: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 272: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 273: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 274: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 275: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	69,  // 276: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	199, // 277: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 278: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	198, // 279: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	201, // 280: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	203, // 281: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	184, // 282: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	184, // 283: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	284, // [284:284] is the sub-list for method output_type
+	284, // [284:284] is the sub-list for method input_type
+	284, // [284:284] is the sub-list for extension type_name
+	284, // [284:284] is the sub-list for extension extendee
+	0,   // [0:284] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18405,12 +18334,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[113].OneofWrappers = []any{
+	file_demes_proto_msgTypes[112].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[145].OneofWrappers = []any{
+	file_demes_proto_msgTypes[144].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -18424,7 +18353,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   195,
+			NumMessages:   194,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -5,9 +5,6 @@ import "github.com/demes-chat/demes"
 // The payload of a content that is deleted or expired can be dropped. The signed body has its hash, so the event
 // still proves its place (spec/wire.md#dropped-payloads).
 
-// DroppingRelease is the first that reads an event whose payload was dropped.
-const DroppingRelease = 4
-
 // ReadEventAllowDropped reads an event without checking its signature, and accepts it even if its payload was
 // dropped after deletion or expiry.
 func ReadEventAllowDropped(e *Event) (*demes.Event, error) { return readEvent(e, true) }

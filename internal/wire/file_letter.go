@@ -16,7 +16,7 @@ type OpenedFileLetter struct {
 	From demes.DeviceID
 }
 
-// SealFileLetter signs a file letter. Its label makes earlier releases drop it as a letter with a bad signature.
+// SealFileLetter signs a file letter. It has its own label, so that it cannot pass for a letter.
 func SealFileLetter(key ed25519.PrivateKey, body *FileLetter) []byte {
 	raw := Marshal(body)
 	return Marshal(&Letter{Body: raw, Device: key.Public().(ed25519.PublicKey), Signature: Sign(key, LabelFileLetter, raw)})

@@ -35,7 +35,7 @@ func ValidMailbox(m *Mailbox) bool {
 }
 
 // SparesOf returns the spare relays of a box, or nil if they are malformed. They do not make the box invalid,
-// because earlier releases cannot see them.
+// so that stored logs keep their meaning.
 func SparesOf(m *Mailbox) []string {
 	if len(m.GetRelays()) == 0 || !ValidRelays(m.GetSpares()) {
 		return nil

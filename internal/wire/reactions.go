@@ -20,7 +20,7 @@ func ClosesPoll(a *Amend) bool { return a.GetReact() == closing }
 // blank is a sign that shows nothing, and with which a reaction may begin in every release.
 const blank = "\u2800"
 
-// NoCaption is the edit that removes the caption of files. Earlier releases would refuse an empty one.
+// NoCaption is the edit that removes the caption of files. An empty edit is invalid.
 const NoCaption = blank
 
 // likeText matches the emoji that begin as a text does: the keycaps and ℹ️.

@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"cmp"
 	"errors"
 
 	"google.golang.org/protobuf/proto"
@@ -13,6 +12,8 @@ const (
 	Release = 9
 	// Rules are the newest rules of the log that this program knows.
 	Rules = LargeRules
+	// oldestPeer is the first release that speaks this program's protocol. It rises with the protocol ids.
+	oldestPeer = 9
 )
 
 const (
@@ -20,24 +21,23 @@ const (
 	BaseRules = 2
 	// LargeRules allow more devices in a chat, and the larger commits that these need.
 	LargeRules = 3
-	// silentRelease is the one that does not name its version.
-	silentRelease = 2
-	// LargeChatRelease is the first that accepts a StatusDelta and a Forward.
-	LargeChatRelease = 4
-	// MailVoteRelease is the first that votes by mail.
-	MailVoteRelease = 5
-	// ProofRelease is the first whose voters sign the log: version 0.0.7.
-	ProofRelease = 7
 )
 
 // ErrNewer means that something is genuine, and of a kind that only a newer release knows.
 var ErrNewer = errors.New("it needs a newer version of DeMes")
 
+// ErrFirstRelease means that a chat's log is still as the first release left it. Nobody can enter it until
+// its members have updated (docs/compatibility.md).
+var ErrFirstRelease = errors.New("the chat is still that of the first release")
+
+// ErrOutdated means that a connected device lacks this program's protocol.
+var ErrOutdated = errors.New("it has to update DeMes")
+
+// IsOutdated reports whether a device with version v speaks an earlier protocol. A letter of one has no version.
+func IsOutdated(v *Version) bool { return v.GetRelease() < oldestPeer }
+
 // RulesOr returns the rules that a field names: the base rules if it is absent.
 func RulesOr(field uint32) uint32 { return max(field, BaseRules) }
-
-// ReleaseOf returns the release that a version names. It may be nil.
-func ReleaseOf(v *Version) uint32 { return cmp.Or(v.GetRelease(), silentRelease) }
 
 // RulesIn returns the rules that a record switches on; 0 if it is of another kind. It checks nothing.
 func RulesIn(r *Record) uint32 {

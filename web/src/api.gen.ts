@@ -3833,16 +3833,11 @@ export interface components {
             /** @description The device says that it runs in a browser. Unless it is linkable, it is reached only by mail. Whoever controls the browser app's address could take its keys. */
             browser?: boolean;
             by_mail?: boolean;
-            /** @description It runs in a browser, and can take part in no call until it is updated. */
-            calls_need_update?: boolean;
             council: boolean;
             device: string;
             /** Format: int64 */
             held: number;
             history?: boolean;
-            /** @description It has asked this device for the earlier messages, and gets none of them until it is updated. */
-            history_needs_update?: boolean;
-            ignores_admins_post?: boolean;
             incompatible?: boolean;
             keeper: boolean;
             /** Format: date-time */

@@ -71,7 +71,7 @@ func New(
 	})
 	c.metadata.SetProvisional(func() metadata.View { return c.Views().Provisional().View })
 	c.aside = &Aside{facts: facts, roster: roster, out: out, index: c.index, contents: c}
-	c.fetcher = &Fetcher{facts: facts, roster: roster, peers: peers, out: out, keys: keys, metadata: c.metadata, contents: c}
+	c.fetcher = &Fetcher{facts: facts, roster: roster, peers: peers, out: out, keys: keys, contents: c}
 	c.prologue = &Prologue{facts: facts, roster: roster, peers: peers, out: out, contents: c, stored: prologueState{States: &receivedStates{}}}
 	c.timers = &Timers{facts: facts, peers: peers, out: out, outbox: own, contents: c}
 	c.views = &Views{

@@ -7,8 +7,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/contents"
-	"github.com/demes-chat/demes/internal/chat/metadata"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
@@ -211,29 +209,5 @@ func TestContentsAreAskedForAgainOnANewConnection(t *testing.T) {
 	fetcher.Connected(ann.ID)
 	if lost.OneSentTo(ann).GetRevealAsk().GetFrom() != first.GetFrom() {
 		t.Error("the contents are not asked for on the new connection")
-	}
-}
-
-func TestTheBoardIsAskedForOnEachConnectionUntilItComes(t *testing.T) {
-	s := sessiontest.Chat(t, 3)
-	ann, old, r := s.A[0], s.A[1], newReader(s, s.A[2], true)
-	board := r.contents.Metadata()
-	board.LoadBoard(nil)
-	r.Connect(ann)
-	r.Peers.RecordVersion(ann.ID, r.OwnVersion())
-	r.Peers.RecordVersion(old.ID, &wire.Version{Release: session.BoardRelease - 1})
-	for range 2 {
-		r.contents.Fetcher().Connected(ann.ID)
-		board.Request()
-		board.Request()
-		if r.OneSentTo(ann).GetRevealAsk().GetFrom() != metadata.AskIndex {
-			t.Fatal("the board is not asked for")
-		}
-	}
-	board.HandleRevealed(ann.ID, &wire.Revealed{})
-	r.contents.Fetcher().Connected(ann.ID)
-	board.Request()
-	if len(r.Turn().Frames) != 0 {
-		t.Error("a member who has answered is asked again")
 	}
 }

@@ -126,11 +126,10 @@ func (r reader) Shows(message demes.EventID) bool {
 	return !r.c.IsWithheld(e, entry.Index)
 }
 
-func (r reader) Author(d demes.DeviceID) demes.Peer              { return r.c.aside.author(d) }
-func (r reader) PersonName(d demes.DeviceID) string              { return r.c.roster.PersonName(d) }
-func (r reader) PersonOf(d demes.DeviceID) demes.AccountID       { return r.c.roster.PersonOf(d) }
-func (r reader) IsMine(d demes.DeviceID) bool                    { return r.c.roster.IsMine(d) }
-func (r reader) OlderThan(release uint32) (demes.DeviceID, bool) { return r.c.peers.OlderThan(release) }
+func (r reader) Author(d demes.DeviceID) demes.Peer        { return r.c.aside.author(d) }
+func (r reader) PersonName(d demes.DeviceID) string        { return r.c.roster.PersonName(d) }
+func (r reader) PersonOf(d demes.DeviceID) demes.AccountID { return r.c.roster.PersonOf(d) }
+func (r reader) IsMine(d demes.DeviceID) bool              { return r.c.roster.IsMine(d) }
 
 // Departure returns the log index at which a person first left or was removed after the given index, or 0 if that
 // has not happened.

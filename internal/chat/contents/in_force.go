@@ -31,7 +31,7 @@ func (vs *Views) InForce(message journal.Entry) (standing []journal.Entry, edite
 	takenBack := map[reaction]bool{}
 	for _, a := range slices.Backward(said) {
 		switch r := (reaction{vs.roster.PersonOf(a.Event.ID.Device), wire.EmojiKey(a.Says.GetReact() + a.Says.GetUnreact())}); {
-		case a.Says.GetBoard() != nil: // to older releases it looks like a reaction
+		case a.Says.GetBoard() != nil: // it has the form of a reaction
 		case a.Says.GetEdit() != "" && editable:
 			stands[a.Says], edited = !edited, true
 		case a.Says.GetUnreact() != "":

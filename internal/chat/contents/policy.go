@@ -77,7 +77,7 @@ func (c *Contents) IsWithheld(e *demes.Event, index uint64) bool {
 	if IsDiscarded(e.Plain) {
 		return true
 	}
-	// Hide unauthorized posts, and fallback texts, which are meant only for older releases.
+	// Hide unauthorized posts, and stored texts that only repeat a change of the board.
 	if e.Kind == demes.KindMessage && (wire.IsFallback(e.Plain) || c.Refuses(e.ID, index)) {
 		return true
 	}

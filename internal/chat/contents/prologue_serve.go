@@ -186,7 +186,7 @@ func (p *Prologue) writtenAlone() (messages []journal.Entry) {
 }
 
 // mayPassOn reports whether a message is readable, shown to all members, and not deleted. The message of a call is
-// left out, because a guest of an earlier release gets no steps of it.
+// left out.
 func (p *Prologue) mayPassOn(entry journal.Entry) bool {
 	c, e := p.contents, entry.Event
 	content, err := wire.OpenContent(e, c.timers.unexpiredContent(e))

@@ -158,7 +158,7 @@ func (p *Prologue) endsAtJoin(response *wire.Prologue) bool {
 	return response.GetBelow() == p.facts.State().MayReadFrom(p.facts.Self())
 }
 
-// anchorOfAmend returns the anchor that orders an amend of the prologue. Earlier releases send no index.
+// anchorOfAmend returns the anchor that orders an amend of the prologue. A stored one may have no index.
 func (p *Prologue) anchorOfAmend(one *wire.PrologueEvent) anchor {
 	return anchor{index: max(min(one.GetIndex(), p.facts.State().MayReadFrom(p.facts.Self())-1), 1)}
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/keys"
-	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/planted"
@@ -43,7 +42,6 @@ type Fetcher struct {
 	peers    *session.Peers
 	out      *session.Turn
 	keys     *keys.Keys
-	metadata *metadata.Metadata
 	contents *Contents
 
 	noKeys           Span                    // settled events whose keys will never arrive
@@ -112,7 +110,6 @@ func (fr *Fetcher) Connected(d demes.DeviceID) {
 	if fr.missed.requestedAt[d] >= 0 {
 		delete(fr.missed.requestedAt, d)
 	}
-	fr.metadata.Connected(d)
 }
 
 // deferUnavailable skips the log entries whose plaintext no connected member can supply, and schedules a later
@@ -203,10 +200,6 @@ func (fr *Fetcher) Sources() (out []demes.DeviceID) {
 // includes only events that the member may read. A member that has left or is being removed gets an empty
 // response.
 func (fr *Fetcher) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
-	if m.GetFrom() == metadata.AskIndex {
-		fr.metadata.Reveal(from)
-		return nil
-	}
 	if m.GetFrom() == pendingIndex {
 		return fr.revealPending(from, m.GetPending())
 	}
@@ -263,10 +256,6 @@ func (fr *Fetcher) WithholdFromRemoved() {
 // StepRevealed stores the plaintexts that a member has sent in response to a request. It verifies each against the
 // hash that its author signed.
 func (fr *Fetcher) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
-	if m.GetFrom() == metadata.AskIndex {
-		fr.metadata.HandleRevealed(from, m)
-		return nil
-	}
 	if m.GetFrom() == pendingIndex {
 		return fr.handleRevealedPending(from, m)
 	}

@@ -3,10 +3,10 @@ package contents
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/metadata"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/storekey"
@@ -21,9 +21,8 @@ import (
 var revealedValue = storekey.NewChat("revealed-pending", storekey.InBackup, storekey.KeptOnRejoin)
 
 const (
-	// pendingIndex is the From and To of such a request and its response. No log reaches it, so earlier releases
-	// ignore them.
-	pendingIndex = metadata.AskIndex - 1
+	// pendingIndex is the From and To of such a request and its response. No log reaches it.
+	pendingIndex = math.MaxUint64 - 1
 	// maxRequestedPending limits the events in one request.
 	maxRequestedPending = 1024
 	// maxPendingTries is how often a request is sent without any result.

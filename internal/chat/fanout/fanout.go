@@ -163,11 +163,11 @@ func (fo *Fanout) fitVoters() (out []demes.DeviceID) {
 }
 
 // supportsForwarding reports whether a device can forward the Raft leader's frames or receive forwarded ones. The
-// device must be a connected member with a recent enough release. It must not be in low-power sleep, in which it
+// device must be a connected member. It must not be in low-power sleep, in which it
 // closes most of its links.
 func (fo *Fanout) supportsForwarding(d demes.DeviceID) bool {
 	connected := fo.facts.State().IsMember(d) && fo.peers.Attends(d)
-	return connected && fo.peers.HasRelease(d, wire.LargeChatRelease) && !fo.hosts.IsAsleep(d)
+	return connected && !fo.hosts.IsAsleep(d)
 }
 
 // voterFor chooses which Raft voter forwards the leader's frame f to its recipient. It returns this device if f

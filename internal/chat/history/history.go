@@ -48,8 +48,6 @@ type History struct {
 	contents *contents.Contents
 	changes  *changes.Changes
 	visible  visible
-	// gotDropped marks the devices that were served an event without its payload.
-	gotDropped session.PerPeer[bool]
 
 	target   *wire.HistoryEnd // the head and state with which this device joined; nil: there is nothing to fetch
 	replayed *ledger.State    // the state after the fetched entries; nil: none yet
@@ -76,15 +74,7 @@ func New(
 ) *History {
 	return &History{
 		facts: facts, roster: roster, peers: peers, verifier: verifier, status: status, out: out, contents: reading, changes: changes,
-		gotDropped: session.NewPerPeer[bool](peers),
 	}
-}
-
-// NeedsUpdate reports whether device d must update its software to read the chat history that it has requested.
-func (h *History) NeedsUpdate(d demes.DeviceID) bool {
-	// gotDropped is not persisted: d keeps retrying, which sets it again after a restart.
-	v, known := h.peers.VersionOf(d)
-	return known && v.Release < wire.DroppingRelease && h.gotDropped.Get(d)
 }
 
 // mayReadEarlier reports whether member d may read any of the log from before d joined. That is allowed if another
@@ -242,10 +232,6 @@ func (h *History) Serve(from demes.DeviceID, m *wire.Fetch) error {
 		for _, entry := range entries {
 			if entry.Index <= h.facts.Log().Durable() {
 				answer.Entries = append(answer.Entries, session.PutEntry(entry, false))
-			}
-			if entry.Event != nil && wire.IsDropped(entry.Event) && !h.gotDropped.Get(from) {
-				*h.gotDropped.Of(from) = true
-				h.out.Notify(session.Notice{Kind: session.NoticeMembers})
 			}
 		}
 	}

@@ -133,23 +133,6 @@ func TestAQuestionThatWasLostWithItsConnectionIsRepeated(t *testing.T) {
 	}
 }
 
-func TestAReleaseThatCannotReadTheHistoryIsNamed(t *testing.T) {
-	for _, c := range []struct {
-		release              uint32
-		dropped, needsUpdate bool
-	}{{wire.DroppingRelease - 1, true, true}, {wire.DroppingRelease - 1, false, false}, {wire.DroppingRelease, true, false}} {
-		s, founder, newcomer := join(t, true)
-		founder.Peers.RecordVersion(newcomer.Self(), &wire.Version{Release: c.release})
-		if c.dropped {
-			founder.dropsPayload(t)
-		}
-		answer(s, founder, newcomer)
-		if got := founder.history.NeedsUpdate(newcomer.Self()); got != c.needsUpdate {
-			t.Errorf("release %d, with a dropped payload: %t; needs an update: %t", c.release, c.dropped, got)
-		}
-	}
-}
-
 // dropsPayload deletes the chat's first message, and drops its payload.
 func (d device) dropsPayload(t *testing.T) {
 	messages, err := d.Disk.Messages(d.ChatID(), 0, 0, 1)

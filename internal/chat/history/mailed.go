@@ -2,12 +2,10 @@ package history
 
 import (
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// By mail the history travels in parts, or whole with an earlier release (spec/members.md#enclosures).
+// By mail the history travels in parts (spec/members.md#enclosures).
 
 // MissingUpTo returns the log index up to which this device has yet to fetch the history, or 0 if it needs none.
 func (h *History) MissingUpTo() uint64 {
@@ -15,27 +13,6 @@ func (h *History) MissingUpTo() uint64 {
 		return 0
 	}
 	return h.target.GetHead().GetIndex()
-}
-
-// ReadWhole returns the whole log up to the given index, for sending to a member in one message of at most
-// maxBytes. The entries are nil if they cannot all be sent.
-func (h *History) ReadWhole(to demes.DeviceID, last uint64, maxBytes int) (entries []journal.Entry) {
-	// The member must be entitled to the history, this device must have all of it, and it must fit in maxBytes.
-	if !h.CanServe(to, 1, last) {
-		return nil
-	}
-	for room := maxBytes; uint64(len(entries)) < last; {
-		part, _ := h.facts.Store().Settled(h.facts.ChatID(), uint64(len(entries))+1, wire.MaxBatch) // an error ends the chat
-		part = part[:min(uint64(len(part)), last-uint64(len(entries)))]
-		for _, entry := range part {
-			room -= len(wire.Marshal(session.PutEntry(entry, false)))
-		}
-		if len(part) == 0 || room < 0 {
-			return nil
-		}
-		entries = append(entries, part...)
-	}
-	return entries
 }
 
 // CanServe reports whether a member is entitled to the history, and this device has the entries from first to last.
@@ -58,7 +35,7 @@ func (h *History) IsAdopting() bool { return h.target != nil && h.proven }
 // earlier ones are missing. An invalid history is dropped, and requested again.
 func (h *History) ApplyPart(from demes.DeviceID, first uint64, entries []*wire.SettledEntry) {
 	end := first + uint64(len(entries))
-	if h.MissingUpTo() == 0 || h.distrusted[from] || len(entries) == 0 {
+	if h.MissingUpTo() == 0 || h.distrusted[from] || first == 0 || len(entries) == 0 {
 		return
 	}
 	if isWhole := first == 1 && end > h.MissingUpTo(); isWhole {

@@ -67,7 +67,7 @@ func (h *Hosting) ReportLatency(reports []*wire.Report) {
 		h.StepLatency(h.facts.Self(), &wire.Latency{Reports: reports})
 		return
 	}
-	h.peers.Send(host, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{Reports: h.adaptReports(host, reports)}}})
+	h.peers.Send(host, &wire.Frame{Kind: &wire.Frame_Latency{Latency: &wire.Latency{Reports: reports}}})
 }
 
 // Woke resumes latency reporting after device d, possibly this device, has woken from low-power sleep. The reports

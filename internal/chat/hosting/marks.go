@@ -85,10 +85,9 @@ func (mk *Marks) ReportMarks() {
 // OwnMarks builds this device's progress report: its last committed log entry, its read position and its wall
 // clock.
 func (mk *Marks) OwnMarks() *wire.Marks {
-	host, _ := mk.hosts.CurrentHost()
 	return &wire.Marks{
 		Held: mk.facts.State().Position, Read: mk.outbox.ReadMarks().Receipt(), Head: wire.PutHead(mk.facts.State().Head), WallMs: mk.facts.Now().Wall,
-		Seatless: mk.peers.IsNonVotingFor(host), Unseen: mk.reads.UnseenOf(mk.facts.Self()), Lacks: mk.reads.OwnLacks().Wire(),
+		Seatless: mk.facts.IsNonVoting(), Unseen: mk.reads.UnseenOf(mk.facts.Self()), Lacks: mk.reads.OwnLacks().Wire(),
 	}
 }
 

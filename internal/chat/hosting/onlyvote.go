@@ -16,8 +16,6 @@ const (
 	// requestHold is how long a vote that a user has moved to a browser has no heir, in ms: long enough for a daily
 	// browser to fill its record of attendance.
 	requestHold = attendance.Window * attendance.DayMs
-	// keepsVoteRelease is the first release whose browsers keep an only vote in a chat with a server.
-	keepsVoteRelease = 8
 )
 
 // MayTakeOver reports whether this host may hand over to d unasked, over a link or by mail. That is restricted only
@@ -72,18 +70,10 @@ func (h *Hosting) isRegularMember(d demes.DeviceID) bool {
 	return h.facts.State().IsMember(d) && !h.roster.IsOut(d) && h.peers.Attendance().IsRegular(d)
 }
 
-// isDependable reports whether d is installed, or a browser that a server can wake for its vote. A browser of an
-// earlier release is not: it passes the vote to any installed device.
+// isDependable reports whether d is installed, or a browser that a server can wake for its vote.
 func (h *Hosting) isDependable(d demes.DeviceID) bool {
 	state := h.facts.State()
-	return !state.Members[d].IsBrowser() || state.LinksBrowsers() && !h.isEarlierRelease(d)
-}
-
-// isEarlierRelease reports whether d is known to run a release before keepsVoteRelease. A link reveals that before
-// any vote moves over it.
-func (h *Hosting) isEarlierRelease(d demes.DeviceID) bool {
-	v, known := h.peers.VersionOf(d)
-	return known && v.Release < keepsVoteRelease
+	return !state.Members[d].IsBrowser() || state.LinksBrowsers()
 }
 
 // isLikelyToStay reports whether member d is the founder's or an admin's, or has been a member for minStay.
@@ -93,10 +83,10 @@ func (h *Hosting) isLikelyToStay(d demes.DeviceID) bool {
 }
 
 // mayRequestVoteFor reports whether a user may move the host's only vote to browser d, despite its standing.
-func (h *Hosting) mayRequestVoteFor(d, host demes.DeviceID) bool {
+func (h *Hosting) mayRequestVoteFor(d demes.DeviceID) bool {
 	state := h.facts.State()
 	isServedBrowser := state.Members[d].IsBrowser() && h.isDependable(d)
-	return isServedBrowser && len(state.Council) == 1 && !h.isEarlierRelease(host)
+	return isServedBrowser && len(state.Council) == 1
 }
 
 // holdsVoteByRequest reports whether this host is a browser with a server, and a user has lately made it the host. The

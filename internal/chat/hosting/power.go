@@ -4,8 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/council/centrality"
@@ -27,12 +25,8 @@ func (h *Hosting) isFit(d demes.DeviceID) bool { return h.peers.StandingOf(d) ==
 func (h *Hosting) StandingChanged(d demes.DeviceID) {
 	h.dirty, h.urgent = true, true
 	h.hosts.ScheduleDuties(0)
-	if d != h.facts.Self() {
-		return
-	}
-	h.yielding = yielding{}
-	if host, known := h.hosts.CurrentHost(); known && h.peers.IgnoresPower(host) {
-		h.ReportLatency(h.OwnReports())
+	if d == h.facts.Self() {
+		h.yielding = yielding{}
 	}
 }
 
@@ -144,7 +138,7 @@ func (h *Hosting) mayYieldTo(d demes.DeviceID) bool {
 // is. Phones and devices in low-power sleep are less suited than other devices, except for an only vote in a chat with
 // a server.
 func (h *Hosting) checkHostCandidate(candidate, leader demes.DeviceID) error {
-	if h.mayRequestVoteFor(candidate, leader) {
+	if h.mayRequestVoteFor(candidate) {
 		return nil
 	}
 	if h.peers.StandingOf(candidate) <= h.peers.StandingOf(leader) && (!h.hosts.IsAsleep(candidate) || !h.isFit(leader)) {
@@ -161,64 +155,4 @@ func (h *Hosting) presenceOf(d demes.DeviceID) centrality.Presence {
 		return centrality.Battery
 	}
 	return centrality.Normal
-}
-
-// A host of an older release ignores power states. A device that is not fit reports what such a host does
-// understand: that its connections are erratic, and that it does not vote.
-
-// adaptReports returns the latency reports to send to the Raft leader. It inflates them if necessary to keep this
-// device from being chosen as the next leader.
-func (h *Hosting) adaptReports(host demes.DeviceID, reports []*wire.Report) (out []*wire.Report) {
-	// A phone or sleeping device should not lead, but a leader on an older release ignores power states and ranks by
-	// latency alone.
-	if h.isFit(h.facts.Self()) || h.peers.KnowsPower(host) {
-		return reports
-	}
-	for _, r := range reports {
-		r = proto.CloneOf(r)
-		r.P95Us = centrality.MaxRTTMs * 1000
-		out = append(out, r)
-	}
-	return out
-}
-
-// ReviewVote decides whether this device, if it is a phone or in low-power sleep, declines to be a Raft voter. It
-// notifies the leader when the decision changes. Declining is needed only if the leader runs an older release,
-// which ignores power states.
-func (h *Hosting) ReviewVote() {
-	var to demes.DeviceID
-	if host, known := h.hosts.CurrentHost(); known && h.peers.IgnoresPower(host) && h.canBeSpared() {
-		to = host
-	}
-	before := h.peers.DeclineVote(to)
-	if before == to {
-		return
-	}
-	if h.peers.IsConnected(before) {
-		h.peers.SendHaveNow(before)
-	}
-	h.marks.ForceReport()
-}
-
-// canBeSpared reports whether this device should give up its Raft vote to a better suited device. Only phones and
-// sleeping devices do so, and only if enough better suited devices are connected.
-func (h *Hosting) canBeSpared() bool {
-	self, state := h.facts.Self(), h.facts.State()
-	if h.isFit(self) || h.facts.IsKeeper() {
-		return false
-	}
-	// Only one voter is spared at a time: a leader on an older release would remove all declining voters at once.
-	first := slices.IndexFunc(state.Council, func(d demes.DeviceID) bool { return !h.isFit(d) })
-	if state.Votes(self) && (state.Council[first] != self || len(state.Council) < 3) {
-		return false
-	}
-	votes := map[demes.AccountID]bool{} // by fit person who is connected
-	for _, d := range h.peers.ConnectedMembers() {
-		p := h.peers.Peer(d)
-		available := h.isFit(d) && h.peers.Attends(d) && p.Answered()
-		if available && !p.LostVote() && !h.voters.isLeaving(d) {
-			votes[state.AccountOf(d)] = votes[state.AccountOf(d)] || state.Votes(d)
-		}
-	}
-	return len(votes) >= 3 || slices.Contains(slices.Collect(maps.Values(votes)), false)
 }

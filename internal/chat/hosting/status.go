@@ -116,11 +116,10 @@ func (h *Hosting) sendStatus(to demes.DeviceID, status *wire.Status) {
 	switch l := h.links.Of(to); {
 	case !h.facts.State().IsMember(to):
 		status = proto.CloneOf(status)
-		status.Head = h.proofs.ForKeeper(to, status.Head)
 		for _, one := range status.GetHeld() {
 			one.Read = 0
 		}
-	case h.IsLarge() && h.peers.HasRelease(to, wire.LargeChatRelease):
+	case h.IsLarge():
 		status = h.statusEncoder.For(&l.status)
 	}
 	if status != nil {

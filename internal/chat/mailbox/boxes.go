@@ -448,23 +448,17 @@ func (m *Mailbox) InitFromBase(base *wire.Base, secrets *mls.KeyPackageSecrets) 
 // SendBox tells a member how to access the chat's current box (message queue at the relays), by sending its URLs
 // and secret. It does so once per connection.
 func (m *Mailbox) SendBox(to demes.DeviceID) {
-	// The URLs and the secret are also in the log, but the member may have missed them there because of an older
-	// release or missing MLS keys.
+	// The URLs and the secret are also in the log, but the member may have missed them there for lack of MLS keys.
 	b, peers := m.stored.newest(), m.peers
 	unsent := b != nil && m.boxSent.Get(to) != peers.Peer(to).Since()
 	if !unsent || peers.SettledBy(to) < b.Index || m.roster.IsOut(to) {
 		return
 	}
-	if v, known := peers.VersionOf(to); known && v.Release >= firstRelease {
-		*m.boxSent.Of(to) = peers.Peer(to).Since()
-		info := b.wireAt(m.wall())
-		info.Unread = !m.enabled
-		peers.Send(to, &wire.Frame{Kind: &wire.Frame_Mailbox{Mailbox: info}})
-	}
+	*m.boxSent.Of(to) = peers.Peer(to).Since()
+	info := b.wireAt(m.wall())
+	info.Unread = !m.enabled
+	peers.Send(to, &wire.Frame{Kind: &wire.Frame_Mailbox{Mailbox: info}})
 }
-
-// firstRelease is the first release that supports mailboxes.
-const firstRelease = 4
 
 // StepMailbox handles a member's direct announcement of the chat's current store-and-forward queue. If the
 // announcement is acceptable, this device switches to that queue.
@@ -482,7 +476,7 @@ func (m *Mailbox) acceptBox(from demes.DeviceID, info *wire.Mailbox, anyRelays b
 	// The announcement cannot be verified against the log, so only a member who may choose relays can change them.
 	keepsRelays, mayChoose := slices.Equal(info.GetRelays(), m.Relays()), anyRelays || m.roster.MayChooseRelays(from, 0)
 	mayTell := m.stored.newest() == nil || keepsRelays || mayChoose || m.mayHaveMissedReopening(info)
-	if keepsRelays && (!mayChoose || len(info.GetSpares()) == 0) { // an earlier release passes on no spares
+	if keepsRelays && (!mayChoose || len(info.GetSpares()) == 0) { // a stored box may lack its spares
 		info = &wire.Mailbox{Relays: m.Relays(), Spares: m.Spares(), Secret: info.GetSecret(), Week: info.GetWeek(), Index: info.GetIndex(), Seen: info.GetSeen()}
 	}
 	if !wire.ValidMailbox(info) || !isPossible || !mayTell {

@@ -38,10 +38,8 @@ func (m *Mailbox) welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 	r := m.readers.recipient(guest)
 	ask := &wire.EnclosureAsk{Key: request.GetKey(), History: index, Prologue: m.contents.Prologue().IsOwedTo(guest)}
 	ask.Contents = m.writtenUnawareOf(index)
-	if request.GetCursor() != nil {
-		ask.Cursor = &wire.HistoryCursor{Entry: 1, Content: index}
-	}
-	r.Welcomed, r.NamesBox = true, ask.Cursor != nil
+	ask.Cursor = &wire.HistoryCursor{Entry: 1, Content: index}
+	r.Welcomed, r.NamesBox = true, true
 	r.OffAt, r.Farewell, r.KnowsOut = 0, nil, false
 	if r.Number == 0 || m.facts.State().Members[guest].SinceIndex == index { // otherwise it has the history
 		m.queueGuestAsk(guest, ask, size)

@@ -82,7 +82,7 @@ func originIn(v demes.MessageView, id demes.Hash) parts.Origin {
 func (of *originFinder) readersOf(message demes.EventID, index uint64) map[demes.DeviceID]parts.Reader {
 	state, readers := of.mailbox.facts.State(), map[demes.DeviceID]parts.Reader{}
 	for d, member := range state.Members {
-		reader := parts.Reader{Limit: of.mailbox.FileLimit(d), ReadsMail: of.mailbox.IsReadBy(d)}
+		reader := parts.Reader{ReadsMail: of.mailbox.IsReadBy(d)}
 		switch {
 		case member.Leaving:
 		case member.SinceIndex <= index:

@@ -223,8 +223,9 @@ func (m *Mailbox) Restore(values journal.Values) error {
 	if err := json.Unmarshal(values[Value], &m.stored); err != nil {
 		return fmt.Errorf("read the mailbox: %w", err)
 	}
-	for _, r := range m.stored.Recipients {
+	for d, r := range m.stored.Recipients {
 		r.holds = r.Pending
+		m.publishProtocol(d, r)
 	}
 	m.restoreLegacy(values[Value])
 	if m.stored.Vouches { // it used the mailbox in its last run

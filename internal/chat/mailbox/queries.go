@@ -134,7 +134,10 @@ func (m *Mailbox) have() *wire.Have {
 	}
 	var inThisLine session.Peer
 	inThisLine.RecordLine(facts.State().Head.Line)
-	return &wire.Have{Head: wire.PutHead(facts.State().Head), Marks: wire.PutMarks(marks), Removals: m.roster.RemovalNotesFor(&inThisLine)}
+	return &wire.Have{
+		Head: wire.PutHead(facts.State().Head), Marks: wire.PutMarks(marks), Removals: m.roster.RemovalNotesFor(&inThisLine),
+		Version: &wire.Version{Release: wire.Release},
+	}
 }
 
 // notifyMailed notifies the UI that a relay has stored an event, if the event is a message.

@@ -90,6 +90,7 @@ func (m *Mailbox) Step(letters [][]byte) {
 			continue
 		}
 		l := &letter{LetterBody: body, from: from, size: len(raw), readAt: m.now()}
+		m.dropOutdatedParts(l)
 		if m.apply(l) {
 			continue
 		}
@@ -210,6 +211,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	}
 	r.WroteAt = int64(min(l.GetNumber(), uint64(max(m.wall(), 0))))
 	m.confirmTime(r.WroteAt)
+	m.recordProtocol(l, r)
 	m.peers.Attendance().RecordSeen(l.from, r.WroteAt)
 	m.recordOnline(l.from)
 	isNewResend := m.updateService(l, r)

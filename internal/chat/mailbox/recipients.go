@@ -18,6 +18,8 @@ type recipient struct {
 	Number  uint64 // of its last letter; 0: none has arrived
 	WroteAt int64  // Unix ms of that letter, at most that of its arrival
 
+	Outdated bool `json:",omitempty"` // that letter is of an earlier protocol
+
 	Rest      []byte `json:",omitempty"` // the encoded EnclosureAsk for the next part of its history
 	Parts     int    `json:",omitempty"` // how many this device has posted for it
 	OwnBefore uint64 `json:",omitempty"` // this device's last settled event when it welcomed that one
@@ -31,7 +33,7 @@ type recipient struct {
 	Side   *recovery.Report `json:",omitempty"` // in its last letter; nil: that had none
 
 	Box       uint64 `json:",omitempty"` // it knows the boxes up to this log index
-	NamesBox  bool   `json:",omitempty"` // its release says so in letters, and follows pointers
+	NamesBox  bool   `json:",omitempty"` // a letter of it has named its box
 	Revoked   []byte `json:",omitempty"` // the hash of the revocations in its last letter
 	OwedSince int64  `json:",omitempty"` // Unix ms of the first post that it has not answered; 0: none
 	OwedUntil int64  `json:",omitempty"` // and of the last one
@@ -66,6 +68,7 @@ func (m *Mailbox) checkLastLetter() {
 		m.readers.presumeReceipts()
 	}
 	m.schedule.yield.awaitTurn(m.localLog)
+	m.repeatAfterUpdate()
 	hasExpired := m.wall()-int64(m.stored.Last) > newCopyLife
 	if m.inbox.lastOwn < m.stored.Last && !hasExpired {
 		m.inbox.mayHaveMissed = m.inbox.mayHaveMissed || m.awaitsResend()

@@ -99,9 +99,9 @@ func (rq *requester) applyEnclosure() {
 
 func (rq *requester) applyEntries(r *response) {
 	k, next, last := rq.stored, rq.history.NextMissing(), rq.history.MissingUpTo()
-	rq.history.ApplyPart(r.from, max(r.at.GetEntry(), 1), r.History)
+	rq.history.ApplyPart(r.from, r.at.GetEntry(), r.History)
 	r.History = nil
-	if r.at != nil && rq.history.NextMissing() != next {
+	if rq.history.NextMissing() != next {
 		k.ContentsUpTo, k.PartAt = last, rq.wall()
 	}
 }

@@ -36,10 +36,7 @@ func (rp *responder) answer(to demes.DeviceID, request []byte) *wire.Enclosure {
 	}
 	var at, rest *wire.HistoryCursor
 	refs := ask.GetContents()
-	switch {
-	case ask.GetCursor() == nil:
-		refs = append(refs, rp.addWholeHistory(out, to, ask.GetHistory())...)
-	case rp.canServePart(to, ask):
+	if rp.canServePart(to, ask) {
 		at, rest = ask.GetCursor(), rp.addPart(out, to, ask)
 		if at.GetEntry() == 1 && rest.GetEntry() != 0 {
 			out.Newest = rp.contents.Prologue().Newest(to, ask.GetHistory(), rp.partBytes()/2)
@@ -65,21 +62,6 @@ func (rp *responder) withoutDeleted(all []*wire.Content) []*wire.Content {
 	return slices.DeleteFunc(all, func(c *wire.Content) bool {
 		return deleted[demes.EventID{Device: wire.Device(c.GetDevice()), Seq: c.GetSeq()}]
 	})
-}
-
-// addWholeHistory adds the log up to an index to the response for an earlier release, if it fits. It returns the events
-// there that have contents, newest first.
-func (rp *responder) addWholeHistory(out *wire.Enclosed, to demes.DeviceID, last uint64) (refs []*wire.EventRef) {
-	entries := rp.history.ReadWhole(to, last, MaxEnclosed-proto.Size(out))
-	for _, entry := range entries {
-		out.History = append(out.History, session.PutEntry(entry, false))
-	}
-	for _, entry := range slices.Backward(entries) {
-		if entry.Event != nil && entry.Event.Kind.HasContent() {
-			refs = append(refs, wire.PutRef(entry.Event.ID))
-		}
-	}
-	return refs
 }
 
 // canServePart reports whether a request names a part of a history that this device has and may give.

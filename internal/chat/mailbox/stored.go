@@ -62,6 +62,8 @@ type storedState struct {
 	ReadAt  int64  // Unix ms when the box was last read to its end
 	CopyID  string `json:",omitempty"` // the last copyID passed to SetEnabled
 
+	LastRelease uint32 `json:",omitempty"` // that wrote the letter Last; 0: one before 9
+
 	Resend   uint64 // ID of this device's unanswered resend request; 0: none
 	ResendAt int64  // Unix ms when that request was made
 

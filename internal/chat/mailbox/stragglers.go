@@ -39,8 +39,8 @@ type stragglers struct {
 	slips       *SlipQueue
 }
 
-// reads reports whether the device has confirmed that it knows a box or a later one. An earlier release names no box,
-// so its log has to stand for that.
+// reads reports whether the device has confirmed that it knows a box or a later one. Until a letter of it names
+// its box, its log stands for that.
 func (r *recipient) reads(b *box) bool {
 	return r.Box >= b.Index || !r.NamesBox && r.Index >= b.Index
 }

@@ -146,6 +146,7 @@ func (m *Mailbox) Posted(l *Letter) {
 		m.requester.recordPosted(l.asked)
 	}
 	k.Last, k.Marked, k.ReadAt, k.changed = l.body.GetNumber(), markOf(&letter{LetterBody: l.body}, facts.Self()).Seq, m.wall(), true
+	k.LastRelease = wire.Release
 	s.due, s.postedAt, s.failures, s.receiptAt, s.lastHave, m.copyCheck.proofs = false, m.now(), 0, 0, wire.Marshal(l.body.GetHave()), nil
 	if l.body.GetHave().GetHead().GetLine() == facts.State().Head.Line && l.parcel.to <= facts.State().Head.Index {
 		m.markCleared(l.parcel)

@@ -34,6 +34,6 @@ func (r *Raft) canReceiveVote(d demes.DeviceID) bool {
 	if state.Members[r.facts.Self()].IsBrowser() {
 		return true
 	}
-	// An installed device passes a vote by mail only in a group (ledger.State.IsPassingVote), and not to an earlier release.
-	return len(state.People()) > 2 && r.proofs.IsUpdated(d) && !r.peers.SameLine(d)
+	// An installed device passes a vote by mail only in a group (ledger.State.IsPassingVote).
+	return len(state.People()) > 2 && !r.peers.SameLine(d)
 }

@@ -113,7 +113,7 @@ func (r *Raft) follow(leader demes.DeviceID, term uint64) bool {
 		if l.from != leader || l.GetState().GetLine() != state.Head.Line {
 			continue
 		}
-		if l.Settled != nil && r.replication.StepFromLeader(leader, l.Settled) == proof.Fits {
+		if l.Settled != nil && r.replication.StepSigned(leader, l.Settled) == proof.Fits {
 			l.Settled = nil
 		}
 		if r.facts.Gone() || mail.StepLetter(leader, l.GetSnapshot(), l.GetAppend(), checks{r}) {

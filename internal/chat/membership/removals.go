@@ -162,15 +162,13 @@ func (m *Membership) joinedUninvited(device demes.DeviceID, e *demes.Event) bool
 // from the chat. An author who knew would not have let that account back in with an old invite.
 func (m *Membership) knewRemoval(e *demes.Event, account demes.AccountID) bool {
 	author := m.facts.State().Members[e.ID.Device]
-	version, isKnown := m.peers.VersionOf(e.ID.Device)
-	cancels := e.ID.Device == m.facts.Self() || version.Release > wire.ReleaseOf(nil) // 2b75ff3 cancels no links
 	missed := func(r *wire.Removal) bool {
 		here := r.GetIndex() != 0 && r.GetIndex() <= m.facts.Lines().SharedUpTo(r.GetLine(), m.facts.State().Head.Line)
 		if !session.IsOfPerson(r, account) {
 			return false
 		}
-		// A restart forgets who runs this release. A remover that signs a note has revoked the old links in the log.
-		refusesOldLinks := cancels || !isKnown && r.GetNote() != nil
+		// A stored removal of 0.0.2 has no note, and has revoked no links in the log.
+		refusesOldLinks := e.ID.Device == m.facts.Self() || r.GetNote() != nil
 		return !refusesOldLinks || !here || author.SinceIndex >= r.GetIndex() || m.roster.SeenBy(e) < r.GetIndex()
 	}
 	return author != nil && !slices.ContainsFunc(m.roster.Excluded().GetRemovals(), missed)

@@ -11,7 +11,7 @@ func (md *Metadata) SetAnew(old demes.ChatID, without []demes.AccountID) error {
 	for _, account := range without {
 		says.Without = append(says.Without, account[:])
 	}
-	return md.changeBoard(&wire.BoardChange{Kind: &wire.BoardChange_Anew{Anew: says}}, "")
+	return md.changeBoard(&wire.BoardChange{Kind: &wire.BoardChange_Anew{Anew: says}})
 }
 
 // anew returns which chat this one replaces, or nil.

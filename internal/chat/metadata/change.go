@@ -17,11 +17,7 @@ func (md *Metadata) Describe(text string) error {
 	if !wire.ValidDescription(text) {
 		return demes.ProblemOf(demes.CodeBadInput, "The description cannot be used", demes.Wordsf("A description is plain text of at most %d characters.", demes.MaxDescription))
 	}
-	fallback := "I removed the description of this chat."
-	if text != "" {
-		fallback = "New description of this chat:\n" + text
-	}
-	return md.changeBoard(&wire.BoardChange{Kind: &wire.BoardChange_Description{Description: text}}, fallback)
+	return md.changeBoard(&wire.BoardChange{Kind: &wire.BoardChange_Description{Description: text}})
 }
 
 // SetPicture changes the picture of the chat. An empty one removes it.
@@ -29,33 +25,21 @@ func (md *Metadata) SetPicture(picture []byte) error {
 	if !wire.ValidPicture(picture) {
 		return fmt.Errorf("picture of %d bytes: %w", len(picture), wire.ErrMalformed)
 	}
-	fallback := ""
-	if len(picture) > 0 {
-		fallback = "I changed the picture of this chat. Update DeMes to see it."
-	}
-	return md.changeBoard(&wire.BoardChange{Kind: &wire.BoardChange_Picture{Picture: picture}}, fallback)
+	return md.changeBoard(&wire.BoardChange{Kind: &wire.BoardChange_Picture{Picture: picture}})
 }
 
 // SetAdminsPost sets whether only the founder and admins post messages.
 func (md *Metadata) SetAdminsPost(on bool) error {
-	fallback := "Everybody can post in this chat again."
-	if on {
-		fallback = "From now on only admins can post in this chat. Members with a newer DeMes will not see what others write."
-	}
-	return md.changeBoard(&wire.BoardChange{Kind: &wire.BoardChange_AdminsPost{AdminsPost: on}}, fallback)
+	return md.changeBoard(&wire.BoardChange{Kind: &wire.BoardChange_AdminsPost{AdminsPost: on}})
 }
 
 // changeBoard queues a change to the chat's board (description, picture or who may post). Only the founder and
-// admins may do so. fallback, if not empty, is a text message that announces the change to members on older
-// releases.
-func (md *Metadata) changeBoard(change *wire.BoardChange, fallback string) error {
+// admins may do so.
+func (md *Metadata) changeBoard(change *wire.BoardChange) error {
 	if !md.roster.HasAdminRights(md.facts.Self(), 0) {
 		return feature.AdminsOnly()
 	}
 	_, err := md.outbox.SubmitContent(demes.KindAmend, &wire.MessageContent{Amend: wire.BoardAmend(change)}, "")
-	if err == nil && fallback != "" && md.peers.HasMemberWithoutBoard() {
-		_, err = md.outbox.SubmitContent(demes.KindMessage, &wire.MessageContent{Text: fallback, Fallback: true}, "")
-	}
 	return err
 }
 

@@ -14,14 +14,11 @@ import (
 // lobbyHistoryValue is the storage key of a choice that waits for the chat's start: a lobby takes no amends.
 var lobbyHistoryValue = storekey.NewChat("lobby-history", storekey.InBackup, storekey.KeptOnRejoin)
 
-// historyRelease is the first release that knows the setting, and puts it into a base (join snapshot).
-const historyRelease = 6
-
 // SetHistory changes the history setting. Only the founder and admins can do this.
 func (md *Metadata) SetHistory(on bool) error {
 	change := &wire.BoardChange{Kind: &wire.BoardChange_History{History: on}}
 	if md.facts.State().Live {
-		return md.changeBoard(change, "")
+		return md.changeBoard(change)
 	}
 	if !md.roster.HasAdminRights(md.facts.Self(), 0) {
 		return feature.AdminsOnly()
@@ -37,7 +34,7 @@ func (md *Metadata) SubmitLobbyChoice() {
 	if md.lobbyHistory == nil || !md.facts.State().Live {
 		return
 	}
-	_ = md.changeBoard(md.lobbyHistory, "") // if the user has lost the right, the UI reverts to the valid setting
+	_ = md.changeBoard(md.lobbyHistory) // if the user has lost the right, the UI reverts to the valid setting
 	md.lobbyHistory = nil
 	md.out.Put(lobbyHistoryValue, nil)
 }

@@ -34,15 +34,13 @@ type Metadata struct {
 
 	onMailboxChange func(e *demes.Event, says *wire.Mailbox, index uint64) // nil: no callback is set
 
-	title         Title                      // if it was changed
-	board         map[part]posting           // the current change of each field
-	adminsPost    session.Schedule           // 1 where only admins post
-	lacksBoard    bool                       // the base (join snapshot) had none, or no history setting
-	lobbyHistory  *wire.BoardChange          // the history setting, until the chat starts
-	lobbyWebApp   *wire.BoardChange          // the address of the browser app, until the chat starts
-	boardRequests map[demes.DeviceID]request // by member; not persisted
-	provisional   func() View
-	granted       demes.EventID // the timer request that this device has last granted; not persisted
+	title        Title             // if it was changed
+	board        map[part]posting  // the current change of each field
+	adminsPost   session.Schedule  // 1 where only admins post
+	lobbyHistory *wire.BoardChange // the history setting, until the chat starts
+	lobbyWebApp  *wire.BoardChange // the address of the browser app, until the chat starts
+	provisional  func() View
+	granted      demes.EventID // the timer request that this device has last granted; not persisted
 }
 
 // New returns the component that holds a chat's title, description and pictures, with no changes yet. eraseContent
@@ -53,7 +51,7 @@ func New(
 ) *Metadata {
 	md := &Metadata{
 		facts: facts, roster: roster, peers: peers, out: out, outbox: own, changes: changes, eraseContent: eraseContent,
-		board: map[part]posting{}, boardRequests: map[demes.DeviceID]request{},
+		board: map[part]posting{},
 	}
 	md.provisional = func() View { return md.With(nil) }
 	own.SetRequestedTimer(md.requestedTimer)
@@ -269,8 +267,6 @@ func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
 			md.post(p)
 		}
 	}
-	_, hasHistory := md.board[partHistory]
-	md.setLacksBoard(!hasHistory)
 	if p, is := md.board[partAdminsPost]; is {
 		md.recordAdminsPost(p.proof.GetIndex(), p.change.GetAdminsPost())
 	}
@@ -279,7 +275,6 @@ func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
 
 // Restore loads the chat's description, pictures and posting rule from the stored values after a restart.
 func (md *Metadata) Restore(values journal.Values) error {
-	md.lacksBoard = len(values[lacksBoardValue]) > 0
 	md.restoreLobbyChoice(values[lobbyHistoryValue])
 	md.restoreLobbyWebApp(values[lobbyWebAppValue])
 	md.adminsPost = session.ReadSchedule(values[adminsPostValue])
@@ -308,7 +303,7 @@ func (md *Metadata) Inherit(values journal.Values, upTo uint64) {
 	clear(md.board)
 	_ = md.Restore(values) // malformed parts are fetched again
 	md.Unsettle(upTo)
-	md.removePart(partHistory) // it may have been turned off, which the base of an earlier release does not say
+	md.removePart(partHistory) // it may have been turned off
 	md.removePart(partWebApp)  // likewise
 	md.LoadBoard(fresh)
 	md.saveAdminsPost()

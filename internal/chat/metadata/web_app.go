@@ -43,11 +43,10 @@ func (md *Metadata) SetWebApp(address string) error {
 }
 
 // SetDefaultWebApp gives the chat an address if nobody has set or removed one in the view, and the user is the founder
-// or an admin. It does nothing while an earlier release may have left an address out of this device's base.
+// or an admin.
 func (md *Metadata) SetDefaultWebApp(shown View, address string) error {
 	_, isChosen := shown.WebApp()
-	mayBeMissing := md.lacksBoard && md.peers.HasMemberBefore(historyRelease)
-	needsDefault := address != "" && !isChosen && !mayBeMissing
+	needsDefault := address != "" && !isChosen
 	if !needsDefault || !md.roster.HasAdminRights(md.facts.Self(), 0) {
 		return nil
 	}
@@ -59,7 +58,7 @@ func (md *Metadata) SubmitLobbyWebApp() {
 	if md.lobbyWebApp == nil || !md.facts.State().Live {
 		return
 	}
-	_ = md.changeBoard(md.lobbyWebApp, "") // if the user has lost the right, the chat has no address
+	_ = md.changeBoard(md.lobbyWebApp) // if the user has lost the right, the chat has no address
 	md.lobbyWebApp = nil
 	md.out.Put(lobbyWebAppValue, nil)
 }

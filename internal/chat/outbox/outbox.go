@@ -286,7 +286,7 @@ func (o *Outbox) checkLive() error {
 // SubmitContent queues a message, edit, deletion or reaction for sending. It is encrypted later, when it is
 // signed. key is an idempotency key, or empty.
 func (o *Outbox) SubmitContent(kind demes.Kind, content *wire.MessageContent, key string) (demes.EventID, error) {
-	if kind == demes.KindMessage && !content.GetFallback() {
+	if kind == demes.KindMessage {
 		if err := o.checkPosting(); err != nil {
 			return demes.EventID{}, err
 		}

@@ -79,9 +79,6 @@ func (p *Proofs) keep(acks ...ack) {
 		if a.raw == nil || !p.facts.Knows(a.Signer) {
 			continue
 		}
-		if a.Term != 0 {
-			p.recordRelease(a.Signer, true)
-		}
 		if slices.ContainsFunc(p.acks, func(known ack) bool { return p.supersedes(known, a) }) {
 			continue
 		}
@@ -164,8 +161,8 @@ func (p *Proofs) advanceProven() {
 		if a.Index <= k.ChangedAt {
 			voters = k.previous()
 		}
-		evidence := Evidence{acks: p.matching(a.Index, a.Index), lineage: lineage{host: state.Host}}
-		if p.isSigned(voters, evidence, a.Index) || p.isPresumed(voters, evidence, a.Index) {
+		evidence := Evidence{acks: p.matching(a.Index, a.Index)}
+		if p.isSigned(voters, evidence, a.Index) {
 			k.Proven, p.changed = a.Index, true
 			return
 		}
@@ -189,14 +186,11 @@ func (p *Proofs) Newest() *wire.SignedHead {
 	if !isHere || head.Index == 0 {
 		return nil
 	}
+	own := p.sign(head)
 	if p.maySign() {
-		p.keep(p.sign(head))
+		p.keep(own)
 	}
-	ofHost := p.signedByHost()
-	if ofHost.head == head || p.needsHostsSignature() {
-		return p.Attach(ofHost.raw, 0)
-	}
-	return p.Attach(p.sign(head).raw, 0)
+	return p.Attach(own.raw, 0)
 }
 
 // Attach returns a signed head of the settled log with the proof of the entries from an index on. m may be nil.

@@ -60,7 +60,7 @@ func (b *branch) extend(offer Offer, entries ...*wire.SettledEntry) {
 		}
 		b.size += len(next.record.GetBody())
 		b.steps = append(b.steps, next)
-		b.evidence.Extend(offer, next.head, nil)
+		b.evidence.Extend(offer, next.head)
 	}
 }
 
@@ -87,7 +87,7 @@ type provenPart struct {
 // replay applies a branch to the state at its fork, as far as it is proven. So the result depends on the branch alone,
 // and not on whom this device knows.
 func (p *Proofs) replay(b *branch, atFork *ledger.State) (proven provenPart) {
-	acks, state, found := p.signatures(b.evidence), atFork.Clone(), rollback.NewCollector(atFork)
+	acks, state, found := b.evidence.signatures(), atFork.Clone(), rollback.NewCollector(atFork)
 	for _, s := range b.steps {
 		entry, voters := p.entryOf(s, state), state.Council
 		if !council.Proves(voters, acks, s.head.Index) || wire.IsResigned(s.record) {

@@ -33,19 +33,22 @@ func (o Offer) claim(d demes.DeviceID, head demes.Head) {
 
 // Evidence collects the acks of the heads along an order.
 type Evidence struct {
-	acks    []ack
-	lineage lineage
+	acks []ack
 }
 
-// NewEvidence returns the evidence for an order that continues the settled log.
-func (p *Proofs) NewEvidence() Evidence {
-	return Evidence{lineage: lineage{host: p.facts.State().Host, voters: p.facts.State().Council}}
-}
-
-// Extend adds the order's next head. record is nil if its entry is an event.
-func (e *Evidence) Extend(offer Offer, head demes.Head, record *wire.Record) {
+// Extend adds the order's next head.
+func (e *Evidence) Extend(offer Offer, head demes.Head) {
 	e.acks = append(e.acks, offer[head]...)
-	e.lineage.extend(record)
+}
+
+// signatures returns the acks that count towards a majority. A head that is only named in a letter does not.
+func (e *Evidence) signatures() (acks []council.Ack) {
+	for _, a := range e.acks {
+		if a.raw != nil {
+			acks = append(acks, a.Ack)
+		}
+	}
+	return acks
 }
 
 // settledBy returns the devices that have settled the entry at index.
@@ -72,11 +75,11 @@ func (p *Proofs) Accepts(e Evidence, record *wire.Record) bool {
 	if _, voters := wire.HostRecordIn(record); state.IsTakeover(voters) {
 		return false
 	}
-	if p.isWitnessed(e, index) {
-		p.stored.Stall.At = index // the next entry need not wait again
-		return true
+	if !p.isWitnessed(e, index) {
+		return false
 	}
-	return !isDisputed && p.isPresumed(state.Council, e, index)
+	p.stored.Stall.At = index // the next entry need not wait again
+	return true
 }
 
 // Keep stores the acks of the entries that have just settled from an order.
@@ -91,7 +94,7 @@ func (p *Proofs) Keep(e Evidence) {
 
 // isSigned reports whether those who decide have signed the entry at index.
 func (p *Proofs) isSigned(voters []demes.DeviceID, e Evidence, index uint64) bool {
-	if council.Proves(voters, p.signatures(e), index) {
+	if council.Proves(voters, e.signatures(), index) {
 		return true
 	}
 	return slices.ContainsFunc(e.settledBy(index), func(d demes.DeviceID) bool {

@@ -16,7 +16,6 @@ type posted struct {
 
 // HandleLetter reads the acks and heads in a member's letter. Only the newest letter of each member may be passed.
 func (p *Proofs) HandleLetter(from demes.DeviceID, l *wire.LetterBody) {
-	p.recordRelease(from, l.GetProof() != nil)
 	p.keep(p.open(l.GetProof().GetAcks())...)
 	p.recordClaim(from, l)
 }

@@ -35,9 +35,6 @@ func (p *Proofs) Connected(d demes.DeviceID) {
 	if s, since := p.links.sent.Of(d), p.peers.Peer(d).Since(); s.since != since {
 		*s, p.links.current = sent{since: since}, news{}
 	}
-	if p.IsNeeded() && p.peers.HasRelease(d, wire.ProofRelease) {
-		p.recordRelease(d, true)
-	}
 }
 
 func (p *Proofs) reviewLinks() {
@@ -102,7 +99,7 @@ func (p *Proofs) sendAcks(now news, own ack) {
 			continue
 		}
 		frame := &wire.Frame_Head{Head: signed}
-		if now.isHost && p.peers.HasRelease(d, wire.ProofRelease) {
+		if now.isHost {
 			frame.Head = p.Attach(signed, s.upTo)
 		}
 		p.peers.Send(d, &wire.Frame{Kind: frame})

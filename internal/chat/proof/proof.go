@@ -8,7 +8,6 @@
 //	places.go    the slots and terms that it signs, and takes from others
 //	prospect.go  what its Raft log would settle
 //	evidence.go  whether an entry of another device's order may settle
-//	releases.go  what only earlier releases need
 //	links.go     the exchange over links
 //	letters.go   the exchange by mail
 //	disputes.go  noticing two orders
@@ -52,10 +51,9 @@ type Proofs struct {
 	stateAt    func(index uint64) (*ledger.State, error)
 	hasMailbox func() bool
 
-	stored   storedState
-	changed  bool // stored or acks have changed since they were last persisted
-	acks     []ack
-	releases releases
+	stored  storedState
+	changed bool // stored or acks have changed since they were last persisted
+	acks    []ack
 
 	version  Version
 	reviewed Version // at the last refresh
@@ -71,7 +69,6 @@ type storedState struct {
 	Acks    []byte `json:",omitempty"` // an encoded ProofLetter
 	Proven  uint64 `json:",omitempty"` // the highest index whose head a majority has signed
 	EventAt uint64 `json:",omitempty"` // the index of the last event
-	HostAt  uint64 `json:",omitempty"` // and of the record with which the host has taken over
 
 	ChangedAt uint64             `json:",omitempty"` // the index of the last change of the council
 	Councils  [][]demes.DeviceID `json:",omitempty"` // those before it, the latest first
@@ -126,13 +123,11 @@ func (p *Proofs) formerCouncil() []demes.DeviceID {
 
 // Restore loads the persisted state after a restart.
 func (p *Proofs) Restore(values journal.Values) error {
-	for key, into := range map[storekey.Chat]any{valueProofs: &p.stored, valueSigners: &p.releases} {
-		if len(values[key]) == 0 {
-			continue
-		}
-		if err := json.Unmarshal(values[key], into); err != nil {
-			return fmt.Errorf("read the voters' signatures: %w", err)
-		}
+	if len(values[valueProofs]) == 0 {
+		return nil
+	}
+	if err := json.Unmarshal(values[valueProofs], &p.stored); err != nil {
+		return fmt.Errorf("read the voters' signatures: %w", err)
 	}
 	return p.restoreAcks()
 }
@@ -155,8 +150,8 @@ func (p *Proofs) Version() Version {
 	return p.version
 }
 
-// Settled records an entry that was just applied. council, host and slot are those before it.
-func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, host demes.DeviceID, slot uint64) {
+// Settled records an entry that was just applied. council and slot are those before it.
+func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, slot uint64) {
 	if !p.IsNeeded() {
 		return
 	}
@@ -168,9 +163,6 @@ func (p *Proofs) Settled(entry ledger.Entry, council []demes.DeviceID, host deme
 		p.changed = p.changed || k.EventAt <= k.Proven // further events need no write of their own
 		k.EventAt = state.Head.Index
 		return
-	}
-	if state.Host != host {
-		k.HostAt, p.changed = state.Head.Index, true
 	}
 	if !slices.Equal(council, state.Council) {
 		k.Former = slices.DeleteFunc(k.Former, func(d demes.DeviceID) bool { return slices.Contains(council, d) })
@@ -193,7 +185,7 @@ func (p *Proofs) NamedCouncils() [][]demes.DeviceID {
 // Unsettle handles a rollback of the log to an index.
 func (p *Proofs) Unsettle(to uint64) {
 	k := &p.stored
-	k.Proven, k.EventAt, k.HostAt = 0, min(k.EventAt, to), min(k.HostAt, to)
+	k.Proven, k.EventAt = 0, min(k.EventAt, to)
 	if k.ChangedAt > to {
 		k.ChangedAt, k.Sole = 0, soleVoter{}
 	}
@@ -231,14 +223,9 @@ func (p *Proofs) Review() {
 	}
 	p.refresh()
 	p.reviewLinks()
-	p.reviewReleases()
 	if p.changed {
 		p.stored.Acks, p.changed = p.encodeAcks(), false
-		p.put(valueProofs, p.stored)
+		raw, _ := json.Marshal(p.stored) // never fails
+		p.out.Put(valueProofs, raw)
 	}
-}
-
-func (p *Proofs) put(key storekey.Chat, value any) {
-	raw, _ := json.Marshal(value) // never fails
-	p.out.Put(key, raw)
 }

@@ -27,7 +27,6 @@ func newReader(t *testing.T, council string) *reader {
 	r.record('a', council)
 	r.Device = sessiontest.As(r.log, r.log.A[4])
 	r.proofs = proof.New(r.Facts, r.Roster, r.Peers, r.Hosts, r.Session.Turn, nil, func() bool { return true })
-	r.proofs.Begin(&wire.Signers{})
 	return r
 }
 
@@ -55,10 +54,10 @@ func (r *reader) signedBy(names string) *wire.SignedHead {
 func (r *reader) settles(want int, signed *wire.SignedHead) {
 	r.t.Helper()
 	before := r.State().Encode()
-	future, offer, evidence := r.State().Clone(), r.proofs.Offer(signed), r.proofs.NewEvidence()
+	future, offer, evidence := r.State().Clone(), r.proofs.Offer(signed), proof.Evidence{}
 	for _, entry := range r.Unapplied() {
 		future.Apply(entry)
-		evidence.Extend(offer, future.Head, entry.Record)
+		evidence.Extend(offer, future.Head)
 	}
 	if !bytes.Equal(before, r.State().Encode()) {
 		r.t.Fatal("a change of the clone has changed the state")
@@ -69,9 +68,9 @@ func (r *reader) settles(want int, signed *wire.SignedHead) {
 			r.proofs.RecordStall(future.Head)
 			break
 		}
-		council, host, slot := r.State().Council, r.State().Host, r.State().Slot
+		council, slot := r.State().Council, r.State().Slot
 		r.Apply(entry)
-		r.proofs.Settled(entry, council, host, slot)
+		r.proofs.Settled(entry, council, slot)
 		got++
 	}
 	r.proofs.Keep(evidence)
@@ -101,8 +100,8 @@ func TestAnOrderNeedsAMajorityOfEachCouncil(t *testing.T) {
 	r.settles(1, withC)
 	r.settles(0, r.signedBy("ac"))
 	r.settles(1, r.signedBy("ad"))
-	if acks := r.proofs.Newest().GetAcks(); len(acks) != 2 {
-		t.Errorf("it passes on %d acks beside the host's, want those of c and d", len(acks))
+	if acks := r.proofs.Newest().GetAcks(); len(acks) != 3 {
+		t.Errorf("it passes on %d acks beside its own, want those of a, c and d", len(acks))
 	}
 }
 
@@ -148,22 +147,6 @@ func TestTwoWitnessesAreEnoughAfterADay(t *testing.T) {
 	r.settles(2, r.signedBy("ad")) // but no takeover
 }
 
-func TestAVoterOfAnEarlierReleaseIsPresumedToSign(t *testing.T) {
-	r := newReader(t, "abc")
-	writes := func(name rune, part *wire.ProofLetter) {
-		r.proofs.HandleLetter(r.log.A[name-'a'].ID, &wire.LetterBody{Proof: part})
-	}
-	r.record('d', "abd")
-	writes('a', nil)
-	r.settles(0, r.signedBy("a")) // its own release selects nothing
-	writes('b', &wire.ProofLetter{})
-	writes('b', nil)
-	r.settles(0, r.signedBy("a")) // nor does a downgrade
-	writes('c', nil)
-	r.settles(0, r.signedBy("d")) // that host had no vote
-	r.settles(1, r.signedBy("a"))
-}
-
 func TestTheSameAckIsNewsOnlyOnce(t *testing.T) {
 	r := newReader(t, "abc")
 	var all []*wire.SignedHead
@@ -182,4 +165,12 @@ func TestTheSameAckIsNewsOnlyOnce(t *testing.T) {
 	if versions[0] != versions[1] {
 		t.Error("waiting orders would be retried for ever")
 	}
+}
+
+// The reader has heard from no voter, as a guest who has just joined.
+func TestOneVotersWordSettlesNothing(t *testing.T) {
+	r := newReader(t, "abc")
+	r.record('a', "abc")
+	r.settles(0, r.signedBy("a"))
+	r.settles(1, r.signedBy("ab"))
 }

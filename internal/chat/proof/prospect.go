@@ -60,12 +60,12 @@ func (p *Proofs) currentProspect() *prospect {
 func (p *Proofs) ProvenUpTo(slot uint64) uint64 {
 	future, offer, self := p.currentProspect(), p.Offer(nil), p.facts.Self()
 	own := ack{Ack: council.Ack{Signer: self, Index: math.MaxUint64, Settled: math.MaxUint64}, raw: &wire.SignedHead{}}
-	evidence := Evidence{acks: []ack{own}, lineage: lineage{host: self}}
+	evidence := Evidence{acks: []ack{own}}
 	for _, e := range future.entries {
-		evidence.Extend(offer, e.head, nil)
+		evidence.Extend(offer, e.head)
 	}
 	for _, e := range future.entries {
-		if !p.isSigned(e.voters, evidence, e.Index) && !p.isPresumed(e.voters, evidence, e.Index) {
+		if !p.isSigned(e.voters, evidence, e.Index) {
 			return min(slot, e.Slot-1)
 		}
 	}

@@ -40,7 +40,7 @@ func (w *chain) add(entry *wire.SettledEntry, offer proof.Offer) {
 	w.logMs = ledger.NextLogMs(w.logMs, entry.GetLogMs())
 	w.head.Index++
 	w.head.Hash = ledger.NextHash(w.head.Hash, w.logMs, wire.EntryHash(entry))
-	w.evidence.Extend(offer, w.head, entry.GetRecord())
+	w.evidence.Extend(offer, w.head)
 	w.size += len(entry.GetEvent().GetBody()) + len(entry.GetEvent().GetPayload()) + len(entry.GetRecord().GetBody())
 	if w.size > MaxChainBytes {
 		w.entries, w.tooLong = nil, true
@@ -69,7 +69,7 @@ func (u *catchUp) chainFrom(from demes.DeviceID) *chain {
 // newChain returns an empty buffer for a sender's unverified log entries, starting at the end of the committed
 // log.
 func (u *catchUp) newChain(from demes.DeviceID) *chain {
-	return &chain{from: from, base: u.facts.State().Head, head: u.facts.State().Head, logMs: u.facts.State().LogMs, evidence: u.proofs.NewEvidence()}
+	return &chain{from: from, base: u.facts.State().Head, head: u.facts.State().Head, logMs: u.facts.State().LogMs}
 }
 
 // trustedHeads returns the log positions (index and hash) against which entries from untrusted peers can be

@@ -36,22 +36,7 @@ func (u *catchUp) verifySignedHead(m *wire.SignedHead) signedHead {
 
 // StepSigned applies the order in a letter, as far as it is proven. The caller retries one that is deferred or doubted.
 func (u *catchUp) StepSigned(from demes.DeviceID, m *wire.Settled) proof.Verdict {
-	return u.stepOrder(from, m, u.verifySignedHead(m.GetSigned()))
-}
-
-// StepFromLeader is StepSigned for the settled entries in the council's part of a letter.
-func (u *catchUp) StepFromLeader(leader demes.DeviceID, m *wire.Settled) proof.Verdict {
-	if m.GetSigned() != nil {
-		return u.StepSigned(leader, m)
-	}
-	head, offer, isNext := u.proofs.ReadUnsigned(leader, m)
-	if !isNext {
-		return proof.Deferred
-	}
-	return u.stepOrder(leader, m, signedHead{head, offer})
-}
-
-func (u *catchUp) stepOrder(from demes.DeviceID, m *wire.Settled, signed signedHead) proof.Verdict {
+	signed := u.verifySignedHead(m.GetSigned())
 	isHere := func() bool { return m.GetFrom()+uint64(len(m.GetEntries())) <= u.facts.State().Head.Index+1 }
 	host, isHosted := u.hosts.CurrentHost()
 	switch {

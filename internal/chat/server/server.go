@@ -14,9 +14,6 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// firstRelease is the first release that knows servers.
-const firstRelease = 6
-
 // Access is what the relay needs to admit a chat's members. The zero value admits nobody.
 type Access struct {
 	Tag, Pass  string
@@ -108,13 +105,11 @@ func (a *Announcer) SendOffer(to demes.DeviceID) {
 	if a.access.Tag == "" || !a.facts.State().IsMember(to) || a.roster.IsOut(to) {
 		return
 	}
-	if v, known := a.peers.VersionOf(to); known && v.Release >= firstRelease {
-		own := a.facts.Config().Server
-		offer := &wire.ServerOffer{Origin: own.Origin, Pass: a.access.Pass, ServesApp: own.ServesApp}
-		offer.TakesChats = own.Homes != nil && own.Homes.IsHome(a.facts.ChatID())
-		offer.Room, offer.CertificateEndsMs = roomsToWire[a.warnings.Room], a.warnings.CertificateEnds
-		offer.Calls = a.callRelayFor(to)
-		a.pushes.describe(to, offer)
-		a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: offer}})
-	}
+	own := a.facts.Config().Server
+	offer := &wire.ServerOffer{Origin: own.Origin, Pass: a.access.Pass, ServesApp: own.ServesApp}
+	offer.TakesChats = own.Homes != nil && own.Homes.IsHome(a.facts.ChatID())
+	offer.Room, offer.CertificateEndsMs = roomsToWire[a.warnings.Room], a.warnings.CertificateEnds
+	offer.Calls = a.callRelayFor(to)
+	a.pushes.describe(to, offer)
+	a.peers.Send(to, &wire.Frame{Kind: &wire.Frame_Server{Server: offer}})
 }

@@ -11,7 +11,7 @@ import (
 
 func TestAnEventWithoutItsPayloadIsPendingOnlyAfterAMove(t *testing.T) {
 	s := sessiontest.Chat(t, 2)
-	d, other := sessiontest.As(s, s.A[0]), s.A[1].ID
+	d := sessiontest.As(s, s.A[0])
 	open := func(kind demes.Kind, signed, sent string) (*demes.Event, error) {
 		e := wire.Seal(s.A[1].Key, wire.Draft{Chat: s.Chat, ID: demes.EventID{Device: s.A[1].ID, Seq: 9}, Prev: demes.Hash{1}, Kind: kind, Payload: []byte(signed)})
 		o := d.OpenEvents([]*wire.Event{{Body: e.Body, Signature: e.Signature, Payload: []byte(sent)}})[0]
@@ -33,9 +33,5 @@ func TestAnEventWithoutItsPayloadIsPendingOnlyAfterAMove(t *testing.T) {
 	d.Lines().Known = map[uint64]*lines.Continuation{7: {}}
 	if !d.MayAcceptEvent(e) {
 		t.Error("it is refused after a move")
-	}
-	d.RecordVersion(other, &wire.Version{Release: wire.DroppingRelease - 1})
-	if d.MayAcceptEvent(e) || d.AllSupportDropped() {
-		t.Error("it is held although a member cannot read it")
 	}
 }

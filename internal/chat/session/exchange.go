@@ -48,7 +48,7 @@ func (ps *Peers) SendHave(to demes.DeviceID, answer bool) {
 	ps.Send(to, &wire.Frame{Kind: &wire.Frame_Have{Have: &wire.Have{
 		Head: wire.PutHead(ps.facts.state.Head), Marks: wire.PutMarks(ps.facts.pending.Marks()), Answer: answer, Remembered: seq,
 		RememberedHash: hash[:], RememberedHead: wire.PutHead(ps.Peer(to).newest), Lines: ps.facts.lines.Digest(),
-		Seatless: ps.IsNonVotingFor(to), Version: ps.facts.OwnVersion(), Removals: ps.roster.RemovalNotesFor(p), Power: ps.power.own, Unseen: ps.reads.UnseenOf(ps.facts.self),
+		Seatless: ps.facts.IsNonVoting(), Version: ps.facts.OwnVersion(), Removals: ps.roster.RemovalNotesFor(p), Power: ps.power.own, Unseen: ps.reads.UnseenOf(ps.facts.self),
 	}}})
 }
 

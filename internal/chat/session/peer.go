@@ -14,6 +14,7 @@ type Peer struct {
 	connected  bool
 	barred     bool                      // the link is up but the versions are incompatible, so this chat treats it as disconnected
 	foreign    demes.Release             // its release, if that speaks another protocol and prevents a link; otherwise empty
+	foreignAt  int64                     // Unix ms of the evidence for foreign
 	since      int64                     // when it last connected
 	lostAt     int64                     // when it last disconnected
 	head       demes.Head                // the settled head that it last reported
@@ -78,10 +79,6 @@ func (p *Peer) SetSilent(silent bool) { p.silent = silent }
 // SetBarred sets whether the chat treats this connected peer as offline because its version is incompatible.
 func (p *Peer) SetBarred(barred bool) { p.barred = barred }
 
-// SetForeign records that the peer is unreachable because it runs a release with a different network protocol. An
-// empty release clears the condition.
-func (p *Peer) SetForeign(release demes.Release) { p.foreign = release }
-
 // PerPeer holds one component's private state for each peer. An entry is evicted together with its Peer.
 type PerPeer[T any] struct {
 	peers *Peers
@@ -123,10 +120,6 @@ func (p *Peer) Connected() bool { return p.connected }
 
 // Barred reports whether the chat treats this connected peer as offline because its version is incompatible.
 func (p *Peer) Barred() bool { return p.barred }
-
-// Foreign returns the peer's app release if that release uses a different network protocol, which makes the peer
-// unreachable. Otherwise it returns "".
-func (p *Peer) Foreign() demes.Release { return p.foreign }
 
 // Since returns the time at which the peer last connected, in monotonic ms.
 func (p *Peer) Since() int64 { return p.since }

@@ -23,9 +23,8 @@ const (
 
 // power is this device's own power state.
 type power struct {
-	own        *wire.Power    // replaced, never modified in place
-	loweredAt  int64          // Mono ms when its standing last got worse; 0: never
-	declinedTo demes.DeviceID // the host that was asked not to make this device a voter; zero if none
+	own       *wire.Power // replaced, never modified in place
+	loweredAt int64       // Mono ms when its standing last got worse; 0: never
 }
 
 // powerOf returns the power state that device d last reported, or nil if it has reported none.
@@ -45,14 +44,6 @@ func (ps *Peers) OwnPower() *wire.Power { return ps.power.own }
 // PowerOf returns the last known power state of d, which may be this device. A device that has reported none is
 // assumed to be awake and on mains power.
 func (ps *Peers) PowerOf(d demes.DeviceID) demes.Power { return wire.GetPower(ps.powerOf(d)) }
-
-// KnowsPower reports whether device d has ever reported its power state. Older releases never do.
-func (ps *Peers) KnowsPower(d demes.DeviceID) bool { return ps.powerOf(d) != nil }
-
-// IgnoresPower reports whether d is connected and runs a release that does not support power states.
-func (ps *Peers) IgnoresPower(d demes.DeviceID) bool {
-	return ps.IsConnected(d) && ps.all[d].answered && !ps.KnowsPower(d)
-}
 
 // StandingOf rates how suitable device d is as Raft leader or voter, based on its power state. Lower is better.
 func (ps *Peers) StandingOf(d demes.DeviceID) Standing {
@@ -84,7 +75,7 @@ func (ps *Peers) ByStanding(devices []demes.DeviceID) []demes.DeviceID {
 }
 
 // RecordPower records the power state reported by device d, unless a newer report has already arrived on this
-// connection. A nil m means that d runs a release without power states.
+// connection.
 func (ps *Peers) RecordPower(d demes.DeviceID, m *wire.Power) {
 	if p := ps.Peer(d); m.GetNumber() >= p.powerNumber {
 		p.power, p.powerNumber = m, m.GetNumber()
@@ -101,19 +92,6 @@ func (o Owner) SetPower(p demes.Power, drowsy bool) {
 	if s.Peers.StandingOf(s.Facts.self) > before {
 		s.Peers.power.loweredAt = s.Facts.now.Mono
 	}
-}
-
-// DeclineVote makes this device advertise itself as non-voting to the given peer, so that the peer does not
-// promote it to Raft voter. It replaces and returns the peer set by the previous call, or the zero ID if there was
-// none.
-func (ps *Peers) DeclineVote(to demes.DeviceID) (before demes.DeviceID) {
-	before, ps.power.declinedTo = ps.power.declinedTo, to
-	return before
-}
-
-// IsNonVotingFor reports whether this device advertises itself to peer d as non-voting.
-func (ps *Peers) IsNonVotingFor(d demes.DeviceID) bool {
-	return ps.facts.IsNonVoting() || !d.IsZero() && d == ps.power.declinedTo
 }
 
 // EitherSleeps reports whether either this device or peer d is in low-power sleep. The link between them then carries no

@@ -91,7 +91,6 @@ func (a Absent) Words() demes.Words {
 
 // FillAnswer sets the fields of a join answer that name the awaited members.
 func (a Absent) FillAnswer(answer *wire.JoinAnswer) {
-	answer.Detail = a.String()
 	answer.Awaited = a.Names
 	answer.Needed = uint32(a.Needed)
 }

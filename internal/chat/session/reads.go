@@ -107,7 +107,7 @@ func (rs *Reads) RecordMarks(d demes.DeviceID, held, read uint64, lacks Lacks) {
 		rs.recordDelivered(m.Account, held, lacks)
 	}
 	read = min(read, end)
-	if read > r.read[m.Account] && !rs.facts.IsKeeper() { // hosts of older releases also send read positions to keepers
+	if read > r.read[m.Account] && !rs.facts.IsKeeper() {
 		r.read[m.Account] = read
 		r.readMore = r.readMore || !rs.roster.IsMine(d)
 		r.markDirty(rs.facts.now)

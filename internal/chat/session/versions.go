@@ -37,21 +37,6 @@ func (ps *Peers) VersionOf(d demes.DeviceID) (v Version, known bool) {
 	return v, known
 }
 
-// HasRelease reports whether device d is known to run the given release or a later one.
-func (ps *Peers) HasRelease(d demes.DeviceID, release uint32) bool {
-	return ps.versions.of[d].Release >= release
-}
-
-// OlderThan returns a member that is known to run a release earlier than the given one, if there is any.
-func (ps *Peers) OlderThan(release uint32) (_ demes.DeviceID, found bool) {
-	for _, d := range demes.SortedDevices(ps.facts.state.Members) {
-		if v, known := ps.versions.of[d]; known && v.Release < release {
-			return d, true
-		}
-	}
-	return demes.DeviceID{}, false
-}
-
 // RecordVersion records and persists the protocol version reported by device d, and reports whether the entry
 // changed.
 func (ps *Peers) RecordVersion(d demes.DeviceID, m *wire.Version) (changed bool) {
@@ -68,7 +53,7 @@ func (ps *Peers) RecordVersion(d demes.DeviceID, m *wire.Version) (changed bool)
 }
 
 func readVersion(m *wire.Version, seenMs int64) Version {
-	return Version{Release: wire.ReleaseOf(m), Rules: wire.RulesOr(m.GetRules()), Needs: wire.RulesOr(m.GetNeeds()), SeenMs: seenMs}
+	return Version{Release: m.GetRelease(), Rules: wire.RulesOr(m.GetRules()), Needs: wire.RulesOr(m.GetNeeds()), SeenMs: seenMs}
 }
 
 // RequiredRules returns the log protocol version that a device must support to participate in the chat. That is
@@ -96,14 +81,32 @@ func (ps *Peers) IsIncompatible(d demes.DeviceID) bool {
 	return isTooOld || isTooNew
 }
 
+// SetForeign records that device d spoke another protocol at a time in Unix ms, or this one if release is empty.
+func (ps *Peers) SetForeign(d demes.DeviceID, release demes.Release, at int64) {
+	p := ps.Peer(d)
+	if p.foreign != release {
+		ps.out.Notify(Notice{Kind: NoticeMembers})
+	}
+	p.foreign, p.foreignAt = release, at
+}
+
+// Foreign returns how the release of device d compares with this one if it speaks another protocol, and "" otherwise.
+// The evidence expires, so that the chat can continue without a device that was lost before its update.
+func (ps *Peers) Foreign(d demes.DeviceID) demes.Release {
+	p := ps.all[d]
+	if p == nil || ps.facts.Now().Wall-p.foreignAt > LetterTTL {
+		return ""
+	}
+	return p.foreign
+}
+
 // maySend reports whether frames may be sent to device d, given its protocol version. If the version matters and
 // is unknown, maySend requests it from d and returns false.
 func (ps *Peers) maySend(d demes.DeviceID) bool {
 	if _, known := ps.versions.of[d]; known {
 		return !ps.IsIncompatible(d)
 	}
-	// The version matters once the chat has upgraded its protocol. The peer might run release 2, which would ignore
-	// the upgrade and compute a different state.
+	// The version matters once the chat has upgraded its rules.
 	if ps.facts.RequiredRules() == wire.BaseRules || !ps.facts.Knows(d) {
 		return true
 	}

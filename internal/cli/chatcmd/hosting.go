@@ -3,6 +3,7 @@ package chatcmd
 import (
 	"context"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -80,6 +81,10 @@ Without --without, the command shows who is missing, and asks.`,
 				return err
 			}
 			return continueWithout(ctx, t, gone)
+		}
+		awaitsUpdate := slices.ContainsFunc(t.Chat.Members, func(m demes.MemberView) bool { return m.Council && m.Incompatible })
+		if t.Chat.Host == nil && len(t.Chat.CanContinue) == 0 && awaitsUpdate {
+			return demes.Problem(demes.CodeNeedsUpdate, "The chat waits for an update", wording.UpdateAdvice(t.Chat)+". Nothing is lost meanwhile.")
 		}
 		gone := missingFrom(t.Chat)
 		if len(gone) == 0 {

@@ -110,9 +110,6 @@ phone.`,
 		if history != nil && !*history {
 			warnOfSharingLinks(ctx, t)
 		}
-		if adminsPost {
-			warnOfUnseenWriters(t)
-		}
 		return nil
 	})
 }
@@ -132,20 +129,6 @@ func warnOfSharingLinks(ctx context.Context, t *task.Task) {
 	open, _ := client.Get[struct{ Invites []demes.OpenInviteView }](ctx, t.Node, t.InChat("invites")) // the setting is changed already
 	if slices.ContainsFunc(open.Invites, func(link demes.OpenInviteView) bool { return link.Past }) {
 		t.Warn("An open invite link still shares earlier messages", "To see and cancel it: demes chat invites")
-	}
-}
-
-// warnOfUnseenWriters names the members whose release does not know that only admins post.
-func warnOfUnseenWriters(t *task.Task) {
-	var names []string
-	for _, m := range t.Chat.Members {
-		stillWrites := m.IgnoresAdminsPost && m.Role == demes.RoleMember && !m.Keeper
-		if stillWrites && !slices.Contains(names, m.Name) {
-			names = append(names, m.Name)
-		}
-	}
-	if len(names) > 0 {
-		t.Warn("With an older DeMes, these can still write: "+strings.Join(names, ", "), "Updated members do not see what they write. Ask them to update.")
 	}
 }
 

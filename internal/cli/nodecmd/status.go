@@ -51,7 +51,7 @@ func Status(p *task.Program) *cobra.Command {
 		problems = append(problems, checkMailboxConsent(settings, list)...)
 		problems = append(problems, checkUnmailedRevocations(ctx, t.Node, list, waiting.Joins)...)
 		for _, chat := range list.Chats {
-			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkHistories(chat), checkUnreachable(ctx, t, chat), checkServerOffer(chat))
+			problems = slices.Concat(problems, checkScheduled(ctx, t.Node, chat), checkUnreachable(ctx, t, chat), checkServerOffer(chat))
 			problems = append(problems, checkUnsent(ctx, t.Node, chat, settings)...)
 			problems = append(problems, checkBehind(chat)...)
 			problems = append(problems, checkDissent(chat)...)
@@ -185,18 +185,6 @@ func checkDissent(chat demes.ChatView) []check {
 	return []check{{Name: "order", Detail: console.InQuotes(chat.Title) + ": " + who, Advice: wording.DissentAdvice}}
 }
 
-// checkHistories returns the members whose release cannot read the history that is shared with them.
-func checkHistories(chat demes.ChatView) (bad []check) {
-	for _, m := range chat.Members {
-		if m.HistoryNeedsUpdate {
-			bad = append(bad, check{Name: "history",
-				Detail: fmt.Sprintf("A device of %s cannot get the earlier messages of %s", m.Name, console.InQuotes(chat.Title)),
-				Advice: "It has an older version of DeMes. The messages arrive once that is updated."})
-		}
-	}
-	return bad
-}
-
 func showStatus(t *task.Task, node demes.NodeView, list task.ChatList) {
 	role := ""
 	if node.Keeper {
@@ -253,7 +241,7 @@ func showDetails(t *task.Task, node demes.NodeView, list task.ChatList) {
 		if sign := wording.Status(chat); sign != "" {
 			t.Printf("  %s.\n", console.Plain(sign))
 		}
-		if problem := wording.ProblemOf(chat); problem != nil {
+		if problem := chat.Problem; problem != nil {
 			t.Printf("  ! %s\n    %s\n", console.Plain(problem.Title), console.Plain(problem.Detail))
 		}
 	}

@@ -23,12 +23,11 @@ func apartAt(step demes.ApartStep, people ...string) demes.ChatView {
 	return chat
 }
 
-// TestEachStepOfMembersWhoAreApartIsOneInstruction: it stands in place of the waiting, and of a
-// problem that says the same. away/apart.script reaches two of the steps with real nodes.
+// TestEachStepOfMembersWhoAreApartIsOneInstruction: it stands in place of the waiting.
+// away/apart.script reaches two of the steps with real nodes.
 func TestEachStepOfMembersWhoAreApartIsOneInstruction(t *testing.T) {
 	knocking, refused := apartAt(demes.ApartKnocking, "Bo", "Cy"), apartAt(demes.ApartAskInvite, "Bo", "Cy")
 	knocking.Apart.Code = "482913"
-	refused.Problem = &demes.ProblemView{Code: demes.CodeWrongPhase, Title: "The others continue without this device", Detail: "Ask a member for a new invite."}
 	for want, chat := range map[string]demes.ChatView{
 		"this device is joining Bo and Cy by itself: nothing to do":                                                apartAt(demes.ApartMoving, "Bo", "Cy"),
 		"another copy goes on with Bo and Cy: if you know them, run demes chat join-them -c aeaaaaaa":              apartAt(demes.ApartConfirm, "Bo", "Cy"),
@@ -57,13 +56,5 @@ func TestStatusNamesDissenters(t *testing.T) {
 	const want = `"Ducks": Bo and Cy have this chat in a different order`
 	if got := checkDissent(chat); len(got) != 1 || got[0].Detail != want {
 		t.Errorf("got %+v, want %q", got, want)
-	}
-}
-
-func TestStatusNamesWhoCannotGetTheHistory(t *testing.T) {
-	chat := demes.ChatView{Title: "Ducks", Members: []demes.MemberView{{}, {HistoryNeedsUpdate: true}}}
-	chat.Members[1].Name = "Cy"
-	if got := checkHistories(chat); len(got) != 1 || got[0].Detail != `A device of Cy cannot get the earlier messages of "Ducks"` {
-		t.Errorf("got %+v", got)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // Summary is a chat's problem or its state, for a table. demes status --verbose shows both,
 // and what to do about the problem.
 func Summary(chat demes.ChatView) string {
-	if problem := ProblemOf(chat); problem != nil {
+	if problem := chat.Problem; problem != nil {
 		return "! " + problem.Title
 	}
 	return StateOf(chat)
@@ -31,8 +31,8 @@ func StateOf(chat demes.ChatView) string {
 		state += fmt.Sprintf(", nothing gets through at %s's device: see %s", chat.Host.Name, commandFor(chat, "chat continue"))
 	case chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional:
 		state += ", waiting for " + cmp.Or(chat.WaitingText, "members")
-		if slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Incompatible }) {
-			state += " (an update is needed: see demes member list)"
+		if advice := UpdateAdvice(chat); advice != "" {
+			state += " (" + advice + ")"
 		} else if changes := PendingChanges(chat); changes != "" {
 			state += " (" + changes + ")"
 		} else if chat.MembersChanging {
@@ -156,16 +156,6 @@ func ApartNames(apart *demes.ApartView, conjunction string) string {
 // commandFor is a command about one chat, ready to be copied.
 func commandFor(chat demes.ChatView, command string) string {
 	return "demes " + command + " -c " + Short(chat.ID)
-}
-
-// ProblemOf returns a chat's problem, unless it only repeats ApartAdvice for older programs.
-func ProblemOf(chat demes.ChatView) *demes.ProblemView {
-	wrongPhase := chat.Problem != nil && chat.Problem.Code == demes.CodeWrongPhase
-	needsInvite := chat.Apart != nil && chat.Apart.Step == demes.ApartAskInvite
-	if wrongPhase && needsInvite {
-		return nil
-	}
-	return chat.Problem
 }
 
 // IsHostStalled reports whether the chat has a host that has long done nothing for this device.

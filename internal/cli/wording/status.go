@@ -14,7 +14,6 @@ var statusSigns = map[demes.StatusCause]string{
 	demes.StatusPosting:       "Not sent yet. Keep DeMes open",
 	demes.StatusPartlyPosted:  UnpostedSign,
 	demes.StatusOverdue:       "A change has waited for three days or more",
-	demes.StatusIncompatible:  "An update is needed: see demes member list",
 	demes.StatusUnsent:        "Not sent yet. It goes out when another member is online",
 	demes.StatusConsent:       "This chat has a mailbox, which this device does not use",
 	demes.StatusFilesLater:    "Files go out over the next days, when DeMes is open: the mailbox has a daily limit",
@@ -28,6 +27,8 @@ func Status(chat demes.ChatView, messages ...demes.MessageView) string {
 	switch cause {
 	case demes.StatusInvited:
 		return invitedSign(chat)
+	case demes.StatusIncompatible:
+		return UpdateAdvice(chat) + ". Messages may wait until then"
 	case demes.StatusUnreachable:
 		return Unreachable(chat)
 	case demes.StatusBehind:
@@ -49,6 +50,26 @@ func Status(chat demes.ChatView, messages ...demes.MessageView) string {
 		return statusSigns[cause] + ": " + postingProgress(messages)
 	}
 	return statusSigns[cause]
+}
+
+// UpdateAdvice says who has to update before all devices of a chat can connect. It is empty if nobody has to.
+func UpdateAdvice(chat demes.ChatView) string {
+	var older []demes.Peer
+	for _, m := range chat.Members {
+		if m.Incompatible && m.Release == demes.ReleaseNewer {
+			return "You have to update DeMes"
+		}
+		if m.Incompatible {
+			older = append(older, demes.Peer{Device: m.Device, Name: m.Name})
+		}
+	}
+	if len(older) == 0 {
+		return ""
+	}
+	if slices.ContainsFunc(older, func(p demes.Peer) bool { return p.Name != older[0].Name }) {
+		return Sentence(older) + " have to update DeMes"
+	}
+	return Sentence(older) + " has to update DeMes"
 }
 
 func invitedSign(chat demes.ChatView) string {

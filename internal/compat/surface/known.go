@@ -39,6 +39,8 @@ var known = []deliberate{
 	{GoFile, "The Go packages have lost their deprecated names", []string{
 		"demes.ChatView.Final", "demes.MemberView.Elector", "demes.KeysView.Waits", "demes.KeysWaiting", "demes.Head.Generation", "(*mls.Group).Propose",
 	}},
+	{RoutesFile, "`ignores_admins_post`", []string{"answer Member.ignores_admins_post", "answer Member.history_needs_update", "answer Member.calls_need_update"}},
+	{GoFile, "`IgnoresAdminsPost`", []string{"demes.MemberView.IgnoresAdminsPost", "demes.MemberView.HistoryNeedsUpdate", "demes.MemberView.CallsNeedUpdate"}},
 }
 
 // commands returns the full names of top-level commands.

@@ -24,7 +24,7 @@ var (
 // Plan divides the other people of a group.
 type Plan struct {
 	Invited, LeftOut []demes.AccountID
-	// Text is the first message, in English. It wakes the invited, and tells earlier releases who is left out.
+	// Text is the first message, in English. It wakes the invited.
 	Text string
 }
 

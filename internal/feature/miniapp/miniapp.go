@@ -100,7 +100,7 @@ type Start struct {
 func (ma *MiniApps) StartOfApp(ctx context.Context, id demes.ChatID, target demes.EventID) (Start, error) {
 	return view.Query(ctx, ma.cfg.Chats, id, func(c *chat.Chat, _ *view.Feed) (Start, error) {
 		apps := c.Features().Apps
-		return Start{apps.Address(target, ma.cfg.Account).String(), apps.MaxUpdate()}, c.Facts().Err()
+		return Start{apps.Address(target, ma.cfg.Account).String(), wire.MaxAppPayload}, c.Facts().Err()
 	})
 }
 

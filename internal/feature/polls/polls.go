@@ -135,13 +135,9 @@ func (p *Polls) view(poll *activity.Poll, changes []feature.Change, incomplete b
 	return v
 }
 
-// lapsesSince is the first release in which a claim ends when its person leaves the chat.
-const lapsesSince = 4
-
-// withoutLapsed omits the claims of people who left the chat while the list was open. It does so only once all
-// members have updated, so that they see the same list (spec/contents.md#actions).
+// withoutLapsed omits the claims of people who left the chat while the list was open (spec/contents.md#actions).
 func (p *Polls) withoutLapsed(poll *activity.Poll, said []feature.Change) []feature.Change {
-	if _, older := p.people.OlderThan(lapsesSince); older || !poll.IsList() {
+	if !poll.IsList() {
 		return said
 	}
 	closed := uint64(math.MaxUint64)

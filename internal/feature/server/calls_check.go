@@ -35,7 +35,7 @@ func (s *Server) checkCallRelay(ctx context.Context, leadsHere bool) (results []
 // withoutCallPort says what becomes of calls while the port for UDP and TCP does not work.
 func (s *Server) withoutCallPort() string {
 	if s.calls.overTLS != nil {
-		return "Until then, calls use port " + s.port() + ". They stutter more on a bad line, and version 0.0.7 cannot use it."
+		return "Until then, calls use port " + s.port() + ". They stutter more on a bad line."
 	}
 	return "Until then, browsers can call only those whom they reach directly."
 }

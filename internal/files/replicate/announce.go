@@ -41,7 +41,6 @@ type listener struct {
 	tried  versions // the versions of the last attempt
 	tries  int      // attempts with these versions
 	linked bool     // an announcement has succeeded since it connected
-	whole  bool     // its release does not accept deltas
 }
 
 // announceLoop announces this device's file lists to its peers, reports changed copy counts and persists the
@@ -156,24 +155,21 @@ func (t *announcer) updateLists() {
 	}
 }
 
-// announceTo sends a device the deltas of the file lists, and then the whole lists if the checksums differ or it
-// does not accept deltas. withWanted includes the list for keepers.
+// announceTo sends a device the deltas of the file lists, and then the whole lists if the checksums differ.
+// withWanted includes the list for keepers.
 func (t *announcer) announceTo(to demes.DeviceID, l *listener, withWanted bool) error {
 	d := t.drive
 	ctx, cancel := context.WithTimeout(d.ctx, announceTimeout)
 	defer cancel()
-	if !l.whole {
-		ask := &wire.FileAsk{Chat: t.chat[:], HeldChanges: t.held.since(l.knows.held)}
-		if withWanted {
-			ask.WantedChanges = t.wanted.since(l.knows.wanted)
-		}
-		answer, err := t.sendChanges(ctx, to, ask)
-		if err != nil || answer.GetSame() {
-			return err
-		}
-		l.whole = !answer.GetDiffers()
+	ask := &wire.FileAsk{Chat: t.chat[:], HeldChanges: t.held.since(l.knows.held)}
+	if withWanted {
+		ask.WantedChanges = t.wanted.since(l.knows.wanted)
 	}
-	ask := &wire.FileAsk{Chat: t.chat[:], Held: t.held.asHeld()}
+	answer, err := t.sendChanges(ctx, to, ask)
+	if err != nil || answer.GetSame() {
+		return err
+	}
+	ask = &wire.FileAsk{Chat: t.chat[:], Held: t.held.asHeld()}
 	if withWanted {
 		ask.Wanted = t.wanted.asWanted()
 	}

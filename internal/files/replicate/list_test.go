@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -109,19 +108,6 @@ func TestAListOfAnotherDeviceIsBounded(t *testing.T) {
 	}
 }
 
-func TestAnEarlierReleaseGetsWholeLists(t *testing.T) {
-	_, all := newGroup(t, 'a', 'b')
-	ann, bo := newListing(all[0]), all[1]
-	bo.earlier = true
-	for range 2 {
-		ann.add(1)
-		ann.tell(bo)
-	}
-	if !ann.teller.listeners[bo.self].whole {
-		t.Error("Bo is still sent changes")
-	}
-}
-
 func TestSmallFilesShareAStream(t *testing.T) {
 	g, all := newGroup(t, 'a', 'b')
 	for range 10 {
@@ -132,17 +118,6 @@ func TestSmallFilesShareAStream(t *testing.T) {
 	if got := g.streams.Load(); got != 1 {
 		t.Errorf("ten small files took %d streams, want 1", got)
 	}
-}
-
-func TestSmallFilesComeFromAnEarlierRelease(t *testing.T) {
-	longtest.Only(t)
-	g, all := newGroup(t, 'a', 'b')
-	all[0].earlier = true
-	for range 10 {
-		g.send(all[0], 1000)
-	}
-	all[1].Start(true)
-	g.until("Bo has all files", func() bool { return all[1].complete() == 10 })
 }
 
 // complete counts the files of which a member has all.

@@ -37,20 +37,19 @@ type group struct {
 // member is one of them, and what outlives its restarts.
 type member struct {
 	*Drive
-	g       *group
-	self    demes.DeviceID
-	dir     string
-	limits  Limits
-	keeper  bool
-	person  byte // whose device it is; 0: nobody else has another one
-	memory  map[demes.ChatID][]byte
-	down    bool
-	far     demes.DeviceID // not connected to this one before Want; zero: all are
-	left    bool
-	earlier bool                              // its release knows neither changes of lists nor batches
-	alter   func(chunk []byte)                // what it does to the chunks that it sends; nil: nothing
-	sent    map[demes.Hash]int                // chunks that it sent, by hash
-	stop    func(m *member, chunks int) error // asked before it sends another chunk; nil: go on
+	g      *group
+	self   demes.DeviceID
+	dir    string
+	limits Limits
+	keeper bool
+	person byte // whose device it is; 0: nobody else has another one
+	memory map[demes.ChatID][]byte
+	down   bool
+	far    demes.DeviceID // not connected to this one before Want; zero: all are
+	left   bool
+	alter  func(chunk []byte)                // what it does to the chunks that it sends; nil: nothing
+	sent   map[demes.Hash]int                // chunks that it sent, by hash
+	stop   func(m *member, chunks int) error // asked before it sends another chunk; nil: go on
 }
 
 func newGroup(t *testing.T, names ...byte) (*group, []*member) {
@@ -197,20 +196,13 @@ func (m *member) OpenFiles(_ context.Context, to demes.DeviceID) (wire.Stream, e
 // asker is the end of a stream that has opened it.
 type asker struct {
 	net.Conn
-	to    *member
-	begun bool
+	to *member
 }
 
-// Write counts bytes, and leaves out what the other side's release would skip.
+// Write counts bytes.
 func (a *asker) Write(b []byte) (int, error) {
 	a.to.g.asked.Add(int64(len(b)))
-	ask, first := &wire.FileAsk{}, !a.begun
-	a.begun = true
-	if !first || !a.to.earlier || wire.Unmarshal(b[4:], ask) != nil {
-		return a.Conn.Write(b)
-	}
-	ask.HeldChanges, ask.WantedChanges, ask.SmallFiles = nil, nil, nil
-	return len(b), newStream(a.Conn).send(wire.Marshal(ask))
+	return a.Conn.Write(b)
 }
 
 // tap is what a member sends.

@@ -87,7 +87,7 @@ func (d *Drive) handleRequest(from demes.DeviceID, s *stream) error {
 	if changes := ask.GetHeldChanges(); changes != nil {
 		same := d.applyWantedChanges(source{from, chat}, ask.GetWantedChanges())
 		same = d.applyHeldChanges(source{from, chat}, changes) && same
-		return s.send(wire.Marshal(&wire.ListAnswer{Same: same, Differs: !same}))
+		return s.send(wire.Marshal(&wire.ListAnswer{Same: same}))
 	}
 	if ids := ask.GetSmallFiles(); len(ids) > 0 {
 		return d.serveBatch(chat, ids, s)

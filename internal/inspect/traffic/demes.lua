@@ -234,10 +234,10 @@ local protocols = {
   ["/demes/sleep/1"] = messages("sleep"),
   ["/demes/ways/1"] = messages("ways"),
   ["/demes/probe/1"] = messages("ways"),
-  ["/demes/join/1"] = messages("join_ask", "join_answer"),
+  ["/demes/join/2"] = messages("join_ask", "join_answer"),
 }
 
-protocols["/demes/frames/2"] = function(read, shared)
+protocols["/demes/frames/3"] = function(read, shared)
   report(shared, "link_greeting", read(16))
   if message(read, shared, "link_start") then messages("frame")(read, shared) end
 end
@@ -685,7 +685,6 @@ schema = {
     [7] = { name = "read", form = "uint", encoding = 0 },
     [8] = { name = "admission", form = "message", encoding = 2, inner = "admission" },
     [9] = { name = "removals", form = "message", encoding = 2, repeated = true, inner = "removal" },
-    [10] = { name = "signers", form = "message", encoding = 2, inner = "signers" },
     [500] = { name = "board", form = "message", encoding = 2, repeated = true, inner = "retitled" },
     [501] = { name = "mailboxes", form = "message", encoding = 2, repeated = true, inner = "mailbox" },
     [900] = { name = "prologue", form = "message", encoding = 2, inner = "prologue_grants" },
@@ -1468,9 +1467,6 @@ schema = {
     [2] = { name = "device", form = "id", encoding = 2 },
     [3] = { name = "signature", form = "size", encoding = 2 },
     [4] = { name = "acks", form = "message", encoding = 2, repeated = true, inner = "signed_head" },
-  },
-  ["signers"] = {
-    [1] = { name = "except", form = "size", encoding = 2, repeated = true },
   },
   ["sleep"] = {
     [1] = { name = "seq", form = "uint", encoding = 0 },

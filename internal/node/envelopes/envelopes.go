@@ -24,7 +24,7 @@ type Envelopes struct {
 // Seal adds encryption to the exchange in which one member asks another to re-send the plaintext of messages. It
 // returns the frame to send in place of f, and never modifies f.
 //   - A request gets this device's public key.
-//   - A response is encrypted to the requester's public key, if the requester sent one.
+//   - A response is encrypted to the requester's public key. Without a request it is an error.
 //   - Any other frame is returned as it is.
 func (e *Envelopes) Seal(to demes.DeviceID, f *wire.Frame) (*wire.Frame, error) {
 	out := func() *wire.Frame { return &wire.Frame{Chat: f.GetChat(), Line: f.GetLine()} }
@@ -35,7 +35,7 @@ func (e *Envelopes) Seal(to demes.DeviceID, f *wire.Frame) (*wire.Frame, error) 
 		}
 		f = out()
 		f.Kind = &wire.Frame_RevealAsk{RevealAsk: &wire.RevealAsk{From: ask.GetFrom(), To: ask.GetTo(), Pending: ask.GetPending(), Key: key}}
-	} else if answer := f.GetRevealed(); answer != nil && len(e.peers[to]) > 0 {
+	} else if answer := f.GetRevealed(); answer != nil {
 		sealed, err := wire.SealEnvelope(e.peers[to], envelopeInfo, wire.Marshal(&wire.Revealed{Contents: answer.GetContents()}))
 		if err != nil {
 			return nil, fmt.Errorf("encrypt revealed contents: %w", err)
@@ -69,16 +69,16 @@ func (e *Envelopes) Unseal(info string, sealed []byte) ([]byte, error) {
 // plaintexts, Open instead saves the requester's public key, for encrypting the response.
 func (e *Envelopes) Open(from demes.DeviceID, f *wire.Frame) error {
 	if ask := f.GetRevealAsk(); ask != nil {
-		if size := len(ask.GetKey()); size != 0 && size != wire.EnvelopeKeyBytes {
+		if len(ask.GetKey()) != wire.EnvelopeKeyBytes {
 			return fmt.Errorf("key for revealed contents: %w", wire.ErrInvalid)
 		}
 		if e.peers == nil {
 			e.peers = map[demes.DeviceID][]byte{}
 		}
-		e.peers[from] = ask.GetKey() // an older release has none
+		e.peers[from] = ask.GetKey()
 	}
 	answer := f.GetRevealed()
-	if len(answer.GetSealed()) == 0 {
+	if answer == nil {
 		return nil
 	}
 	inner := &wire.Revealed{}

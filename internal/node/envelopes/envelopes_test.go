@@ -42,8 +42,14 @@ func TestAnEnvelopeOpensOnlyForWhoAsked(t *testing.T) {
 	if err := asker.Open(bo, sent); err != nil || !proto.Equal(sent, answer) {
 		t.Errorf("who asked gets %v (%v)", sent, err)
 	}
-	if err := helper.Open(ann, ask); err != nil || !proto.Equal(closed(&helper, ann, answer), answer) {
-		t.Errorf("a question without a key, as of an older release, gets no plain answer (%v)", err)
+	if helper.Open(ann, ask) == nil {
+		t.Error("a request without a key is taken")
+	}
+	if _, err := other.Seal(ann, answer); err == nil {
+		t.Error("an answer is sent to a device whose key is unknown")
+	}
+	if asker.Open(bo, proto.CloneOf(answer)) == nil {
+		t.Error("an answer without an envelope is taken")
 	}
 	ask.GetRevealAsk().Key = []byte("too short")
 	if helper.Open(ann, ask) == nil {

@@ -47,15 +47,12 @@ func (j *Janitor) Observe(b *journal.Batch, now demes.Now) {
 // nothing before the next scheduled or periodic sweep time. Call it when all of the chat's writes are persisted.
 func (j *Janitor) Sweep(c *chat.Chat, store journal.Store, now demes.Now, log *slog.Logger) {
 	if j.last == 0 {
-		j.last = now.Mono - sweepInterval + sweepDelay // after a start, peers must first report their releases
+		j.last = now.Mono - sweepInterval + sweepDelay // a start has more urgent work
 	}
 	if (j.due == 0 || now.Mono < j.due) && now.Mono < j.last+sweepInterval {
 		return
 	}
 	j.due, j.last = 0, now.Mono
-	if !c.Peers().AllSupportDropped() {
-		return
-	}
 	more, err := store.DropPayloads(c.Facts().ChatID(), dropLimits(c, now))
 	if err != nil {
 		log.Warn("the space of deleted messages is given back later", "chat", c.Facts().ChatID().Short(), "err", err)

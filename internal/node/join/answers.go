@@ -66,14 +66,13 @@ func parseAnswer(a *wire.JoinAnswer) answer {
 	return answer{}
 }
 
-// awaitedIn returns the members for whom an answer says to wait. Of an earlier release, that is one English value.
+// awaitedIn returns the members for whom an answer says to wait, or "" if their names are not usable.
 func awaitedIn(a *wire.JoinAnswer) demes.Words {
-	english := sanitizeNames(a.GetDetail())
 	listed := session.Absent{Names: a.GetAwaited(), Needed: int(a.GetNeeded())}
-	if listed.String() == english {
-		return listed.Words()
+	if sanitizeNames(listed.String()) == "" {
+		return ""
 	}
-	return asValue(english)
+	return listed.Words()
 }
 
 // asValue returns names as a text that is not translated.

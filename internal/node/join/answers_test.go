@@ -71,7 +71,7 @@ func (d deaf) Join(context.Context, wire.Target, []byte) ([]byte, demes.DeviceID
 
 // TestWhoIsTooBusyToAnswerCanBeReached: the join goes on, and blames no router.
 func TestWhoIsTooBusyToAnswerCanBeReached(t *testing.T) {
-	for want, err := range map[verdict]error{silent: errors.New("no route"), busy: wire.ErrBusy} {
+	for want, err := range map[verdict]error{silent: errors.New("no route"), busy: wire.ErrBusy, outdated: wire.ErrOutdated} {
 		j := &join{request: &wire.JoinAsk{}, joins: &Joins{cfg: Config{Revoked: &profile.Revocations{}, Network: deaf{err: err}}}}
 		if got := j.attempt(t.Context(), wire.Target{}); got.verdict != want {
 			t.Errorf("%v counts as %d, want %d", err, got.verdict, want)

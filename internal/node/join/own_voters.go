@@ -98,11 +98,9 @@ func (j *join) awaitedDevices() (devices []string) {
 	return devices
 }
 
-// awaitsOwn reports whether the members who were reached wait for a device of the user. Those of an earlier release
-// give only its name.
+// awaitsOwn reports whether the members who were reached wait for a device of the user.
 func (j *join) awaitsOwn() bool {
-	best := j.responses.best
-	return best.verdict == admitted && (j.own.Load().GetNeedsOwn() || j.isOwnName(best.waits.String()))
+	return j.responses.best.verdict == admitted && j.own.Load().GetNeedsOwn()
 }
 
 // ownDeviceProblem returns the user-facing advice for a join that waits for a device of the user, or nil once that is

@@ -120,11 +120,10 @@ func (j *join) sendRequest(ctx context.Context, target wire.Target) answer {
 		if errors.Is(err, wire.ErrBusy) {
 			return answer{verdict: busy}
 		}
+		if errors.Is(err, wire.ErrOutdated) {
+			return answer{verdict: outdated}
+		}
 		return answer{}
-	}
-	if wire.IsFirstWelcome(raw) {
-		j.recordAttempt(target, "has to update DeMes")
-		return answer{verdict: outdated}
 	}
 	a := &wire.JoinAnswer{}
 	if wire.Unmarshal(raw, a) != nil {
@@ -225,6 +224,9 @@ func (j *join) recordAttempt(target wire.Target, result demes.Words) {
 func describeFailure(err error) demes.Words {
 	if errors.Is(err, wire.ErrBusy) {
 		return "is there, but too busy to answer"
+	}
+	if errors.Is(err, wire.ErrOutdated) {
+		return "has to update DeMes"
 	}
 	var coded *demes.Error
 	if errors.As(err, &coded) {

@@ -32,8 +32,6 @@ const (
 // ErrOffline is returned by Collector.Dial for a device that cannot be reached.
 var ErrOffline = errors.New("not connected")
 
-var errUnsupported = errors.New("the answer is empty, as for a file that is not there")
-
 // Device is a device that appears in a trace.
 type Device struct {
 	ID   demes.DeviceID
@@ -125,13 +123,13 @@ func (a Collector) requestSteps(ctx context.Context, w *witness) {
 	var answer *wire.JourneyAnswer
 	w.stream = with
 	if err == nil {
-		answer, err = a.receive(w, begun, true)
+		answer, err = a.receive(w, begun)
 	}
 	if err == nil {
 		err = w.applyResponse(answer, w.ID == a.Message.Device)
 	}
 	if err != nil {
-		w.gap, w.open, w.stream = gapFromError(err), errors.Is(err, errUnsupported), nil
+		w.gap, w.open, w.stream = gapFromError(err), false, nil
 		return
 	}
 	if w.gap != "" && w.gap != demes.GapRestarted && w.gap != demes.GapForgotten {
@@ -163,7 +161,7 @@ func (a Collector) exchange(w *witness, ask *wire.JourneyAsk) (answer *wire.Jour
 	asked := a.Clock.Now()
 	err := w.stream.Send(wire.Marshal(ask))
 	if err == nil {
-		answer, err = a.receive(w, asked, false)
+		answer, err = a.receive(w, asked)
 	}
 	if err != nil {
 		w.stream = nil
@@ -174,14 +172,11 @@ func (a Collector) exchange(w *witness, ask *wire.JourneyAsk) (answer *wire.Jour
 // receive reads the response to a request for message timings from w's stream. It uses the round-trip time,
 // measured from sentAt, to refine the estimate of the remote device's clock offset. As in NTP, the fastest round
 // trip determines the estimate.
-func (a Collector) receive(w *witness, sentAt time.Duration, isFirstResponse bool) (*wire.JourneyAnswer, error) {
+func (a Collector) receive(w *witness, sentAt time.Duration) (*wire.JourneyAnswer, error) {
 	raw, err := w.stream.Receive(maxMessage)
 	half := (a.Clock.Now() - sentAt) / 2
 	if err != nil {
 		return nil, err
-	}
-	if isFirstResponse && len(raw) == 0 {
-		return nil, errUnsupported
 	}
 	answer := &wire.JourneyAnswer{}
 	if err := wire.Unmarshal(raw, answer); err != nil {
@@ -287,8 +282,6 @@ func gapFromError(err error) demes.GapReason {
 	switch {
 	case errors.Is(err, ErrOffline):
 		return demes.GapOffline
-	case errors.Is(err, errUnsupported):
-		return demes.GapOlder
 	case errors.Is(err, wire.ErrInvalid), errors.Is(err, wire.ErrMalformed), errors.Is(err, wire.ErrTooLarge):
 		return demes.GapContradictory
 	}

@@ -52,16 +52,13 @@ func SendHint(c *chat.Chat, hint *wire.Hint, send func(demes.DeviceID, []byte)) 
 		return
 	}
 	host, _ := c.Hosts().CurrentHost()
-	takesHints := func(d demes.DeviceID) bool {
-		return c.Peers().IsConnected(d) && c.Peers().HasRelease(d, wire.LargeChatRelease)
-	}
 	for i := range state.Council {
-		if d := state.Council[(int(self[0])+i)%len(state.Council)]; d != host && takesHints(d) && !c.Hosts().IsAsleep(d) {
+		if d := state.Council[(int(self[0])+i)%len(state.Council)]; d != host && c.Peers().IsConnected(d) && !c.Hosts().IsAsleep(d) {
 			send(d, frameOf(c, hint))
 			return
 		}
 	}
-	if takesHints(host) {
+	if c.Peers().IsConnected(host) {
 		send(host, frameOf(c, hint))
 	}
 }
@@ -114,7 +111,7 @@ func (h *Hints) forward(c *chat.Chat, now demes.Now, from demes.DeviceID, hint *
 	frame := frameOf(c, passed)
 	for _, d := range c.Peers().ConnectedMembers() {
 		isRecipient := d != from && !state.Votes(d) && !c.Roster().IsOut(d)
-		if isRecipient && !c.Hosts().IsAsleep(d) && c.Peers().HasRelease(d, wire.LargeChatRelease) {
+		if isRecipient && !c.Hosts().IsAsleep(d) {
 			n.Send(d, frame)
 		}
 	}

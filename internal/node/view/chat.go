@@ -46,7 +46,7 @@ func (f *Feed) Build(c *chat.Chat) demes.ChatView {
 	} else if changed {
 		f.send(c, demes.LiveEvent{Type: eventPrefs, Detail: v.Desk})
 	}
-	v.SuggestsAdmin = v.Problem == nil && f.suggestsAdmin(c)
+	v.SuggestsAdmin = !IsTroubled(&v) && f.suggestsAdmin(c)
 	f.addStatus(c, &v)
 	f.shown.stale = true
 	f.SetLast(v)
@@ -124,4 +124,9 @@ func (f *Feed) addPaths(v *demes.ChatView) {
 		}
 		m.Path = &path
 	}
+}
+
+// IsTroubled reports whether a chat has a problem, or goes on without this device.
+func IsTroubled(v *demes.ChatView) bool {
+	return v.Problem != nil || v.Apart != nil && v.Apart.Step == demes.ApartAskInvite
 }

@@ -40,7 +40,8 @@ func (s situation) rules() []statusRule {
 	isChanging := awaitsVoters && (s.MembersChanging || len(s.Joining) > 0)
 	isStranded := s.isUnsent && isAlone
 	isUnasked := !s.settings.MailboxesAsked && !s.settings.MailboxesFixed
-	lacksUpdate := s.hasOther(func(m demes.MemberView) bool { return m.Council && m.Incompatible })
+	lacksUpdate := s.hasOther(func(m demes.MemberView) bool { return m.Incompatible && !m.Revoked && !m.Leaving })
+	voterLacksUpdate := s.hasOther(func(m demes.MemberView) bool { return m.Council && m.Incompatible })
 	isInviting := usesMail && s.hasMessage && s.offers.IsPosting
 	return []statusRule{
 		{s.isBeingRemoved(), demes.StatusRemoved, none, true},
@@ -53,7 +54,7 @@ func (s situation) rules() []statusRule {
 		{usesMail && (isStranded || s.files[demes.WaitsForPosting]) || isInviting && s.isOnlyPerson(), demes.StatusPosting, none, false},
 		{usesMail && (s.isUnsent || s.Unposted) || isInviting, demes.StatusPartlyPosted, none, false},
 		{s.OffersContinue, demes.StatusOverdue, goOn, false},
-		{awaitsVoters && lacksUpdate, demes.StatusIncompatible, none, isStranded},
+		{awaitsVoters && voterLacksUpdate || isStranded && lacksUpdate, demes.StatusIncompatible, none, isStranded},
 		{s.isSomebodyCutOff(), demes.StatusUnreachable, delivery, isStranded},
 		{isStranded && !s.Notes, demes.StatusUnsent, delivery, false},
 		{s.Mailbox && !usesMail && isUnasked, demes.StatusConsent, delivery, false},
@@ -67,6 +68,7 @@ func (s situation) rules() []statusRule {
 		{isChanging, demes.StatusChange, none, false},
 		{awaitsVoters && len(s.Knocks) > 0, demes.StatusKnocks, none, false},
 		{awaitsVoters && s.hasPendingInvite, demes.StatusInvite, none, false},
+		{lacksUpdate, demes.StatusIncompatible, none, false},
 		{s.lacksOnlyAFewOffline(), demes.StatusPartlyDelivered, none, false},
 	}
 }

@@ -62,8 +62,7 @@ type socketName struct {
 // packet.
 const knock = "\x00zzz"
 
-// QUIC's own keep-alive and idle timeout are the last resort: heartbeats and pulses monitor the links. With an
-// older release, that release's 30 s timeout applies, and QUIC sends its keep-alive after half of it.
+// QUIC's own keep-alive and idle timeout are the last resort: heartbeats and pulses monitor the links.
 const (
 	quicKeepAlive   = 5 * time.Minute
 	quicIdleTimeout = 15 * time.Minute

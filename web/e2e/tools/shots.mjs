@@ -39,7 +39,6 @@ const told = (commands, act) => ({
 const person = (chat, name) => ({ name, device: chat.members.find((member) => member.name === name)?.device ?? `stranger-${name}` })
 const isApart = (step, ...names) => (chat) => ({
   apart: { step, people: names.map((name) => person(chat, name)), code: step === 'knocking' ? '482913' : undefined },
-  ...(step === 'ask_invite' && { problem: { code: 'wrong-phase', title: 'The others continue without this device', detail: 'Ask a member for a new invite.' } }),
 })
 const isUndoing = (chat) => {
   const change = (id, kind, by, member) => ({ id, kind, role: 'member', at: new Date().toISOString(), after_position: 0, by: person(chat, by), member: person(chat, member) })

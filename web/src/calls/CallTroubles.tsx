@@ -29,14 +29,14 @@ export function CallTroubles({ chat, names, own }: TroublesProps) {
   const everybody = own.view?.people ?? []
   const list = (callers: Caller[]) => formatList(callers.map((each) => displayName(names, each)))
   const stateOf = ({ session }: Caller) => own.pairs.get(session)?.state
-  const older = everybody.filter(({ misses_browsers }) => misses_browsers === true)
+  const terminals = everybody.filter(({ misses_browsers }) => misses_browsers === true)
   const browsers = everybody.filter(({ browser }) => browser === true)
   const failed = everybody.filter((each) => stateOf(each) === 'failed' || stateOf(each) === 'no relay')
   return (
     <div className="call-notices" role="status">
       {own.isBlocked && <Button look="primary" icon="speaking" onClick={() => calls.resumeSound()}>{t('Turn on the sound')}</Button>}
-      {older.length > 0 && (
-        <p>{t('{some} and {others} can’t hear each other. An older DeMes, or a call from the terminal, doesn’t reach browsers.', { some: list(older), others: list(browsers) })}</p>
+      {terminals.length > 0 && (
+        <p>{t('{some} and {others} can’t hear each other. A call from the terminal doesn’t reach browsers.', { some: list(terminals), others: list(browsers) })}</p>
       )}
       {failed.length > 0 && (
         <p>{t('You and {who} can’t hear each other.', { who: list(failed) })} {whyNoConnection(chat, failed.some((each) => stateOf(each) === 'no relay'))}</p>

@@ -6,11 +6,10 @@ import { people } from '../state/people'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
 import { t } from '../words/words'
-import { callServerOf, leftOutOfCalls, serversOf } from './browsers'
+import { leftOutOfCalls, serversOf } from './browsers'
 
 function whatIsNeeded(chat: Chat): string {
-  if (callServerOf(chat) !== undefined) return t('They need to open DeMes again, so that it updates.')
-  if (serversOf(chat).length > 0) return t('Calls with a browser need a newer DeMes on the chat’s server. Tell whoever runs it.')
+  if (serversOf(chat).length > 0) return t('The chat’s server doesn’t carry calls. Tell whoever runs it.')
   return `${t('Calls with a browser need the chat’s own server.')} ${t('An admin can add one under Delivery.')}`
 }
 

@@ -10,9 +10,8 @@ export function callServerOf(chat: Chat) {
   return relaying.find(({ call_port_closed }) => call_port_closed !== true) ?? relaying[0]
 }
 
-/** The others who have only browsers that cannot be in a call: the chat lacks a server for that, or their app is too old. */
+/** The others who have only browsers, if the chat lacks a server for their calls. */
 export function leftOutOfCalls(chat: Chat) {
-  const hasServer = callServerOf(chat) !== undefined
-  const isLeftOut = ({ browser, calls_need_update }: Chat['members'][number]) => browser === true && (!hasServer || calls_need_update === true)
-  return people(chat, chat.me).filter(({ you, devices }) => !you && devices.every(isLeftOut))
+  if (callServerOf(chat) !== undefined) return []
+  return people(chat, chat.me).filter(({ you, devices }) => !you && devices.every(({ browser }) => browser === true))
 }

@@ -66,12 +66,6 @@ it.each([undefined, 'older'] as const)('calls a browser without a warning if the
   expect(session.calls.own?.chat).toBe('c1')
 })
 
-it('names a browser whose release cannot be in a call', async () => {
-  const { session } = await show({ members: [member('alice'), member('cy', { browser: true, release: 'older', calls_need_update: true }), callServer] })
-  await click('Start a call')
-  expect([screen.getByRole('dialog').textContent, session.calls.own]).toEqual([expect.stringMatching(/cy.? can’t take part.*so that it updates/u), null])
-})
-
 it('starts no call that nobody could take part in', async () => {
   const { session } = await show({ members: [member('alice'), member('cy', { browser: true })] })
   press('KeyC')

@@ -1,6 +1,5 @@
 import { RevokedHere, RevokedMembers } from '../account/Revoked'
 import type { Chat, Progress } from '../api/types'
-import { ownProblem } from '../state/apart'
 import { isHostStalled } from '../state/host'
 import { Icon } from '../ui/Icon'
 import { UpdateLink } from '../ui/ProjectLink'
@@ -39,7 +38,7 @@ function Recovery({ missing }: { missing: Progress | undefined }) {
 /** Problems and progress of a chat. */
 export function Banners({ chat }: { chat: Chat }) {
   const live = chat.phase === 'live'
-  const problem = ownProblem(chat)
+  const { problem } = chat
   // Otherwise another line says what the keys wait for.
   const keysAreComing = chat.apart === undefined && !isHostStalled(chat)
   return (

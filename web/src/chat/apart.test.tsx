@@ -88,7 +88,7 @@ it('keeps a stranger’s name text, and apart from a member’s', () => {
 })
 
 it('gives the advice to ask for an invite once, and hides no other problem', () => {
-  show(parted('ask_invite', undefined, { problem: { code: 'wrong-phase', title: 'The others continue', detail: '' } }))
+  show(parted('ask_invite'))
   expect(screen.queryByText(/The others continue/)).toBeNull()
   cleanup()
   show(parted('ask_invite', undefined, { problem: { code: 'storage', title: 'The disk is full', detail: '' } }))

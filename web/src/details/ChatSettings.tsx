@@ -15,13 +15,6 @@ import { useSettings } from './useSettings'
 /** The choices in seconds. */
 const TIMERS: readonly number[] = [0, 3_600, 86_400, 604_800]
 
-/** Names the members whose release does not know that only admins post. */
-function UnseenWriters({ chat }: { chat: Chat }) {
-  const writers = chat.members.filter((member) => member.ignores_admins_post === true && member.role === 'member' && !member.keeper)
-  const names = [...new Set(writers.map(({ name }) => inSentence(harmlessName(name))))].join(', ')
-  return names === '' ? null : <p className="hint" role="status">{t('With an older DeMes, these can still write, but you won’t see it: {names}', { names })}</p>
-}
-
 /** A chat of two shows the rule only while it is on, so that it can be turned off. */
 const hasPostingRule = (chat: Chat) => isGroup(chat) || chat.settings.admins_post === true
 
@@ -88,7 +81,6 @@ function EditableRules({ chat, settings, onChange }: RulesProps) {
             <input type="checkbox" checked={settings.admins_post === true} onChange={(event) => onChange({ admins_post: event.target.checked })} />
             <span>{t('Only admins can post')}</span>
           </label>
-          {settings.admins_post === true && <UnseenWriters chat={chat} />}
         </div>
       )}
       {hasLargeFiles && <Copies count={settings.copies} onChange={(copies) => onChange({ copies })} />}

@@ -11,8 +11,3 @@ export function namesApart(chat: Chat, apart: Apart): string[] {
   const all = [...new Set(apart.people.map((person) => displayName(names, person)))]
   return all.length > 0 ? all : [t('other members')]
 }
-
-/** Returns a chat's problem, unless it only repeats `apart` for older programs. */
-export function ownProblem(chat: Chat): Chat['problem'] {
-  return chat.apart?.step === 'ask_invite' && chat.problem?.code === 'wrong-phase' ? undefined : chat.problem
-}

@@ -40,12 +40,12 @@ function needed(chat: Chat, missingDevices: number): number {
   return Math.floor(council / 2) + 1 - (council - missingDevices)
 }
 
-/** The devices without which new messages cannot be put in order. */
-export function missingIn(chat: Chat, names: ReadonlyMap<string, string>, me: string): Missing {
+/** The devices without which new messages cannot be put in order, or else the given ones. */
+export function missingIn(chat: Chat, names: ReadonlyMap<string, string>, me: string, given?: Device[]): Missing {
   const without = chat.can_continue ?? []
   const stalled = isHostStalled(chat)
   const offered = stalled ? without.filter((device) => device.device === chat.host?.device) : without
-  const devices = offered.length > 0 ? offered : chat.members.filter((member) => member.council && !member.online)
+  const devices = given ?? (offered.length > 0 ? offered : chat.members.filter((member) => member.council && !member.online))
   const named = devices.map((device) => ({ ...nameOf(chat, names, me, device), member: chat.members.find((member) => member.device === device.device) }))
   const away = [...new Set(named.map(({ name }) => name))]
   const why = away.map((name): Absence => {

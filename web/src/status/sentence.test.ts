@@ -21,7 +21,7 @@ it.each<[Status['cause'], Partial<Chat>, string]>([
   ['invite', {}, 'Your invite link will work when one of them is back.'],
   [
     'incompatible', { members: [...members, away('di', { incompatible: true, release: 'older' }), away('ed', { incompatible: true, release: 'newer' })] },
-    'di has to update DeMes. ed uses a newer DeMes: update yours. bob and cy are offline.',
+    'di has to update DeMes. ed uses a newer DeMes: update yours. Messages may wait until then.',
   ],
 ])('words %s (%#)', (cause, more, words) => {
   expect(sentenceOf(cause, chat({ mode: 'provisional', host: null, members, ...more }), new Map())).toContain(words)

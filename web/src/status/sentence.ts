@@ -27,6 +27,11 @@ function storedSign(chat: Chat, names: Names): string {
   return partner === undefined ? t('Waiting for the others. You can close DeMes.') : t('Waiting for {who}. You can close DeMes.', { who: displayName(names, partner) })
 }
 
+function updateSentence(chat: Chat, names: Names): string {
+  const outdated = chat.members.filter(({ incompatible }) => incompatible === true)
+  return absences(missingIn(chat, names, chat.me, outdated))
+}
+
 export function sentenceOf(cause: Status['cause'], chat: Chat, names: Names): string {
   const missing = missingIn(chat, names, chat.me)
   const { when } = missing
@@ -40,7 +45,7 @@ export function sentenceOf(cause: Status['cause'], chat: Chat, names: Names): st
     posting: () => [t('Not sent yet. Keep DeMes open.')],
     partly_posted: () => [t('Not sent to everybody yet. Keep DeMes open.')],
     overdue: () => [...aboutPeople(chat, names), t('A change has waited for three days or more.'), waitingFor],
-    incompatible: () => [absences(missing)],
+    incompatible: () => [updateSentence(chat, names), t('Messages may wait until then.')],
     unreachable: () => [unreachableTitle(chat, names), unreachableAdvice(chat)],
     unsent: () => [unsentSentence(chat, names), chat.status?.expires === true ? t('If it disappears before that, nobody gets it.') : null],
     consent: () => [t('This chat has a mailbox, which this device doesn’t use yet.')],

@@ -59,8 +59,7 @@ func (b *Boxes) answer(one *Guest) (isDone bool) {
 	case isFinal(ask, reply):
 		return b.post(one, reply) == 0
 	}
-	// A joiner of an earlier release would take WAITING for a refusal.
-	isDue := len(believes) > 0 && one.attempts >= attemptsBeforeWaiting && b.guests.AnsweredUntil(one, responders, false) == 0
+	isDue := one.attempts >= attemptsBeforeWaiting && b.guests.AnsweredUntil(one, responders, false) == 0
 	if !isDue || reply.GetState() != wire.JoinAnswer_WAITING {
 		return false
 	}
@@ -68,7 +67,7 @@ func (b *Boxes) answer(one *Guest) (isDone bool) {
 }
 
 // believedBy returns the devices whose response a joiner accepts: those that it names, and then the other members'
-// devices of the accounts that it names. A joiner of an earlier release names none.
+// devices of the accounts that it names.
 func (b *Boxes) believedBy(one *Guest) (all []demes.DeviceID) {
 	for _, raw := range one.Letter.GetBelieves() {
 		all = append(all, wire.Device(raw))

@@ -3,7 +3,6 @@ package joinbox
 import (
 	"cmp"
 	"crypto/ed25519"
-	"math"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -104,8 +103,7 @@ func withRequest(newest, added *Guest) *Guest {
 
 func byNumber(a, b *Guest) int { return cmp.Compare(a.Letter.GetNumber(), b.Letter.GetNumber()) }
 
-// addResponse records that the relays hold a letter with a response. A response of an earlier release has no number,
-// and covers all requests with its key.
+// addResponse records that the relays hold a letter with a response.
 func (in *Inbox) addResponse(body *wire.LetterBody, from demes.DeviceID, postedAt timing.Wall) {
 	if len(body.GetEnclosures()) == 0 || from != in.Self && len(in.responses) >= maxResponses {
 		return
@@ -118,7 +116,7 @@ func (in *Inbox) addResponse(body *wire.LetterBody, from demes.DeviceID, postedA
 	if from == in.Self && !exists {
 		in.ownPosts++
 	}
-	in.responses[r] = heldResponse{max(held.covers, cmp.Or(body.GetNumber(), math.MaxUint64)), max(held.until, postedAt+session.LetterTTL)}
+	in.responses[r] = heldResponse{max(held.covers, body.GetNumber()), max(held.until, postedAt+session.LetterTTL)}
 }
 
 // AnsweredUntil returns until when the relays hold a response to a request from one of the given devices, or 0. final

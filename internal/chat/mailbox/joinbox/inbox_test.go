@@ -23,7 +23,12 @@ func TestARequestThatTheChatDropsIsRetriedForSomeMinutes(t *testing.T) {
 		submitted = append(submitted, b.now()-began)
 		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 	}
-	letter := &wire.LetterBody{Number: 1, Join: &wire.JoinAsk{Request: s.Request(guest, key)}}
+	b.owner.Post = func(_ demes.Hash, _ []byte, onPosted func()) func() bool {
+		onPosted()
+		return nil
+	}
+	answerKey := &wire.EnclosureAsk{Key: wire.EnvelopeKey(guest.ID[:]).PublicKey().Bytes()}
+	letter := &wire.LetterBody{Number: 1, Join: &wire.JoinAsk{Request: s.Request(guest, key)}, Ask: answerKey}
 	b.guests.put(&Guest{Device: guest.ID, Letter: letter, Box: wire.InviteSecret(s.Chat, key.Public().(ed25519.PublicKey))})
 	b.SetRead(true)
 	for b.Answer(); b.Deadline() != 0 && b.now() < began+hour; b.Answer() {

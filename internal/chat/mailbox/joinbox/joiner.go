@@ -35,7 +35,7 @@ func NewJoiner(device ed25519.PrivateKey, route wire.MailRoute, request *wire.Jo
 
 // Request returns the signed letter with the request.
 func (j *Joiner) Request(now timing.Wall) []byte {
-	letter := &wire.LetterBody{Chat: j.route.Scope[:], Number: uint64(now), Join: j.request, Ask: &wire.EnclosureAsk{Key: j.key.PublicKey().Bytes(), Cursor: &wire.HistoryCursor{}}}
+	letter := &wire.LetterBody{Chat: j.route.Scope[:], Number: uint64(now), Join: j.request, Ask: &wire.EnclosureAsk{Key: j.key.PublicKey().Bytes()}}
 	for _, d := range j.route.Believes {
 		letter.Believes = append(letter.Believes, d[:])
 	}

@@ -137,7 +137,7 @@ func (m *Planner) isOwedTo(f dueFile, d demes.DeviceID, posted timing.Wall) bool
 	reader, isReader := f.Readers[d]
 	isImportForGuest := f.IsImport && m.wall-reader.Joined < maxFileAge
 	isCurrent := m.isRecent(f.Origin) || isImportForGuest
-	if !isReader || !isCurrent || f.Size > reader.Limit {
+	if !isReader || !isCurrent {
 		return false
 	}
 	isStale := m.isRunningOut(posted) && m.wall-posted >= posted-f.SentAt
@@ -174,8 +174,7 @@ func (m *Planner) unconfirmedReaders(f dueFile, r fileRecord) (readers []Reader)
 		wentByLink := !m.isRecent(f.Origin) && m.wall-f.SentAt < session.ServiceTimeout // it is too old to be posted
 		mayHaveIt := (r.Confirmed != 0 || wentByLink) && wantsIt
 		mayBeRestored := reader.Joined != 0 && reader.Person != nil && !m.isHeldBy(reader.Person, f)
-		responds := reader.ReadsMail && reader.Limit > demes.MaxMailedFile // earlier releases do not
-		if responds && (mayHaveIt || mayBeRestored) {
+		if reader.ReadsMail && (mayHaveIt || mayBeRestored) {
 			readers = append(readers, reader)
 		}
 	}
@@ -226,22 +225,13 @@ func (f dueFile) postedPercent() int {
 	return int(100 * max(posted, 0) / max(f.Size, 1))
 }
 
-// needsConnection reports whether the mailbox does not bring a file to this device, or to a reader that lacks it.
+// needsConnection reports whether the mailbox does not bring a file to this device, or from it to any other.
 func (m *Planner) needsConnection(f File, o Origin) bool {
-	switch {
-	case !o.IsListed:
-		return false
-	case !m.travels(o):
-		return true
-	case !f.Here:
-		return !m.isWanted(o) || m.get(f.ID).Asks >= maxAsks
-	case o.Size <= demes.MaxMailedFile || len(o.Readers) == 0:
+	if !o.IsListed {
 		return false
 	}
-	return slices.ContainsFunc(m.Drive.OfflineWithout(f.ID), func(d demes.DeviceID) bool {
-		reader, isReader := o.Readers[d]
-		return isReader && o.Size > reader.Limit
-	})
+	isGivenUp := !m.isWanted(o) || m.get(f.ID).Asks >= maxAsks
+	return !m.travels(o) || !f.Here && isGivenUp
 }
 
 // forecast has the bytes that are left of two days' budgets.

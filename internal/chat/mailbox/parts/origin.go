@@ -35,7 +35,6 @@ type Reader struct {
 	Joined    timing.Wall // 0 if it was a member when the message settled
 	ReadsMail bool
 	Person    []demes.DeviceID // all devices of its person; nil unless that person counts for the message's ticks
-	Limit     int64            // the largest file that its release reads in letters
 }
 
 // isRecent reports whether a message is younger than maxFileAge.

@@ -219,7 +219,7 @@ func (m *Planner) partLetter(f dueFile, index int) *Letter {
 	})
 }
 
-// letterWith returns the file letter for a part. A file's only part has the form that earlier releases read.
+// letterWith returns the file letter for a part. A file's only part has a shorter form.
 func letterWith(p chunks.Part) *wire.FileLetter {
 	if p.List.Len() == 1 {
 		return &wire.FileLetter{Sealed: p.Sealed}

@@ -59,7 +59,7 @@ func (m *Planner) Step(l wire.OpenedFileLetter) {
 			m.beginService(id, l.From, fileRequest{At: number, Receipt: true})
 		}
 	}
-	held := make([]uint32, len(l.GetWants())) // earlier releases list none
+	held := make([]uint32, len(l.GetWants())) // the two lists may differ in length
 	copy(held, l.GetHeldParts())
 	for i, raw := range l.GetWants() {
 		id := wire.HashOf(raw)

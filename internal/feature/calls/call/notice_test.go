@@ -136,8 +136,8 @@ func TestACallThatWasBegunApartMeetsOneThatGoesOn(t *testing.T) {
 	}
 }
 
-// An earlier release stays in its call, so ignoring it would leave the two apart.
-func TestARedialMeetsAnEarlierReleaseInItsOldCall(t *testing.T) {
+// The other device stays in its call, so ignoring it would leave the two apart.
+func TestARedialMeetsADeviceThatStaysInItsOldCall(t *testing.T) {
 	w := newWorld(10, 2)
 	ann, bo := w.devices[0], w.devices[1]
 	w.pair, bo.dead = true, true

@@ -15,17 +15,6 @@ const (
 	Rate  = 10
 )
 
-// partsSince is the first release that puts an update together from its parts.
-const partsSince = 3
-
-// MaxUpdate returns the bytes that an update can have, so that all members get it.
-func (x *Apps) MaxUpdate() int {
-	if _, found := x.people.OlderThan(partsSince); found {
-		return demes.MaxText
-	}
-	return wire.MaxAppPayload
-}
-
 // Update queues an update from the mini app in message target to all its instances. Each part of a large update is
 // charged to the rate limit (Burst).
 func (x *Apps) Update(target demes.EventID, update *wire.AppUpdate) error {
@@ -34,10 +23,6 @@ func (x *Apps) Update(target demes.EventID, update *wire.AppUpdate) error {
 			demes.Wordsf("Its payload must be JSON of at most %d bytes.", wire.MaxAppPayload)).WithCause(err)
 	}
 	actions := wire.AppActions(update)
-	if d, found := x.people.OlderThan(partsSince); found && len(actions) > 1 {
-		return demes.ProblemOf(demes.CodeBadInput, "The app's update cannot be sent",
-			demes.Wordsf("Updates of more than %d bytes need a newer DeMes than %s has. Ask them to update.", demes.MaxText, x.people.PersonName(d)))
-	}
 	if !x.limiter.AllowN(time.UnixMilli(x.log.Now().Mono), len(actions)) {
 		return demes.Problem(demes.CodeTooMany, "This app sends too much at once", "Wait a moment. Nothing of this update was sent.")
 	}
