@@ -1,13 +1,11 @@
 package pasted
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"html"
 	"math/rand/v2"
-	"mime/quotedprintable"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -70,14 +68,6 @@ func then(changes ...change) change {
 	}
 }
 
-func quotedPrintable(text string) string {
-	var out bytes.Buffer
-	w := quotedprintable.NewWriter(&out)
-	_, _ = w.Write([]byte(text))
-	_ = w.Close()
-	return out.String()
-}
-
 var safeLink = then(url.QueryEscape, around("https://eur01.safelinks.example/?url=", "&data=05%7C02%7C&reserved=0"))
 
 // The ways in which a link is changed, in the order in which they can follow each other.
@@ -101,12 +91,10 @@ var (
 		"with ligatures":             replaced("fi", "ﬁ"),
 		"in full width":              width.Widen.String,
 		"with Markdown's escapes":    replaced("_", `\_`, "-", `\-`, "#", `\#`),
-		"with entities":              replaced("/", "&#x2F;", "#", "&num;", "-", "&#45;"),
 		"with an encoded '#'":        replaced("#", "%23"),
 		"percent-encoded":            url.QueryEscape,
 		"in a Safe Link":             safeLink,
 		"in two redirects":           then(url.QueryEscape, around("https://www.search.example/url?q=", "&sa=D"), safeLink),
-		"in URL Defense 2":           then(replaced("-", "-2D", "_", "-5F", ":", "-3A", "/", "_", "#", "-23"), around("https://defense.example/v2/url?u=", "&d=DwMF")),
 		"in URL Defense 3":           then(replaced("#", "*"), around("https://defense.example/v3/__", "__;Iw!!AbC$")),
 	}
 	surroundings = map[string]change{
@@ -145,13 +133,9 @@ var (
 		"quoted twice, in one line": broken(68, " > > "),
 		"in a frame":                broken(50, " │\n│ "),
 		"continued for a shell":     broken(64, "\\\n"),
-		"quoted-printable":          quotedPrintable,
-		"that, in one line":         then(quotedPrintable, replaced("\r\n", " ")),
 	}
 	others = map[string]change{
 		"hyphenated":       broken(61, "-\n"),
-		"with <wbr>":       broken(10, "<wbr>"),
-		"quoted in HTML":   broken(70, "<br>\n&gt;&nbsp;"),
 		"in a comment":     broken(70, "\n// "),
 		"encoded in lines": then(broken(72, "\r\n"), url.QueryEscape),
 	}
@@ -288,7 +272,7 @@ func TestAnAddressIsFoundAmongWords(t *testing.T) {
 
 func FuzzFind(f *testing.F) {
 	link := sample(rand.New(rand.NewPCG(6, 6)), Invite)
-	for _, seed := range []string{link, quotedPrintable(safeLink(link)), "<" + link[:50], "demes://device#%", "at [::1]:1."} {
+	for _, seed := range []string{link, safeLink(link), "<" + link[:50], "demes://device#%", "at [::1]:1."} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {

@@ -2,7 +2,6 @@ package pasted
 
 import (
 	"encoding/hex"
-	"html"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,13 +14,7 @@ import (
 // Some changes cannot be told from the text itself, so it is read with and without undoing
 // them. A wrong reading has too many or too few letters, and is no link.
 func readings(text string) []string {
-	all := []string{text}
-	all = alsoWith(all, unquotePrintable)
-	all = alsoWith(all, func(text string) string { return hyphenation.ReplaceAllString(text, "") })
-	for i := range all {
-		all[i] = unwrap(all[i])
-	}
-	all = alsoWith(all, undoProofpoint)
+	all := appendNew([]string{unwrap(text)}, unwrap(hyphenation.ReplaceAllString(text, "")))
 	var dashed []string
 	for _, dashes := range typographicDashes {
 		for _, reading := range all {
@@ -29,13 +22,6 @@ func readings(text string) []string {
 		}
 	}
 	return dashed
-}
-
-func alsoWith(all []string, undo func(string) string) []string {
-	for _, text := range all {
-		all = appendNew(all, undo(text))
-	}
-	return all
 }
 
 func appendNew(all []string, text string) []string {
@@ -47,10 +33,7 @@ func appendNew(all []string, text string) []string {
 
 var (
 	hyphenation = regexp.MustCompile(`[-\x{2010}]\s+`)
-	softBreak   = regexp.MustCompile(`=\s[\s>]*`) // a field of one line has a space for the line break
-	quotedByte  = regexp.MustCompile(`=[0-9A-F]{2}`)
 	percentByte = regexp.MustCompile(`%[0-9A-Fa-f]{2}`)
-	layoutTag   = regexp.MustCompile(`(?i)</?(?:wbr|br|p|div|span|font|b|i|u|em|strong|code|pre|blockquote|o:p)(?:\s[^<>]*)?/?>|</a>`)
 )
 
 // typographicDashes are the ways in which editors and phones replace one, two or three hyphens.
@@ -60,27 +43,22 @@ var typographicDashes = []*strings.Replacer{
 	strings.NewReplacer("–", "-", "—", "-"),
 }
 
-func unquotePrintable(text string) string {
-	return unescape(quotedByte, softBreak.ReplaceAllString(text, ""))
-}
-
-// unescape replaces each sign with two hex digits by that byte. Unlike net/url and
-// mime/quotedprintable, it leaves alone what only looks like the start of one.
-func unescape(escape *regexp.Regexp, text string) string {
-	return escape.ReplaceAllStringFunc(text, func(match string) string {
+// unescape undoes percent-encoding. Unlike net/url, it leaves alone what only looks like the start of an escape.
+func unescape(text string) string {
+	return percentByte.ReplaceAllStringFunc(text, func(match string) string {
 		b, _ := hex.DecodeString(match[1:]) // the pattern has checked the digits
 		return string(b)
 	})
 }
 
-// maxWrappers is how many redirects and HTML escapes may be around one link.
+// maxWrappers is how often one link may be percent-encoded: by the address of a browser app, and by redirects.
 const maxWrappers = 4
 
-// unwrap undoes what is safe to undo: lines, quoting, HTML and percent-encoding.
+// unwrap undoes what is safe to undo: lines, quoting and percent-encoding.
 func unwrap(text string) string {
-	text = squeeze(layoutTag.ReplaceAllString(text, ""))
+	text = squeeze(text)
 	for range maxWrappers {
-		inner := squeeze(unescape(percentByte, html.UnescapeString(text)))
+		inner := squeeze(unescape(text))
 		if inner == text {
 			break
 		}
@@ -103,13 +81,4 @@ func squeeze(text string) string {
 		}
 		return r
 	}, norm.NFKC.String(text))
-}
-
-// undoProofpoint undoes version 2 of Proofpoint's URL Defense, which writes '-' for '%' and '_'
-// for '/'.
-func undoProofpoint(text string) string {
-	if !strings.Contains(text, "-3A__") {
-		return text
-	}
-	return unwrap(strings.NewReplacer("-", "%", "_", "/").Replace(text))
 }
