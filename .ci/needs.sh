@@ -48,6 +48,7 @@ get_last_release() {
   retry roomy go run ./.ci/releases
 }
 
+get_last_site() { need last_release; roomy go run ./.ci/releases "$work/last"; }
 get_program() { roomy go build -o "$work/demes" ./cmd/demes; }
 get_site() { roomy go run ./cmd/demes-web -out "$work/site"; }
 
