@@ -7193,7 +7193,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description The file, in the chosen format. It is never a JSON string. */
+            /** @description The file, in the chosen format. */
             200: {
                 headers: {
                     "Content-Disposition"?: string;
@@ -7201,7 +7201,6 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": string;
                     "application/jsonl": string;
                     "application/zip": string;
                     "text/html": string;

@@ -24,11 +24,10 @@ import (
 func registerExport(r *route.Registry) {
 	save := route.Operation("export-chat", http.MethodGet, "/chats/{chat}/export", http.StatusOK,
 		"A chat, or a part of it, as one file that proves itself. Check it with demes chat verify")
-	save.Responses = map[string]*huma.Response{"200": {Description: "The file, in the chosen format. It is never a JSON string.", Content: map[string]*huma.MediaType{
+	save.Responses = map[string]*huma.Response{"200": {Description: "The file, in the chosen format.", Content: map[string]*huma.MediaType{
 		"text/html":         route.RawBytes(),
 		"application/jsonl": route.RawBytes(),
 		"application/zip":   route.RawBytes(),
-		"application/json":  {Schema: &huma.Schema{Type: huma.TypeString, ContentEncoding: "base64"}}, // keeps the types of clients that were generated from earlier releases
 	}}}
 	route.RegisterLong(r, save, exporter{r.Log()}.exportChat)
 	verify := route.Operation("verify-export", http.MethodPost, "/exports/verify", http.StatusOK,
