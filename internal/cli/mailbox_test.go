@@ -59,7 +59,7 @@ func TestAScriptContactsNoRelayUntilItsUserAgrees(t *testing.T) {
 		s.ann.Found("Geese")
 		s.wantShown("invite --message -c Geese", "paste this whole message.", "Guests can open this link while you are offline")
 		s.wantShown("chat mailbox -c Geese", relayURL, "ready")
-		s.wantShown("chat mailbox off -c Geese", "To undo that: demes chat mailbox on "+relayURL)
+		s.wantShown("chat mailbox off -c Geese", "To undo that, while the members are online: demes chat mailbox on "+relayURL)
 		s.wantShown("chat mailbox -c Geese", "off")
 
 		relay.SetDown(true)

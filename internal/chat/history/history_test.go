@@ -8,7 +8,6 @@ import (
 	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/chat/history"
 	"github.com/demes-chat/demes/internal/chat/session/sessiontest"
-	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/ledger/ledgertest"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -130,19 +129,5 @@ func TestAQuestionThatWasLostWithItsConnectionIsRepeated(t *testing.T) {
 	newcomer.history.Continue()
 	if newcomer.OneSentTo(s.A[1]).GetFetch() == nil {
 		t.Error("a member that keeps connecting holds up the others")
-	}
-}
-
-// dropsPayload deletes the chat's first message, and drops its payload.
-func (d device) dropsPayload(t *testing.T) {
-	messages, err := d.Disk.Messages(d.ChatID(), 0, 0, 1)
-	if err == nil {
-		err = d.Disk.Commit([]*journal.Batch{{Chat: d.ChatID(), Contents: []journal.Content{{Event: messages[0].Event.ID, Plain: contents.Gone}}}})
-	}
-	if err == nil {
-		_, err = d.Disk.DropPayloads(d.ChatID(), journal.Reach{Position: 1})
-	}
-	if err != nil {
-		t.Fatal(err)
 	}
 }

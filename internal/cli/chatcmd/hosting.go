@@ -3,7 +3,6 @@ package chatcmd
 import (
 	"context"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -80,10 +79,15 @@ Without --without, the command shows who is missing, and asks.`,
 			if err != nil {
 				return err
 			}
+			if wording.AwaitsUpdate(t.Chat) {
+				question := wording.UpdateAdvice(t.Chat) + ", and then the chat goes on by itself.\nContinue without " + wording.Sentence(gone) + " anyway?"
+				if sure, err := t.Confirm(ctx, question); err != nil || !sure {
+					return err
+				}
+			}
 			return continueWithout(ctx, t, gone)
 		}
-		awaitsUpdate := slices.ContainsFunc(t.Chat.Members, func(m demes.MemberView) bool { return m.Council && m.Incompatible })
-		if t.Chat.Host == nil && len(t.Chat.CanContinue) == 0 && awaitsUpdate {
+		if wording.AwaitsUpdate(t.Chat) && len(t.Chat.CanContinue) == 0 {
 			return demes.Problem(demes.CodeNeedsUpdate, "The chat waits for an update", wording.UpdateAdvice(t.Chat)+". Nothing is lost meanwhile.")
 		}
 		gone := missingFrom(t.Chat)

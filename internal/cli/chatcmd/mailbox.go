@@ -101,7 +101,7 @@ func closeMailbox(ctx context.Context, t *task.Task) error {
 		t.Warn(wording.ClosingSign, "To see whether it is off: demes chat mailbox")
 		return nil
 	}
-	t.Warn("Messages now travel only while members are online together", "To undo that: "+reopenCommand(t.Chat, before))
+	t.Warn("Messages now travel only while members are online together", "To undo that, while the members are online: "+reopenCommand(t.Chat, before))
 	return nil
 }
 

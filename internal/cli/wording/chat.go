@@ -31,13 +31,14 @@ func StateOf(chat demes.ChatView) string {
 		state += fmt.Sprintf(", nothing gets through at %s's device: see %s", chat.Host.Name, commandFor(chat, "chat continue"))
 	case chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional:
 		state += ", waiting for " + cmp.Or(chat.WaitingText, "members")
-		if advice := UpdateAdvice(chat); advice != "" {
-			state += " (" + advice + ")"
-		} else if changes := PendingChanges(chat); changes != "" {
+		if changes := PendingChanges(chat); changes != "" {
 			state += " (" + changes + ")"
 		} else if chat.MembersChanging {
 			state += " (to change members)"
 		}
+	}
+	if advice := UpdateAdvice(chat); advice != "" {
+		state += ". " + advice
 	}
 	if chat.CatchingUp != nil {
 		state += fmt.Sprintf(", catching up: %d of %d", chat.CatchingUp.Done, chat.CatchingUp.Total)

@@ -23,3 +23,17 @@ func TestAWaitNamesItsWayOut(t *testing.T) {
 		}
 	}
 }
+
+func TestWhoHasToUpdateIsNamedWithAndWithoutAHost(t *testing.T) {
+	old := demes.MemberView{Name: "Bo", Council: true, Incompatible: true, Release: demes.ReleaseOlder}
+	hosted := demes.ChatView{Phase: demes.PhaseLive, Host: &demes.Peer{}, Members: []demes.MemberView{old}}
+	waiting := demes.ChatView{Phase: demes.PhaseLive, Mode: demes.ModeProvisional, Members: hosted.Members, WaitingFor: []string{"Bo"}, WaitingCount: 1}
+	for _, got := range []string{Summary(hosted), Summary(waiting), NoHost(waiting)} {
+		if !strings.Contains(got, "Bo has to update DeMes") {
+			t.Errorf("%q does not say who has to update", got)
+		}
+	}
+	if AwaitsUpdate(hosted) || !AwaitsUpdate(waiting) {
+		t.Error("only the chat without a host waits for the update")
+	}
+}

@@ -49,6 +49,9 @@ func NoHost(chat demes.ChatView) string {
 	if !chat.AwaitsQuorum() {
 		return ""
 	}
+	if AwaitsUpdate(chat) {
+		return "No host for now. " + UpdateAdvice(chat) + "."
+	}
 	var absent []demes.Peer
 	for _, name := range chat.WaitingFor {
 		absent = append(absent, demes.Peer{Name: name})

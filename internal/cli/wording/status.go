@@ -72,6 +72,11 @@ func UpdateAdvice(chat demes.ChatView) string {
 	return Sentence(older) + " has to update DeMes"
 }
 
+// AwaitsUpdate reports whether a chat has no host, and a voter that cannot connect before an update.
+func AwaitsUpdate(chat demes.ChatView) bool {
+	return chat.Host == nil && slices.ContainsFunc(chat.Members, func(m demes.MemberView) bool { return m.Council && m.Incompatible })
+}
+
 func invitedSign(chat demes.ChatView) string {
 	sign := "Waiting for " + demes.NamesTitle(chat.Invited)
 	if chat.Status.ComeBack {

@@ -32,6 +32,7 @@ func TestBackupsAreRestored(t *testing.T) {
 		want := decode[[]map[string]any](t, old.Messages[garden.String()])
 		for _, m := range want {
 			delete(m, "held_by") // a backup has no receipts
+			delete(m, "only_here")
 			delete(m, "files_delivered")
 			delete(m, "members")
 			files, _ := m["files"].([]any)

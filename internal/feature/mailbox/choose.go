@@ -40,7 +40,7 @@ func (o Operations) applyAndView(ctx context.Context, id demes.ChatID, do func(*
 			case !o.ms.mayContact(url):
 				one.State = demes.RelayOff
 			case awaitsMembers(c, slices.Contains(inUse, url), testResults != nil):
-				one.CodedDetail = "It is used once the members have heard of the change, which can take a day, a meeting or a new invite link."
+				one.CodedDetail = "It is used once the members have heard of the change, which can take a meeting or a new invite link."
 				one.Detail = one.CodedDetail.String()
 			case at >= 0:
 				one = known[at]
