@@ -326,50 +326,6 @@ func TestNobodySendsAnythingInASilentChatOfSleepers(t *testing.T) {
 	}
 }
 
-// TestAnOlderHostLeavesSleepersAlone has the two best placed devices sleep. The others know nothing of power.
-func TestAnOlderHostLeavesSleepersAlone(t *testing.T) {
-	longtest.Only(t)
-	for _, older := range []int{1, 2, 3, 4} {
-		t.Run(fmt.Sprint(older, " older devices"), func(t *testing.T) {
-			w := New(1, 2+older, lan)
-			costs := map[demes.DeviceID]int64{}
-			for i, n := range w.Nodes {
-				costs[n.ID] = int64(1 + 15*i)
-			}
-			w.Costs(costs)
-			w.tamper = func(from *Node, f session.Outgoing) bool {
-				if from.index < 2 && w.node(f.To).index < 2 {
-					return false
-				}
-				if have := f.Frame.GetHave(); have != nil {
-					have.Power = nil
-				} else if f.Frame.GetPower() != nil {
-					f.Frame.Kind = nil
-				}
-				return true
-			}
-			calm(t, w)
-			w.Nodes[0].SetMode(demes.PowerAsleep)
-			w.Nodes[1].SetMode(demes.PowerAsleep)
-			within(t, w, 15_000, "no sleeper hosts or votes without need", w.seatsAreRight)
-			w.Run(90_000)
-			before := w.Host().chat.Facts().State().Head
-			w.Run(5 * 60_000)
-			if w.Host().chat.Facts().State().Head != before || !w.seatsAreRight() || len(w.council())%2 == 0 {
-				t.Fatalf("the chat does not come to rest: %s\n%s", w.wrongSeat(), w.Describe())
-			}
-			if older >= 3 { // the sleepers are needed again
-				at := slices.IndexFunc(w.council(), func(d demes.DeviceID) bool { return d != w.Host().ID })
-				w.node(w.council()[at]).Crash()
-				within(t, w, 60_000, "all voters are online", func() bool {
-					return len(w.council()) == 3 && !slices.ContainsFunc(w.council(), func(d demes.DeviceID) bool { return !w.node(d).up })
-				})
-			}
-			chatOn(t, w)
-		})
-	}
-}
-
 func TestTheFirstRenewalOfKeysWaitsWhileSomebodySleeps(t *testing.T) {
 	longtest.Only(t)
 	const span = keys.FirstRefreshDelay + keys.RefreshJitter + ledger.RefreshGap

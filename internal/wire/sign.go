@@ -134,8 +134,7 @@ func SealJoin(device, invite ed25519.PrivateKey, body *JoinBody) *JoinRequest {
 	return req
 }
 
-// NotReady is the detail of a WAITING answer if the invite has not settled yet. Any other
-// detail names the members who have to come online first.
+// NotReady is the detail of a WAITING answer if the invite has not settled yet, and nobody is awaited.
 const NotReady = "not ready yet"
 
 // OpenJoin checks the form and signatures of a join request. Whether the invite is valid

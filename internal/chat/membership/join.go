@@ -2,7 +2,6 @@ package membership
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -201,7 +200,9 @@ func (js *JoinServer) handleRemoved(body *wire.JoinBody) *wire.JoinAnswer {
 // inviteNotReadyResponse returns the WAITING response for a joiner whose invite is not committed yet.
 func (js *JoinServer) inviteNotReadyResponse() *wire.JoinAnswer {
 	answer := js.addWaitReason(&wire.JoinAnswer{State: wire.JoinAnswer_WAITING})
-	answer.Detail = cmp.Or(answer.Detail, wire.NotReady)
+	if len(answer.Awaited) == 0 {
+		answer.Detail = wire.NotReady
+	}
 	return answer
 }
 
