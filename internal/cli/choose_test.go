@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -77,12 +78,17 @@ func TestAnArgumentWithTwoReadingsIsRefused(t *testing.T) {
 		s.Group("Ducks", s.ann, s.Add("Bo"))
 		s.run("message", "poll", "How many nights?", "2", "3", "7", "opera", "5")
 		s.says("--text", "message", "vote", "1", "2")
-		s.says("2 3: Ann", "tail", "--once")
+		if text := s.run("tail", "--once"); strings.Contains(text, "2 3: Ann") || strings.Contains(text, "1 2: Ann") {
+			t.Errorf("a vote with two readings counts:\n%s", text)
+		}
 		for option, want := range map[string]string{"7": "3 7", "1": "1 2", "2 --text": "1 2", "2 --number": "2 3", "Opera": "4 opera", "5": "5 5"} {
 			s.run(words("message vote 1 " + option)...)
 			s.says(want+": Ann", "tail", "--once")
 			s.run(words("message vote --back 1 " + option)...)
 		}
-		s.says("no message 99", "chat", "export", "m.html", "--hide", "99")
+		s.says("no message 99", "chat", "export", "m.html", "--hide", "1,99")
+		if _, err := os.Stat("m.html"); err == nil {
+			t.Error("the file was written although a message to black out is unknown")
+		}
 	})
 }

@@ -42,7 +42,7 @@ type transcriptInput struct {
 	Format string   `query:"format" enum:"html,jsonl,zip,pages" default:"html" doc:"A page for people, JSON Lines, or a ZIP with that page and the chat's files. pages is a ZIP that reads like the chat: by month, with formatting and local times."`
 	From   uint64   `query:"from" doc:"The position of the first message."`
 	To     uint64   `query:"to" doc:"The position of the last message."`
-	Hide   []uint64 `query:"hide" maxItems:"1000" doc:"Positions of messages to black out."`
+	Hide   []uint64 `query:"hide" maxItems:"1000" doc:"Positions of messages to black out. Each must be in the export."`
 	Signed bool     `query:"signed" doc:"Ask the members who are online to sign that nothing is missing or changed. That takes up to 10 seconds."`
 
 	Zone     string `query:"zone" maxLength:"64" doc:"For pages: an IANA time zone, such as Europe/Berlin. Without it, that of the node."`

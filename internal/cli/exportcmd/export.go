@@ -147,12 +147,6 @@ func exportChat(ctx context.Context, t *task.Task, file string, part part) error
 	if hasUnsettled && t.Chat.WaitingText != "" {
 		_, _ = fmt.Fprintf(t.Stderr, "Export again when that has settled. The chat waits for %s.\n", console.Plain(t.Chat.WaitingText))
 	}
-	first, last, _ := m.Range()
-	for _, n := range part.hide {
-		if uint64(n) < first || uint64(n) > last {
-			t.Warn(fmt.Sprintf("The file has no message %d to black out", n), "Check the number before you pass the file on.")
-		}
-	}
 	return nil
 }
 

@@ -62,8 +62,8 @@ func Vote(p *task.Program) *cobra.Command {
 		Use:   "vote MESSAGE OPTION",
 		Short: "Answer a poll, or claim something from a list",
 		Long: `Answer a poll, or claim something from a list. OPTION is its text or its number.
-If it is the text of one option and the number of another, the number counts and
-you get a warning. --text or --number says which you mean.
+If it is the text of one option and the number of another, say which you mean
+with --text or --number.
 With --back, you give it back, and the next in line has it.` + aboutMessage,
 		Args: cmdline.Needs("a message", "an option"),
 	}
@@ -76,7 +76,7 @@ With --back, you give it back, and the next in line has it.` + aboutMessage,
 		if err != nil {
 			return err
 		}
-		option, err := chooseOption(t, m.Poll, t.Args[1], byText, byNumber)
+		option, err := chooseOption(m.Poll, t.Args[1], byText, byNumber)
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ With --back, you give it back, and the next in line has it.` + aboutMessage,
 }
 
 // chooseOption returns the index of the option that a word means.
-func chooseOption(t *task.Task, poll *demes.PollView, word string, byText, byNumber bool) (int, error) {
+func chooseOption(poll *demes.PollView, word string, byText, byNumber bool) (int, error) {
 	if poll == nil {
 		return 0, demes.Problem(demes.CodeBadInput, "This message is not a poll", "See the messages with demes tail.")
 	}
@@ -103,10 +103,10 @@ func chooseOption(t *task.Task, poll *demes.PollView, word string, byText, byNum
 	n, err := strconv.Atoi(humanparse.Plain(word))
 	isOptionNumber := err == nil && n >= 1 && n <= len(poll.Options)
 	if isOptionNumber && !byText {
-		if len(found) > 0 && !slices.Contains(found, n-1) { // scripts rely on the number
-			t.Warn(fmt.Sprintf("This is option number %d, %s, and not the option %s", n, console.InQuotes(poll.Options[n-1].Text), console.InQuotes(word)), "For that one, add --text.")
+		if slices.Contains(found, n-1) {
+			return n - 1, nil
 		}
-		return n - 1, nil
+		found = append(found, n-1)
 	}
 	switch len(found) {
 	case 0:

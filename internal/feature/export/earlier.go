@@ -24,6 +24,7 @@ func (x *extent) withEarlier(ctx context.Context, others []unproven) ([]unproven
 		if len(entries) == 0 {
 			break
 		}
+		x.matchHidden(entries)
 		page, err := x.show(ctx, entries)
 		if err != nil {
 			return nil, err

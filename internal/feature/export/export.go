@@ -10,6 +10,7 @@ import (
 	"io"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 
 	"github.com/demes-chat/demes"
@@ -61,7 +62,7 @@ func (ex *Exports) Transcript(ctx context.Context, id demes.ChatID, part transcr
 // DraftExport is like Transcript, for an export with files.
 func (ex *Exports) DraftExport(ctx context.Context, id demes.ChatID, part transcript.Part) (*Draft, error) {
 	d := &Draft{cfg: &ex.cfg, chat: id}
-	found := &extent{Exports: ex, id: id, part: part}
+	found := &extent{Exports: ex, id: id, part: part, unmatched: slices.Clone(part.Hide)}
 	var first uint64
 	header, err := view.Query(ctx, ex.cfg.Chats, id, func(c *chat.Chat, f *view.Feed) (_ transcript.Header, err error) {
 		first, found.base = max(c.Facts().Log().First(), 1), c.Facts().Log().Base()
@@ -85,6 +86,9 @@ func (ex *Exports) DraftExport(ctx context.Context, id demes.ChatID, part transc
 			return nil, err
 		}
 		d.unproven = all
+	}
+	if refusal := found.checkHidden(); refusal != nil && (err == nil || isLogEmpty) {
+		return nil, refusal
 	}
 	d.unproven = found.shown.unprovenWith(d.unproven)
 	if isLogEmpty && len(d.unproven)+len(d.imports) > 0 {

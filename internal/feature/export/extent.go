@@ -24,6 +24,7 @@ type extent struct {
 	end                         uint64         // index of the last entry; 0: none was read
 	firstPosition, lastPosition uint64
 	shown                       selection
+	unmatched                   []uint64 // the positions to black out that no message read so far has
 }
 
 // TooMany returns the user-facing error for an export with too many messages for one file.
@@ -77,11 +78,28 @@ func (x *extent) addEntries(ctx context.Context, entries []journal.Entry) error 
 	for _, entry := range entries {
 		x.firstPosition, x.lastPosition = cmp.Or(x.firstPosition, entry.Position), max(x.lastPosition, entry.Position)
 	}
+	x.matchHidden(entries)
 	_, err := view.Query(ctx, x.cfg.Chats, x.id, func(c *chat.Chat, _ *view.Feed) (struct{}, error) {
 		x.shown.add(c, entries, x.part.Hide)
 		return struct{}{}, nil
 	})
 	return err
+}
+
+// matchHidden removes the positions of the given entries from x.unmatched.
+func (x *extent) matchHidden(entries []journal.Entry) {
+	x.unmatched = slices.DeleteFunc(x.unmatched, func(position uint64) bool {
+		return position != 0 && slices.ContainsFunc(entries, func(e journal.Entry) bool { return e.Position == position })
+	})
+}
+
+// checkHidden refuses an export that lacks a message to black out: the number may be mistyped, and the message
+// that was meant would then be readable.
+func (x *extent) checkHidden() error {
+	if len(x.unmatched) == 0 {
+		return nil
+	}
+	return demes.ProblemOf(demes.CodeBadInput, demes.Wordsf("There is no message %d to black out", x.unmatched[0]), "See their numbers with: demes tail.")
 }
 
 // checkGap handles a possible gap in this device's log when an export's scan runs out of entries. It returns a
