@@ -124,7 +124,12 @@ func TestASecondDeviceIsAdded(t *testing.T) {
 	confirmed := make(chan error, 1)
 	stop := first.Follow(func(e group.Event) {
 		if e.Type == "device" {
-			confirmed <- first.Call("POST", "/account/devices/confirm", nil, nil)
+			var devices demes.DevicesView
+			err := first.Call("GET", "/account/devices", nil, &devices)
+			if err == nil {
+				err = first.Call("POST", "/account/devices/confirm", map[string]string{"code": devices.Pending.Code}, nil)
+			}
+			confirmed <- err
 		}
 	})
 	defer stop()

@@ -233,7 +233,7 @@ func (f family) linksDevice(owner *group.Node, voters ...*group.Node) *group.Nod
 			owner.Must("GET", "/account/devices", nil, &devices)
 			return devices.Pending != nil && devices.Pending.Code == state.Code
 		})
-		cli(f.t, owner, "device", "confirm")
+		cli(f.t, owner, "device", "confirm", "--code", state.Code)
 	})
 	f.visit(laptop, func() { useLink("the account", func() bool { return state.Done }) })
 	f.inTurns("the laptop", f.hasDevices(7), slices.Concat([]*group.Node{laptop, owner}, voters)...)

@@ -19,7 +19,7 @@ func TestDevicesAreAddedConfirmedAndRevoked(t *testing.T) {
 		fresh, _ := withLock(t, laptop, "")
 		started(t, s)
 		path, second := "account/devices", laptop.DeviceID.String()
-		refused(t, s, 404, demes.CodeUnknownDevice, ask{method: http.MethodPost, path: path + "/confirm"})
+		refused(t, s, 404, demes.CodeUnknownDevice, ask{method: http.MethodPost, path: path + "/confirm", body: `{"code":"123456"}`})
 		var made demes.InviteView
 		want(t, s, 201, ask{method: http.MethodPost, path: path}, &made)
 		if made.QRSVG == "" || made.ExpiresAt.IsZero() {
@@ -33,7 +33,8 @@ func TestDevicesAreAddedConfirmedAndRevoked(t *testing.T) {
 		if len(devices.Devices) != 1 || !devices.Devices[0].This || devices.Pending == nil || devices.Pending.Code != restored.Code {
 			t.Errorf("devices: %+v; the new one shows %+v", devices, restored)
 		}
-		want(t, s, 200, ask{method: http.MethodPost, path: path + "/confirm"}, nil)
+		refused(t, s, 403, demes.CodeRefused, ask{method: http.MethodPost, path: path + "/confirm", body: `{"code":""}`})
+		want(t, s, 200, ask{method: http.MethodPost, path: path + "/confirm", body: `{"code":"` + restored.Code + `"}`}, nil)
 		want(t, fresh, 200, restore, &restored)
 		if !restored.Done || laptop.AccountID != ann.AccountID {
 			t.Errorf("once it is confirmed, the new device says %+v", restored)

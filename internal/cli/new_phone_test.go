@@ -1,9 +1,12 @@
 package cli
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/porttest"
 )
@@ -51,7 +54,16 @@ func TestTheShellMovesToANewDevice(t *testing.T) {
 	link, _, _ := strings.Cut(run(old, "device move"), "\n")
 
 	fresh, confirmed := t.TempDir(), make(chan string, 1)
-	go func() { confirmed <- run(old, "device confirm") }() // which waits for the request
+	go func() {
+		var devices demes.DevicesView
+		for devices.Pending == nil && t.Context().Err() == nil {
+			time.Sleep(100 * time.Millisecond)
+			_ = json.Unmarshal([]byte(run(old, "device list --json")), &devices) // a failure is retried
+		}
+		if devices.Pending != nil {
+			confirmed <- run(old, "device confirm --code "+devices.Pending.Code)
+		}
+	}()
 	startServer(t, fresh, "run", "--port", "0", "--local-mailboxes", "--by-mail", "--link", link)
 	containsAll(t, <-confirmed, "is added")
 	awaitOutput(t, old, "device move", "ready: demes device move --finish")

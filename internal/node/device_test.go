@@ -34,7 +34,7 @@ func (w *world) enrol(of *party, name string) *party {
 			if err != nil || devices.Pending == nil || devices.Pending.Code != code || devices.Pending.Label != "laptop" {
 				w.t.Errorf("the new device shows %s; the other has %+v, %v", code, devices.Pending, err)
 			}
-			if err := of.ConfirmDevice(ctx); err != nil {
+			if err := of.ConfirmDevice(ctx, code); err != nil {
 				w.t.Error(err)
 			}
 		},
@@ -155,7 +155,7 @@ func TestADeviceLinkIsGoodForOneDevice(t *testing.T) {
 	if err := try(link, &second); !errors.Is(err, &demes.Error{Code: demes.CodeRefused}) {
 		t.Errorf("by a link that another has replaced: %v", err)
 	}
-	if err := ann.ConfirmDevice(ctx); !errors.Is(err, &demes.Error{Code: demes.CodeUnknownDevice}) {
+	if err := ann.ConfirmDevice(ctx, "123456"); !errors.Is(err, &demes.Error{Code: demes.CodeUnknownDevice}) {
 		t.Errorf("confirming nobody: %v", err)
 	}
 	if err := node.Enrol(ctx, node.Enrolment{Store: ann.store, Link: link}); !errors.Is(err, &demes.Error{Code: demes.CodeProfileExists}) {

@@ -26,10 +26,10 @@ func (n *Node) AddDeviceByMail(ctx context.Context) (link string, expires time.T
 	return n.linker.NewLastingLink(ctx)
 }
 
-// ConfirmDevice completes pairing by adding the new device to the account. Call it once the user has seen the same
-// code on both devices.
-func (n *Node) ConfirmDevice(context.Context) error {
-	if err := n.linker.Confirm(); err != nil {
+// ConfirmDevice completes pairing by adding the new device to the account. code is what the new device shows, so
+// that nobody else who has used the link is added.
+func (n *Node) ConfirmDevice(_ context.Context, code string) error {
+	if err := n.linker.Confirm(code); err != nil {
 		return err
 	}
 	if link, device, isConfirmed := n.linker.Confirmed(); isConfirmed {

@@ -65,7 +65,7 @@ func (p *party) restores(by string, of *party) {
 		if err != nil || state.Done || devices.Pending == nil || devices.Pending.Code != state.Code {
 			p.w.t.Fatalf("the new device shows %+v, %v; the other has %+v", state, err, devices.Pending)
 		}
-		if err := of.ConfirmDevice(ctx); err != nil {
+		if err := of.ConfirmDevice(ctx, state.Code); err != nil {
 			p.w.t.Fatal(err)
 		}
 	}

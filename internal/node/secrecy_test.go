@@ -107,8 +107,16 @@ func TestWhatANewDeviceIsSent(t *testing.T) {
 
 		confirmed := newLink()
 		confirmed()
+		devices, err := ann.Devices(t.Context())
+		must(t, err)
+		for _, code := range []string{"", devices.Pending.Code[:5], devices.Pending.Code + "0"} {
+			if err := ann.ConfirmDevice(t.Context(), code); !errors.Is(err, &demes.Error{Code: demes.CodeRefused}) {
+				t.Errorf("confirming with the code %q: %v, want a refusal", code, err)
+			}
+		}
+		wants("after wrong codes", confirmed(), waiting)
 		seed, err := ann.store.Value(storekey.StoredProfile("account"))
-		if err := errors.Join(err, ann.ConfirmDevice(t.Context())); err != nil || len(seed) != 32 {
+		if err := errors.Join(err, ann.ConfirmDevice(t.Context(), devices.Pending.Code)); err != nil || len(seed) != 32 {
 			t.Fatalf("the account's key has %d bytes: %v", len(seed), err)
 		}
 		if got := confirmed(); !bytes.Contains(got, []byte("Ducks")) || bytes.Contains(got, seed) {

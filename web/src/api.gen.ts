@@ -49,7 +49,7 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Add the new device, after the user has seen the same code on both */
+        /** Add the new device that shows a code */
         post: operations["confirm-device"];
         delete?: never;
         options?: never;
@@ -2969,6 +2969,10 @@ export interface components {
             /** @description The same under a new name below localhost, which no program has used. Firefox and Chromium can open it. It serves no API. */
             unused_entrance?: string;
         };
+        ConfirmDeviceInputBody: {
+            /** @description The six digits that the new device shows. */
+            code: string;
+        };
         Contact: {
             addresses: string[];
             device: string;
@@ -5415,7 +5419,11 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        requestBody?: never;
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ConfirmDeviceInputBody"];
+            };
+        };
         responses: {
             /** @description OK */
             200: {
@@ -7173,7 +7181,7 @@ export interface operations {
                 from?: number;
                 /** @description The position of the last message. */
                 to?: number;
-                /** @description Positions of messages to black out. */
+                /** @description Positions of messages to black out. Each must be in the export. */
                 hide?: number[];
                 /** @description Ask the members who are online to sign that nothing is missing or changed. That takes up to 10 seconds. */
                 signed?: boolean;

@@ -15,7 +15,7 @@ func (a accounts) registerDevices() {
 			return route.Answered(n.Devices(ctx))
 		})
 	route.Register(a.routes, route.Operation("add-device", http.MethodPost, "/account/devices", http.StatusCreated, "Create a link for a new device. It works for one device and for 10 minutes"), addDevice)
-	route.Register(a.routes, route.Operation("confirm-device", http.MethodPost, "/account/devices/confirm", http.StatusOK, "Add the new device, after the user has seen the same code on both"), confirmDevice)
+	route.Register(a.routes, route.Operation("confirm-device", http.MethodPost, "/account/devices/confirm", http.StatusOK, "Add the new device that shows a code"), confirmDevice)
 	route.Register(a.routes, route.Operation("begin-move", http.MethodPost, "/account/move", http.StatusCreated, "Create a link for a new device that also gets the 24 words, once it is confirmed. If there is a passphrase, it is needed again"), a.beginMove)
 	route.Register(a.routes, route.Operation("finish-move", http.MethodPost, "/account/move/finish", http.StatusOK, "Have the new device revoke this one. See move in the answer for the result"), changeMove((*node.Node).FinishMove))
 	route.Register(a.routes, route.Operation("cancel-move", http.MethodDelete, "/account/move", http.StatusOK, "End a move. The new device keeps what it has"), changeMove((*node.Node).CancelMove))
@@ -37,8 +37,14 @@ func addDevice(ctx context.Context, n *node.Node, in *addDeviceInput) (*route.An
 	return route.Answered(route.InviteView(link, expires), err)
 }
 
-func confirmDevice(ctx context.Context, n *node.Node, _ *route.Empty) (*route.Answer[demes.DevicesView], error) {
-	if err := n.ConfirmDevice(ctx); err != nil {
+type confirmDeviceInput struct {
+	Body struct {
+		Code string `json:"code" doc:"The six digits that the new device shows."`
+	}
+}
+
+func confirmDevice(ctx context.Context, n *node.Node, in *confirmDeviceInput) (*route.Answer[demes.DevicesView], error) {
+	if err := n.ConfirmDevice(ctx, in.Body.Code); err != nil {
 		return nil, err
 	}
 	return route.Answered(n.Devices(ctx))

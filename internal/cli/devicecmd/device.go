@@ -57,8 +57,8 @@ func showDevices(t *task.Task, view demes.DevicesView, err error) error {
 	}
 	t.PrintResultTable(view, rows)
 	if pending := view.Pending; pending != nil && !t.JSON {
-		t.Printf("\nA new device asks to be added: %s at %s, with the code %s.\nIf the new device shows the same code, add it with demes device confirm.\n",
-			console.Plain(pending.Label), console.Plain(pending.Address), console.Plain(pending.Code))
+		t.Printf("\nA new device asks to be added: %s at %s.\nAdd it with the code that it shows: demes device confirm --code CODE\n",
+			console.Plain(pending.Label), console.Plain(pending.Address))
 	}
 	return nil
 }
@@ -115,31 +115,30 @@ talk through a mailbox, and the link works for a day.`,
 func confirmDeviceCommand(p *task.Program) *cobra.Command {
 	var code string
 	command := &cobra.Command{
-		Use:   "confirm",
-		Short: "Add the new device if both show the same code",
-		Long: `Add the new device that waits. Give --code with the code that it shows, or first
-compare that with the one in demes device list: somebody else may have got the link.`,
+		Use:   "confirm --code CODE",
+		Short: "Add the new device that shows a code",
+		Long: `Add the new device that waits. Read CODE from that device: somebody else may
+have got the link.`,
 	}
-	command.Flags().StringVar(&code, "code", "", "only add a device that shows this `CODE`")
+	command.Flags().StringVar(&code, "code", "", "the `CODE` of six digits that the new device shows")
 	return p.NodeCommand(command, func(ctx context.Context, t *task.Task) error {
-		devices, err := awaitRequest(ctx, t)
+		if code == "" {
+			return console.Usagef("give the code that the new device shows: demes device confirm --code CODE")
+		}
+		before, err := awaitRequest(ctx, t)
 		if err != nil {
 			return err
 		}
-		isRepeated := code != "" && code == devices.ConfirmedCode
-		isPending := devices.Pending != nil && code == devices.Pending.Code
-		if code != "" && !isPending && !isRepeated {
-			return demes.Problem(demes.CodeRefused, "No new device shows this code", "Do not confirm another one. Create a new link with demes device add.")
+		after, err := confirmDevice(ctx, t, code)
+		if err := showDevices(t, after, err); err != nil || t.JSON {
+			return err
 		}
-		after, err := confirmDevice(ctx, t)
-		err = showDevices(t, after, err)
-		if err == nil && isRepeated && !t.JSON {
-			t.Printf("\nThe device with the code %s is added already. It is listed once it has joined a chat.\n", code)
+		state := "added"
+		if code == before.ConfirmedCode {
+			state = "added already"
 		}
-		if err == nil && devices.Pending != nil && !t.JSON {
-			t.Printf("\nThe device with the code %s is added. It is listed once it has joined a chat.\n", devices.Pending.Code)
-		}
-		return err
+		t.Printf("\nThe device with the code %s is %s. It is listed once it has joined a chat.\n", code, state)
+		return nil
 	})
 }
 
@@ -160,8 +159,8 @@ func awaitRequest(ctx context.Context, t *task.Task) (demes.DevicesView, error) 
 }
 
 // confirmDevice confirms the new device, and waits until that device has received the confirmation.
-func confirmDevice(ctx context.Context, t *task.Task) (demes.DevicesView, error) {
-	devices, err := client.Post[demes.DevicesView](ctx, t.Node, devicesPath+"/confirm", nil)
+func confirmDevice(ctx context.Context, t *task.Task, code string) (demes.DevicesView, error) {
+	devices, err := client.Post[demes.DevicesView](ctx, t.Node, devicesPath+"/confirm", map[string]string{"code": code})
 	for began := time.Now(); err == nil && devices.Awaited; {
 		if time.Since(began) > newDeviceTimeout && devices.LinkUntil != nil {
 			return devices, demes.Problem(demes.CodeUnreachable, "The new device is confirmed, but no mailbox server has the answer yet", "Keep DeMes running. It goes on trying until the link expires.")

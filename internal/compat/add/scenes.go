@@ -84,7 +84,8 @@ func (n *node) addDevice(name string) *node {
 	other := n.stage.newNode(sample.Profile{Name: name})
 	other.launch("--link", field[string](n.call("POST", "/account/devices", nil), "link"))
 	until("the new device asks", func() bool { return field[fields](n.call("GET", "/account/devices", nil), "pending") != nil })
-	n.call("POST", "/account/devices/confirm", nil)
+	pending := field[fields](n.call("GET", "/account/devices", nil), "pending")
+	n.call("POST", "/account/devices/confirm", body{"code": field[string](pending, "code")})
 	other.await()
 	until("the new device is in the chat", func() bool { return len(field[[]fields](other.call("GET", "/chats", nil), "chats")) > 0 })
 	return other

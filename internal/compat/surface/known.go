@@ -41,6 +41,7 @@ var known = []deliberate{
 	}},
 	{RoutesFile, "`ignores_admins_post`", []string{"answer Member.ignores_admins_post", "answer Member.history_needs_update", "answer Member.calls_need_update"}},
 	{GoFile, "`IgnoresAdminsPost`", []string{"demes.MemberView.IgnoresAdminsPost", "demes.MemberView.HistoryNeedsUpdate", "demes.MemberView.CallsNeedUpdate"}},
+	{RoutesFile, "only for its six digits", []string{"POST /account/devices/confirm request"}},
 	{RoutesFile, "no longer lists `application/json`", []string{"GET /chats/{chat}/export 200 application/json"}},
 }
 

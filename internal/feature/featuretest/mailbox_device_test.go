@@ -66,7 +66,7 @@ func TestADeviceIsLinkedByMailAndEntersTheChats(t *testing.T) {
 			if code := w.pendingCode(bo); code != asked.Code {
 				t.Fatalf("Bo is shown the code %q, want %q", code, asked.Code)
 			}
-			w.must(bo.ConfirmDevice(ctx))
+			w.must(bo.ConfirmDevice(ctx, asked.Code))
 		})
 		time.Sleep(3 * day) // the answer outlasts the link
 		if v, err := w.useLink(laptop, link); !v.Done {
@@ -102,7 +102,7 @@ func TestADeviceLinkByMailIsForOneDeviceAndOneDay(t *testing.T) {
 		}
 		time.Sleep(day)
 		w.visit(ann, func() {
-			if ann.ConfirmDevice(ctx) == nil {
+			if ann.ConfirmDevice(ctx, shown.Code) == nil {
 				t.Error("a device was confirmed after the link had expired")
 			}
 		})
@@ -178,7 +178,7 @@ func TestAnEnrolmentByMailContinuesAfterAnInterruption(t *testing.T) {
 			if got := w.pendingCode(ann); got != code || code == "" {
 				t.Fatalf("Ann is shown the code %q, and the new device %q", got, code)
 			}
-			w.must(ann.ConfirmDevice(ctx))
+			w.must(ann.ConfirmDevice(ctx, code))
 		})
 		w.must(node.Enrol(ctx, e))
 		if key, _ := e.Store.Value(storekey.StoredProfile("enrolment key")); len(key) > 0 {

@@ -44,7 +44,7 @@ func (p *player) linkDevice(owner string, voters []string) string {
 			untilReports(p, owner, "/account/devices", "the code "+request.Code, func(d demes.DevicesView) bool {
 				return d.Pending != nil && d.Pending.Code == request.Code
 			})
-			p.must(p.call(owner, "POST", "/account/devices/confirm", nil, nil))
+			p.must(p.call(owner, "POST", "/account/devices/confirm", map[string]string{"code": request.Code}, nil))
 			untilReports(p, owner, "/account/devices", "that the relay has its answer", func(d demes.DevicesView) bool { return !d.Awaited })
 		})
 		p.useDeviceLink(device, link.Link, "the account", func(r demes.RestoreView) bool { return r.Done })

@@ -80,14 +80,14 @@ func (m maker) restore(t *testing.T, values profile.Values) (demes.RestoreView, 
 
 func TestADeviceIsAddedOnceItsCodeIsConfirmed(t *testing.T) {
 	ann, values := newMaker(t), profile.Draft{}
-	if err := ann.Confirm(); !errors.Is(err, &demes.Error{Code: demes.CodeUnknownDevice}) {
+	if err := ann.Confirm("123456"); !errors.Is(err, &demes.Error{Code: demes.CodeUnknownDevice}) {
 		t.Errorf("confirming before anybody asks: %v", err)
 	}
 	asked := must(ann.restore(t, values))
 	if waits := ann.Pending(); asked.Done || waits == nil || waits.Code != asked.Code || waits.Label != "laptop" {
 		t.Fatalf("the new device shows %+v, and the other %+v; want the same code", asked, waits)
 	}
-	if err := ann.Confirm(); err != nil {
+	if err := ann.Confirm(asked.Code); err != nil {
 		t.Fatal(err)
 	}
 	if v := must(ann.restore(t, values)); !v.Done || ann.Pending() != nil {
@@ -135,7 +135,7 @@ func TestARequestShowsItsCodeOnceAndWaits(t *testing.T) {
 			if pauses < 3 {
 				return nil
 			}
-			return ann.Confirm()
+			return ann.Confirm(ann.Pending().Code)
 		})
 	if err != nil || !ann.Me.Owns(added.GetCert()) || len(shown) != 1 || pauses != 3 {
 		t.Errorf("got %v, %v after %d pauses and the codes %q; want a certificate after 3 and one code", added, err, pauses, shown)

@@ -235,14 +235,17 @@ func (d *deviceLink) view() *demes.PendingDevice {
 	return &demes.PendingDevice{Device: d.requester.String(), Label: d.label, Address: d.address, Code: d.code, Move: d.link.GetMove()}
 }
 
-// Confirm approves the new device that is waiting to join this account. The user must first have seen the same
-// pairing code on both devices. The new device receives its certificate at its next request.
-func (l *Linker) Confirm() error {
+// Confirm approves the new device that is waiting to join this account, if it shows the given pairing code.
+// The new device receives its certificate at its next request.
+func (l *Linker) Confirm(code string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	d := l.activeLink()
 	if d == nil || d.requester.IsZero() {
 		return demes.Problem(demes.CodeUnknownDevice, "No device waits to be confirmed", "Make a link, and use it on the new device.")
+	}
+	if code != d.code {
+		return demes.Problem(demes.CodeRefused, "No new device shows this code", "Make a link, and use it on the new device.")
 	}
 	if d.isConfirmed() {
 		return nil

@@ -243,7 +243,7 @@ func (f *familyWorld) linkPhone(first *phone, makeLink func(*node.Node, context.
 		link, _, err := makeLink(first.Node, ctx)
 		f.must(err)
 		f.must(added.prepare(func(profile *store.Store) error {
-			confirm := func(string) { f.await(time.Minute, func() bool { return first.ConfirmDevice(ctx) == nil }) }
+			confirm := func(code string) { f.await(time.Minute, func() bool { return first.ConfirmDevice(ctx, code) == nil }) }
 			return node.Enrol(ctx, node.Enrolment{Store: profile, Link: link, OpenTransport: added.openTransport, Show: confirm, ByMail: true, Mail: added.mailOptions()})
 		}))
 	})

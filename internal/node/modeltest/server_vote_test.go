@@ -25,10 +25,11 @@ func (f *family) addLaptop(phone *resident) *resident {
 	f.must(laptop.prepare(func(profile *store.Store) error {
 		confirm := func(context.Context) error {
 			time.Sleep(time.Second)
-			if v, err := phone.Devices(ctx); err != nil || v.Pending == nil {
+			v, err := phone.Devices(ctx)
+			if err != nil || v.Pending == nil {
 				return err
 			}
-			return phone.ConfirmDevice(ctx)
+			return phone.ConfirmDevice(ctx, v.Pending.Code)
 		}
 		mail := mailbox.Options{Possible: true, Client: nostr.Config{Dial: laptop.dialRelay}}
 		return node.Enrol(ctx, node.Enrolment{Store: profile, Link: link, OpenTransport: laptop.openTransport, Pause: confirm, ByMail: true, Mail: mail})

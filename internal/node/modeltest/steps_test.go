@@ -533,7 +533,7 @@ func linkDevice(w *world, d *device) {
 	added := w.addDevice(w.ana)
 	added.needsLink = !d.isMember() || w.ana.inSince == never
 	w.must(added.prepare(func(profile *store.Store) error {
-		confirm := func(string) { w.must(d.ConfirmDevice(ctx)) }
+		confirm := func(code string) { w.must(d.ConfirmDevice(ctx, code)) }
 		return node.Enrol(ctx, node.Enrolment{Store: profile, Link: link, OpenTransport: added.openTransport, Show: confirm})
 	}))
 	added.start()

@@ -152,7 +152,7 @@ test('mailbox', async ({ browser, nodes, watch, step }) => {
   })
   await visit('alice', async (_, alice) => {
     await until('alice shows the same code', async () => (await alice.call('GET', '/account/devices')).pending?.code === code)
-    await alice.call('POST', '/account/devices/confirm')
+    await alice.call('POST', '/account/devices/confirm', { code })
     await until('a relay has her answer', async () => !(await alice.call('GET', '/account/devices')).awaited)
   })
   await visit('carol', async (page) => {

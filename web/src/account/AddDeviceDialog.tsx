@@ -1,5 +1,5 @@
 import { type RefObject, useCallback, useEffect, useRef, useState } from 'react'
-import type { Invite } from '../api/types'
+import type { Invite, PendingDevice } from '../api/types'
 import { useSession } from '../state/context'
 import { QrButton } from './QrButton'
 import { can } from '../state/capabilities'
@@ -67,7 +67,7 @@ function JoiningChats({ label, chats, of }: { label: string; chats: number; of: 
 }
 
 /** The steps of adding a device that call the node. */
-function useAddDevice({ devices, adding, setAdding, setDevices, refresh }: DevicesState) {
+function useAddDevice({ adding, setAdding, setDevices, refresh }: DevicesState) {
   const session = useSession()
   const { problem, busy, run } = useRequest()
   const createLink = useCallback(
@@ -78,12 +78,9 @@ function useAddDevice({ devices, adding, setAdding, setDevices, refresh }: Devic
     }),
     [session], // oxlint-disable-line
   )
-  const confirm = () => run(async () => {
-    const now = await session.api.devices()
-    // Another device may be asking by now. The user has only compared the code of the first one.
-    if (now.pending === undefined || now.pending.device !== devices.pending?.device) return setDevices(now)
-    const confirmed = await session.api.confirmDevice()
-    setAdding({ ...notAdding, confirmed: now.pending })
+  const confirm = (pending: PendingDevice) => run(async () => {
+    const confirmed = await session.api.confirmDevice(pending.code)
+    setAdding({ ...notAdding, confirmed: pending })
     setDevices(confirmed)
   })
   return { problem, busy, createLink, confirm, showLink: () => setAdding({ ...adding, declined: false }) }
@@ -119,7 +116,7 @@ function AddDevice({ state, asking, onClose }: AddDeviceProps) {
       {step.kind === 'link' && <ReadyLink link={step.link} now={now} lasting={lasting} />}
       {step.kind === 'lasting' && <Lasting until={step.until} />}
       {step.kind === 'asks' && (
-        <AskingDevice asking={asking} pending={step.pending} busy={busy} onConfirm={() => void confirm()} onDecline={() => void createLink(true)} />
+        <AskingDevice asking={asking} pending={step.pending} busy={busy} onConfirm={() => void confirm(step.pending)} onDecline={() => void createLink(true)} />
       )}
       {step.kind === 'joining' && <JoiningChats {...step} />}
       {step.kind === 'added' && (

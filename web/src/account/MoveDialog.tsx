@@ -84,8 +84,6 @@ function Steps({ state: { devices, setDevices, refresh }, isLocked, asking, onCl
     if (!isLocked || passphrase !== '') await createLink()
   })
   const change = (request: () => Promise<Devices>) => run(async () => setDevices(await request()))
-  // Another device may be asking by now. The user has only compared the code of the first one.
-  const confirm = () => api.devices().then((now) => (now.pending?.device === pending?.device ? api.confirmDevice() : now))
   useEffect(() => {
     if (beginsAtOnce) begin()
     const look = setInterval(refresh, LOOK_MS)
@@ -95,7 +93,7 @@ function Steps({ state: { devices, setDevices, refresh }, isLocked, asking, onCl
   return (
     <div className="stack">
       {move !== undefined && <Progress move={move} busy={busy} onFinish={() => void change(api.finishMove)} onCancel={() => void change(api.cancelMove).then(onClose)} />}
-      {pending !== undefined && <AskingDevice asking={asking} pending={pending} busy={busy} onConfirm={() => void change(confirm)} onDecline={decline} />}
+      {pending !== undefined && <AskingDevice asking={asking} pending={pending} busy={busy} onConfirm={() => void change(() => api.confirmDevice(pending.code))} onDecline={decline} />}
       {needsCode && hasDeclined && <p role="status">{t('The device was declined, and its link no longer works. None of your data was sent.')}</p>}
       {needsCode && link === null && !isCreating && (
         <form className="stack" onSubmit={(event) => { event.preventDefault(); begin() }}>

@@ -1,5 +1,6 @@
 import { cleanup, fireEvent, screen, waitFor, within } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { ApiError } from '../api/request'
 import type { Devices, Invite, OwnDevice, PendingDevice } from '../api/types'
 import { UserMenu } from '../shell/UserMenu'
 import type { Session } from '../state/session'
@@ -171,13 +172,13 @@ describe('a device that asks', () => {
     expect(screen.getByText(/Added to 1 of 2 chats/)).toBeTruthy()
   })
 
-  it('is not confirmed if another one asks by then', async () => {
-    const confirmDevice = vi.fn()
+  it('is confirmed by the code that was compared, also if another one asks by then', async () => {
+    const confirmDevice = vi.fn(() => Promise.reject(new ApiError({ code: 'refused', title: 'No new device shows this code', detail: '' })))
     const { devices } = await asking({ confirmDevice })
     devices.mockImplementation(() => Promise.resolve({ ...only, pending: { ...pending, device: 'dev-other', label: 'phone', code: '999999' } }))
     fireEvent.click(screen.getByRole('button', { name: 'They match' }))
-    await screen.findByRole('group', { name: /^phone wants/ })
-    expect(confirmDevice).not.toHaveBeenCalled()
+    await screen.findByText(/No new device shows this code/)
+    expect(confirmDevice.mock.calls).toEqual([[pending.code]])
   })
 
   it('is declined by a new link, which replaces the old one', async () => {

@@ -70,7 +70,7 @@ export class Api {
   beginMove = (passphrase?: string) => this.#send('post', '/account/move', { body: { passphrase }, timeoutMs: SLOW_TIMEOUT_MS })
   finishMove = () => this.#send('post', '/account/move/finish', { body: {} })
   cancelMove = () => this.#send('delete', '/account/move')
-  confirmDevice = () => this.#send('post', '/account/devices/confirm', { body: {} })
+  confirmDevice = (code: string) => this.#send('post', '/account/devices/confirm', { body: { code } })
   renameDevice = (device: string, name: string) => this.#send('patch', '/account/devices/{device}', { path: { device }, body: { name } })
   revokeDevice = (device: string) => this.#send('delete', '/account/devices/{device}', { path: { device } })
   /** Restarts the node as a new device. With a passphrase, it is locked afterwards. */
