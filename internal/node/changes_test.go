@@ -180,7 +180,7 @@ func TestAnExportHasTheChanges(t *testing.T) {
 				}
 			}
 		}
-		if page := string(signed.HTML()); !(strings.Index(page, ">two<") < strings.Index(page, "Ana removed Cleo") && strings.Index(page, "Ana removed Cleo") < strings.Index(page, ">three<")) {
+		if page := string(signed.HTML()); !(strings.Index(page, ">two<") < strings.Index(page, "Ana removed Cleo") && strings.Index(page, "Ana removed Cleo") < strings.Index(page, "<header>3 ·")) {
 			t.Errorf("the removal does not stand between its messages:\n%s", page)
 		}
 		if len(signed.Signers) != 2 || !signed.Signers[0].Changes || !signed.Signers[1].Changes {

@@ -67,8 +67,7 @@ func (b *Backup) omits(entry journal.Entry, target *demes.EventID) bool {
 	if !isClearable(e) {
 		return false
 	}
-	disappears := e.ExpiresMs != 0 || b.c.timers.authorTimer(e) > 0 // the timer of this device's own content starts only when it is sent
-	if disappears || b.c.IsCleared(entry.Index) {
+	if b.c.timers.Disappears(e) || b.c.IsCleared(entry.Index) {
 		return true
 	}
 	return target != nil && b.omitted[*target]

@@ -53,6 +53,11 @@ func (ts *Timers) authorTimer(e *demes.Event) int64 {
 	return 0
 }
 
+// Disappears reports whether e has a timer, so that no backup or export may have its content.
+func (ts *Timers) Disappears(e *demes.Event) bool {
+	return e.ExpiresMs != 0 || ts.authorTimer(e) > 0 // the timer of this device's own content starts only when it is sent
+}
+
 // settledExpiry returns the time at which a committed message expires, in Unix ms, or 0 if it never does. The
 // shorter of two timers applies: the one that its author saw, and the chat's timer at its log index.
 func (ts *Timers) settledExpiry(entry *journal.Entry) int64 {

@@ -42,11 +42,8 @@ func (o *Outbox) effectiveTimer() int64 {
 	}
 	after := o.facts.State().Settings.DisappearAfter
 	read := func(kind demes.Kind, payload []byte) {
-		if kind != demes.KindSettings {
-			return
-		}
-		if settings := (&wire.Settings{}); wire.Unmarshal(payload, settings) == nil {
-			after = settings.GetDisappearAfterMs()
+		if set, isSet := timerSetBy(kind, payload); isSet {
+			after = set
 		}
 	}
 	for _, e := range o.facts.Pending().Logs[o.facts.Self()] {
@@ -134,7 +131,24 @@ func (o *Outbox) Withdraw(message demes.EventID) {
 	}
 }
 
-// Disappears reports whether a message has a timer, or gets the chat's when it settles.
+// Disappears reports whether a message has a timer, or may get the chat's when it settles. That includes a timer
+// that any member has set, and that may settle first.
 func (o *Outbox) Disappears(message demes.EventID) bool {
-	return o.timerForAmend(message) > 0 || o.effectiveTimer() > 0 || o.facts.State().Settings.DisappearAfter > 0
+	if o.timerForAmend(message) > 0 || o.effectiveTimer() > 0 || o.facts.State().Settings.DisappearAfter > 0 {
+		return true
+	}
+	return slices.ContainsFunc(o.facts.Pending().InOrder(), func(e *demes.Event) bool {
+		after, _ := timerSetBy(e.Kind, e.Payload)
+		return after > 0
+	})
+}
+
+// timerSetBy returns the timer in ms that an event sets. isSet is false if the event changes no settings.
+func timerSetBy(kind demes.Kind, payload []byte) (after int64, isSet bool) {
+	if kind != demes.KindSettings {
+		return 0, false
+	}
+	settings := &wire.Settings{}
+	err := wire.Unmarshal(payload, settings)
+	return settings.GetDisappearAfterMs(), err == nil
 }

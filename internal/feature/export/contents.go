@@ -17,7 +17,7 @@ type selection struct {
 	amends    map[demes.EventID]uint64 // the current edits and reactions, with their log indexes
 	unsettled int                      // number of further current edits and reactions that are not committed
 	changed   []unproven               // the messages that those belong to, and those of which only an edit is readable
-	hidden    []demes.EventID          // the messages that the user has blacked out
+	hidden    []demes.EventID          // the messages that are blacked out
 }
 
 // unprovenWith returns the messages to state without proof: the changed ones, and those of outside that have not
@@ -32,8 +32,7 @@ func (x *selection) unprovenWith(outside []unproven) []unproven {
 }
 
 // add adds the messages in the given log entries to the export, along with their current edits and reactions. It
-// skips messages that are deleted, unauthorized or unreadable, and those whose position in the chat is in
-// hiddenPositions.
+// skips messages that are deleted, unauthorized or unreadable, and blacks out those that isBlackedOut names.
 func (x *selection) add(c *chat.Chat, entries []journal.Entry, hiddenPositions []uint64) {
 	deleted := c.Views().Provisional().Deleted
 	for _, entry := range entries {
@@ -41,7 +40,7 @@ func (x *selection) add(c *chat.Chat, entries []journal.Entry, hiddenPositions [
 		if e == nil || e.Kind != demes.KindMessage || deleted[e.ID] {
 			continue
 		}
-		hidden := entry.Position != 0 && slices.Contains(hiddenPositions, entry.Position)
+		hidden := isBlackedOut(c, entry, hiddenPositions)
 		if hidden {
 			x.hidden = append(x.hidden, e.ID)
 		}
@@ -66,6 +65,13 @@ func (x *selection) add(c *chat.Chat, entries []journal.Entry, hiddenPositions [
 			x.changed = append(x.changed, unproven{c.Views().Message(entry), transcript.KindChanged, entry.Position})
 		}
 	}
+}
+
+// isBlackedOut reports whether an export leaves out the content of a settled message: it disappears, or the user has
+// named its position.
+func isBlackedOut(c *chat.Chat, entry journal.Entry, hiddenPositions []uint64) bool {
+	isNamed := entry.Position != 0 && slices.Contains(hiddenPositions, entry.Position)
+	return isNamed || c.Contents().Timers().Disappears(entry.Event)
 }
 
 // addEditOfUnreadable states a message without proof if the chat shows its edit in place of the unreadable original.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/export/transcript"
+	"github.com/demes-chat/demes/internal/node/view"
 )
 
 // Past reads the messages that were imported into a chat.
@@ -36,7 +38,7 @@ type unproven struct {
 	after uint64
 }
 
-// outsideLog returns the set-aside and unsettled messages in a part of a chat.
+// outsideLog returns the set-aside and unsettled messages in a part of a chat, except those that may disappear.
 func outsideLog(c *chat.Chat, part transcript.Part) (out []unproven, _ error) {
 	for _, at := range c.Contents().Aside().AsidePositions() {
 		if at < part.From || part.To != 0 && at >= part.To {
@@ -55,7 +57,34 @@ func outsideLog(c *chat.Chat, part transcript.Part) (out []unproven, _ error) {
 			out = append(out, unproven{MessageView: v, kind: transcript.KindUnsettled})
 		}
 	}
-	return out, nil
+	return slices.DeleteFunc(out, func(v unproven) bool { return disappears(c, v.ID) }), nil
+}
+
+// disappears reports whether a message has a timer, or may get one when it settles.
+func disappears(c *chat.Chat, message string) bool {
+	id, _ := demes.ParseEventID(message) // the node formatted it
+	entry, isStored, err := c.Facts().Store().Event(c.Facts().ChatID(), id)
+	if isStored && entry.Position != 0 {
+		return c.Contents().Timers().Disappears(entry.Event)
+	}
+	return err != nil || c.Outbox().Disappears(id)
+}
+
+// listImports records the chat's imports, except those that disappear with the message that shared them.
+func (d *Draft) listImports(ctx context.Context) error {
+	all, err := d.cfg.Past.ListImports(ctx, d.chat)
+	if err != nil {
+		return err
+	}
+	d.imports, err = view.Query(ctx, d.cfg.Chats, d.chat, func(c *chat.Chat, _ *view.Feed) ([]demes.ImportView, error) {
+		return slices.DeleteFunc(all, func(one demes.ImportView) bool { return one.Message != "" && disappears(c, one.Message) }), nil
+	})
+	return err
+}
+
+// hasImportOf reports whether an imported message belongs to one of the export's imports.
+func (d *Draft) hasImportOf(v demes.MessageView) bool {
+	return slices.ContainsFunc(d.imports, func(one demes.ImportView) bool { return one.ID == v.Imported.Import })
 }
 
 func sharesImport(v demes.MessageView) bool {
@@ -110,6 +139,9 @@ func (d *Draft) addPast(ctx context.Context) error {
 	}
 	var writeErr error
 	err := d.cfg.Past.WalkPast(ctx, d.chat, func(v demes.MessageView, open func() (*io.SectionReader, error)) error {
+		if !d.hasImportOf(v) {
+			return ctx.Err()
+		}
 		writeErr = cmp.Or(d.addImported(v, open), ctx.Err())
 		return writeErr
 	})
@@ -194,6 +226,9 @@ func (d *Draft) quotesOfPast(ctx context.Context, targets []demes.EventID) (quot
 	aliases, _ := d.cfg.Past.GroupImportedIDs(ctx, d.chat, targets)
 	found, _ := d.cfg.Past.FindImported(ctx, d.chat, targets...)
 	for _, v := range found {
+		if !d.hasImportOf(v) {
+			continue
+		}
 		for _, id := range aliases[v.ID] {
 			quotes = append(quotes, transcript.QuoteOf(id, v))
 		}

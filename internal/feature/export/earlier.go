@@ -54,7 +54,7 @@ func (x *extent) withEarlier(ctx context.Context, others []unproven) ([]unproven
 func (x *extent) show(ctx context.Context, entries []journal.Entry) ([]unproven, error) {
 	return view.Query(ctx, x.cfg.Chats, x.id, func(c *chat.Chat, _ *view.Feed) (shown []unproven, _ error) {
 		for _, entry := range entries {
-			if !slices.Contains(x.part.Hide, entry.Position) {
+			if !isBlackedOut(c, entry, x.part.Hide) {
 				shown = append(shown, unproven{c.Views().Message(entry), transcript.KindAside, entry.Position - 1})
 			}
 		}

@@ -70,7 +70,7 @@ func (ex *Exports) DraftExport(ctx context.Context, id demes.ChatID, part transc
 		return transcript.Header{Chat: id.String(), Title: f.Build(c).Title, People: peopleIn(c)}, err
 	})
 	if err == nil && part.From == 0 {
-		d.imports, err = ex.cfg.Past.ListImports(ctx, id)
+		err = d.listImports(ctx)
 	}
 	if err == nil {
 		first, err = ex.startOf(id, first, part)

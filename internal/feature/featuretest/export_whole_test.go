@@ -89,3 +89,26 @@ func TestStorageCountsImports(t *testing.T) {
 		}
 	})
 }
+
+func TestAnExportHasNothingThatDisappears(t *testing.T) {
+	alone(t, func(w *importWorld) {
+		link := w.ann.Link(w.chat)
+		w.bo.Enter(link)
+		cy := w.guest("Cy", link)
+		w.ann.Say(w.chat, "This stays")
+		w.must(w.ann.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(3600))}))
+		time.Sleep(5 * time.Second)
+		w.imports(w.ann, export("a secret past"), demes.NewImport{Share: true})
+		w.bo.Share(w.chat, demes.NewFile{Name: "secret.txt", Type: "text/plain", Caption: "a secret caption"}, []byte("scan"))
+		time.Sleep(10 * time.Second)
+		w.ann.Kill()
+		w.bo.Kill()
+		cy.Say(w.chat, "an unsettled secret")
+		w.wantArchive(t, cy, transcript.Part{}, transcript.NotProven{}, "This stays")
+		m, err := cy.Transcript(ctx, w.chat, transcript.Part{})
+		w.must(err)
+		if page, _, _ := strings.Cut(string(m.HTML()), "<script"); strings.Contains(page, "secret") {
+			t.Errorf("the export has a disappearing message:\n%s", page)
+		}
+	})
+}

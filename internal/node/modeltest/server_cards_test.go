@@ -135,6 +135,20 @@ func TestSpoilersAndDisappearingMessagesHaveNoPreview(t *testing.T) {
 	})
 }
 
+func TestAMessageUnderAWaitingTimerHasNoPreview(t *testing.T) {
+	longtest.Only(t)
+	withFamily(t, func(f *family) {
+		f.must(f.ben.SetRole(ctx, f.chat, f.ana.owner.account, demes.RoleAdmin))
+		f.pass(5 * time.Second)
+		voter := f.previewAndClose(f.ben)
+		f.pass(time.Minute)
+		f.must(f.ana.SetSettings(ctx, f.chat, demes.SettingsChange{DisappearAfterS: new(int64(3600))}))
+		f.pass(10 * time.Second)
+		f.say(f.cy, "The code is 4711")
+		f.wantCard(voter, f.cy, 1, "")
+	})
+}
+
 func TestAPreviewKeyIsReplacedWithdrawnAndExpires(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {
