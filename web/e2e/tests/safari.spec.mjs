@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { exits, INSIDE, tries, ways, WORKER } from '../fixtures/escape.mjs'
 import { until } from '../fixtures/member.mjs'
 import { outside } from '../fixtures/outside.mjs'
-import { send, startChat } from '../fixtures/running.mjs'
+import { poseAsClosed, send, startChat } from '../fixtures/running.mjs'
 import { ENTER } from '../fixtures/webdriver.mjs'
 import { test } from '../fixtures/test.ts'
 
@@ -38,9 +38,9 @@ async function sandbox({ page, bob, id, url, step }) {
   const run = async (name, them, isOver) => {
     const files = { 'index.html': '<!doctype html><body><script src="evil.js"></script>', 'evil.js': tries(them), 'inside.js': INSIDE, 'worker.js': WORKER, 'idle.js': '' }
     const said = await send({ bob, id, caption: name, files })
+    await page.evaluate(poseAsClosed)
     await page.click(row(name) + button('Start'))
-    await page.find(`${button('Start anyway')} | //iframe`)
-    if (await page.evaluate(() => document.querySelector('iframe') === null)) await page.click(button('Start anyway'))
+    await page.find('//iframe')
     await until(`${name} has tried everything`, async () => (await said()).includes('done') || await isOver?.())
     await page.click(`//*[@role="dialog"]${button('Close')}`)
     await until('the app is closed', () => page.evaluate(() => document.querySelector('[role=dialog]') === null))

@@ -51,7 +51,7 @@ it('leaves saving to a browser', () => {
   expect(saveInApp('a', new Blob(['a']))).toBe(false)
 })
 
-it('asks for no web notifications in the app, and warns of mini apps there', () => {
+it('asks for no web notifications in the app, and starts no stranger’s mini app there', () => {
   vi.stubGlobal('Notification', {})
   const brands = [{ brand: 'Chromium', version: String(CLOSED_SINCE) }]
   expect([canNotify(), closesNetwork(brands)]).toEqual([true, true])

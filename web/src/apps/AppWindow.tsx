@@ -1,4 +1,4 @@
-import { useRef, useState } from 'react'
+import { useRef } from 'react'
 import { useSession, useStore } from '../state/context'
 import { Button } from '../ui/Button'
 import { Dialog } from '../ui/Dialog'
@@ -7,15 +7,13 @@ import { titleOf } from './AppCard'
 import { AppFrame, type Closable } from './AppFrame'
 import { CLOSED_SINCE, closesNetwork } from './closed'
 
-/** Says what a hostile app could do in this browser, before one starts. */
-function Warning({ onStart, onClose }: { onStart: () => void; onClose: () => void }) {
+/** Stands in for a stranger's app, which could leak what the user types in this browser. */
+function Refusal({ onClose }: { onClose: () => void }) {
   return (
-    <div className="app-warning">
-      <h3>{t('Do you trust who made this app?')}</h3>
-      <p>{t('Mini apps cannot use the internet. But this browser leaves a gap: when an app names a website, the browser looks for it. A hostile app could hide in such names what you write in it. Chrome and Edge close this gap from version {version} on.', { version: CLOSED_SINCE })}</p>
+    <div className="app-refusal">
+      <p>{t('This browser can’t keep other people’s apps off the internet. Use Chrome or Edge {version} or later.', { version: CLOSED_SINCE })}</p>
       <div className="dialog-actions">
         <Button onClick={onClose}>{t('Cancel')}</Button>
-        <Button onClick={onStart}>{t('Start anyway')}</Button>
       </div>
     </div>
   )
@@ -25,16 +23,15 @@ function Warning({ onStart, onClose }: { onStart: () => void; onClose: () => voi
 export function AppWindow() {
   const session = useSession()
   const running = useStore((state) => state.app)
-  const [trusted, setTrusted] = useState<string>()
   const app = running?.message.app
   const frame = useRef<Closable>(null)
   const end = () => session.store.dispatch({ type: 'app', app: null })
   const close = () => (frame.current === null ? end() : frame.current.close())
   return (
     <Dialog open={app !== undefined} onClose={close} title={app === undefined ? '' : titleOf(app)} shape="app" first="iframe, .dialog-actions button">
-      {running !== null && (running.own || closesNetwork() || trusted === running.message.id
+      {running !== null && (running.own || closesNetwork()
         ? <AppFrame key={running.path} ref={frame} run={running} onClosed={end} />
-        : <Warning onStart={() => setTrusted(running.message.id)} onClose={close} />)}
+        : <Refusal onClose={close} />)}
     </Dialog>
   )
 }

@@ -180,14 +180,13 @@ it('shows an app with what has happened in it, and starts it in a frame without 
   await waitFor(() => expect(screen.queryByTitle('Checklist')).toBeNull()) // the app ends with its message
 })
 
-it('asks before it starts a stranger’s app in a browser that looks for the websites that it names', async () => {
+it('starts no stranger’s app in a browser that looks for the websites that it names', async () => {
   const { session } = draw(<AppWindow />)
   const app = { ...RUN, message: message('bob', 1, { app: { name: 'Chess', serial: 0 }, text: '' }), own: false }
   act(() => session.store.dispatch({ type: 'app', app }))
-  await screen.findByText('Do you trust who made this app?')
+  await screen.findByText(/can’t keep other people’s apps off the internet/u)
   expect(screen.queryByTitle('Chess')).toBeNull()
-  fireEvent.click(screen.getByRole('button', { name: 'Start anyway' }))
-  await screen.findByTitle('Chess')
+  expect(screen.queryByRole('button', { name: /Start/u })).toBeNull()
   expect([
     closesNetwork(undefined), closesNetwork([]), closesNetwork([{ brand: 'Chromium', version: '148' }]),
     closesNetwork([{ brand: 'Not A', version: '999' }]), closesNetwork([{ brand: 'Microsoft Edge', version: '156' }, { brand: 'Chromium', version: '156' }]),
