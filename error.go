@@ -48,6 +48,7 @@ const (
 	CodeUnknownImport  Code = "unknown-import"
 	CodeChatAmbiguous  Code = "chat-ambiguous"
 	CodeDatesAmbiguous Code = "dates-ambiguous"
+	CodePlaceUnsure    Code = "place-unsure"
 	CodeIndexing       Code = "indexing"
 
 	CodeLocked          Code = "locked"

@@ -327,7 +327,7 @@ type ImportView struct {
 	Existing bool           `json:"existing,omitempty" doc:"The chat had this import already, so nothing was added."`
 	Overlaps bool           `json:"overlaps,omitempty" doc:"Only in the answer to an import: the chat has another import of the same people and days, so messages may show twice."`
 	Problem  *ProblemView   `json:"problem,omitempty" doc:"Why it cannot be read."`
-	Place    Place          `json:"place,omitempty" doc:"Only in the answer that shares it: what became of the place where its photos and videos were taken. With unsure, some were sent as they are: warn the user."`
+	Place    Place          `json:"place,omitempty" doc:"Only in the answer that shares it: what became of the place where its photos and videos were taken. With unsure, the members do not get those from which it cannot be removed."`
 
 	LastMessage string `json:"last_message,omitempty" doc:"The id of its last message. The others have the same first part, and their numbers as the second. A message that another import had first is listed under that one's id, and both work."`
 

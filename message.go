@@ -160,7 +160,7 @@ type Place string
 const (
 	PlaceRemoved Place = "removed" // all metadata that could tell it is gone
 	PlaceNone    Place = "none"    // unchanged: no such metadata, or neither picture nor video
-	PlaceUnsure  Place = "unsure"  // unchanged, and may tell it: damaged, or of an unknown format
+	PlaceUnsure  Place = "unsure"  // it cannot be removed: damaged, or of an unknown format. Such a file is not sent
 )
 
 // SentFile is a file with the message that sent it.
@@ -185,7 +185,7 @@ type NewFile struct {
 	Voice      bool   // a sound that is a voice message
 	Waveform   []byte // of a sound: up to MaxWaveform levels
 
-	RemovePlace bool // remove what could tell where a photo or video was taken
+	Original bool // send the exact bytes, with all that could tell where a photo or video was taken
 }
 
 // TextKind says what a part of a message's text is.

@@ -33,7 +33,7 @@ func largePictures(b *bench) string {
 	sender, scan := g.Nodes[0], b.scan()
 	spent := g.ProcessorTime()
 	for range 3 {
-		stored, err := sender.API().Upload(context.Background(), demes.NewFile{Name: "scan.png"}, int64(len(scan)), bytes.NewReader(scan))
+		stored, err := sender.API().Upload(context.Background(), demes.NewFile{Name: "scan.png", Original: true}, int64(len(scan)), bytes.NewReader(scan))
 		b.must(err)
 		if stored.Width != scanWidth {
 			b.Fatalf("the node did not decode the picture")

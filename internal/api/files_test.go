@@ -31,7 +31,7 @@ func TestAHostileFileRunsNothing(t *testing.T) {
 		{"name=a%0D%0ASet-Cookie:x&type=text/html%0D%0Ax", "break", route.AnyType, `attachment; filename=a__Set-Cookie_x`},
 		{"name=Caf%C3%A9+%E8%AD%B0%3F.pdf", "script", route.AnyType, `attachment; filename="Cafe __.pdf"; filename*=utf-8''Caf%C3%A9%20%E8%AD%B0_.pdf`},
 	} {
-		file := sendTo(t, s, chat, c.query, c.content)
+		file := sendTo(t, s, chat, c.query+"&remove_place=false", c.content)
 		got := ask{path: "chats/" + chat + "/files/" + file}.to(s)
 		h := got.Header()
 		if got.Code != http.StatusOK || got.Body.String() != c.content {
@@ -138,9 +138,9 @@ func TestAFileHasTheTypeOfItsContent(t *testing.T) {
 		query, content, media string
 		gallery               demes.GalleryKind
 	}{
-		{"name=IMG_1", "\x00\x00\x00\x0cftypheic", "image/heic", demes.GalleryMedia},
-		{"name=a.webm&type=audio/webm&remove_place=true", film, "video/webm", demes.GalleryMedia},
-		{"name=a.webm&type=audio/webm&voice=true", film, "audio/webm", demes.GalleryVoice},
+		{"name=IMG_1&remove_place=false", "\x00\x00\x00\x0cftypheic", "image/heic", demes.GalleryMedia},
+		{"name=a.webm&type=audio/webm&remove_place=false", film, "video/webm", demes.GalleryMedia},
+		{"name=a.webm&type=audio/webm&voice=true&remove_place=false", film, "audio/webm", demes.GalleryVoice},
 		{"name=a.ts&type=video/mp2t", "export {}\n", "text/plain", demes.GalleryFiles},
 	} {
 		var file demes.FileView

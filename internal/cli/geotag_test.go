@@ -12,7 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 )
 
-// TestAPhotoIsSentWithoutItsPlace unless the original is asked for. Of other formats the shell warns.
+// TestAPhotoIsSentWithoutItsPlace unless the original is asked for. Other formats are refused.
 func TestAPhotoIsSentWithoutItsPlace(t *testing.T) {
 	longtest.OrRace(t)
 	h := newHome(t)
@@ -24,13 +24,13 @@ func TestAPhotoIsSentWithoutItsPlace(t *testing.T) {
 	}
 	photo, film := "\xff\xd8\xff\xfe\x00\x08Berlin"+plain.String()[2:], "RIFF\x00\x00\x00\x00AVI Berlin"
 	for _, c := range []struct {
-		name, content  string
-		flags          []string
-		changed, warns bool
+		name, content    string
+		flags            []string
+		changed, refused bool
 	}{
 		{name: "no-ending", content: photo, changed: true},
 		{name: "original.jpg", content: photo, flags: []string{"--original"}},
-		{name: "film.avi", content: film, warns: true},
+		{name: "film.avi", content: film, refused: true},
 		{name: "original.avi", content: film, flags: []string{"--original"}},
 		{name: "notes.txt", content: "Berlin"},
 	} {
@@ -39,7 +39,13 @@ func TestAPhotoIsSentWithoutItsPlace(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, errs, code := h.said(append(append(ann, "send", "--file", path), c.flags...)...)
-		if code != exitOK || (errs != "") != c.warns || c.warns && !strings.Contains(errs, "may tell where it was taken") {
+		if c.refused {
+			if _, _, saved := h.said(append(ann, "file", "save", c.name, "-o", "-")...); code == exitOK || saved == exitOK || !strings.Contains(errs, "--original") {
+				t.Errorf("%s was not refused: exit code %d, %q", c.name, code, errs)
+			}
+			continue
+		}
+		if code != exitOK || errs != "" {
 			t.Errorf("%s: exit code %d, %q", c.name, code, errs)
 		}
 		got := h.must(append(ann, "file", "save", c.name, "-o", "-")...)

@@ -21,7 +21,6 @@ import (
 	"github.com/demes-chat/demes/internal/files/filetype"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/files/thumbnail"
-	"github.com/demes-chat/demes/internal/node/outgoing"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -152,8 +151,7 @@ func (h handler) Files(from demes.DeviceID, stream wire.Stream) {
 // SendFile encrypts and stores a file, and sends it to a chat in a message. size is -1 if unknown. A repeated call
 // with the same idempotency key returns the first call's message.
 //
-// Location metadata, such as GPS tags, is stripped from the file. If some may remain, SendFile fails when
-// file.RemovePlace is set. Otherwise it sends the file, and the caller must warn the user.
+// Location metadata, such as GPS tags, is stripped from the file. If some may remain, SendFile fails.
 func (cs *chats) SendFile(ctx context.Context, id demes.ChatID, file demes.NewFile, size int64, body io.Reader, key string) (demes.MessageView, error) {
 	if _, err := cs.find(id); err != nil {
 		return demes.MessageView{}, err
@@ -161,10 +159,6 @@ func (cs *chats) SendFile(ctx context.Context, id demes.ChatID, file demes.NewFi
 	stored, err := cs.storeFile(file, size, body)
 	if err != nil {
 		return demes.MessageView{}, err
-	}
-	if stored.place == demes.PlaceUnsure && file.RemovePlace { // once it is sent, the caller could no longer decide
-		cs.removeIfUnused(stored)
-		return demes.MessageView{}, errPlaceUnsure
 	}
 	ctx = context.WithoutCancel(ctx) // send the file even if the caller disconnects now
 	sent, err := cs.send(ctx, id, key, func(c *chat.Chat, now demes.Now) (demes.EventID, error) {
@@ -188,10 +182,10 @@ func isStorageError(err error) bool {
 var errFileTooLarge = demes.Problem(demes.CodeFileTooLarge, "This file is too large", "A file can have up to 2 GB. Send the file in parts.")
 
 // storeFile encrypts and stores an attachment, and detects its media type. It strips location metadata, unless
-// body was wrapped by outgoing.Original. Every file that leaves this device passes through here.
+// file.Original is set. Every file that leaves this device passes through here.
 func (cs *chats) storeFile(file demes.NewFile, size int64, body io.Reader) (storedFile, error) {
 	stored, err := cs.storeBytes(file, size, body)
-	if err == nil && !outgoing.IsOriginal(body) {
+	if err == nil && !file.Original {
 		stored, err = cs.withoutPlace(stored, file)
 	}
 	if err != nil || stored.app != "" {

@@ -8,11 +8,11 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-var errPlaceUnsure = demes.Problem(demes.CodeBadInput, "The place where this was taken cannot be removed",
-	"Nothing was sent. The file is damaged, or its format is unknown. To send it as it is, do not ask for the removal.")
+var errPlaceUnsure = demes.Problem(demes.CodePlaceUnsure, "The place where this was taken cannot be removed",
+	"Nothing was sent. The file is damaged, or its format is unknown. To send it as it is, choose the original.")
 
-// withoutPlace replaces a stored file by a copy without location ("place") metadata, such as GPS tags. On error,
-// it deletes the original and keeps no copy.
+// withoutPlace replaces a stored file by a copy without location ("place") metadata, such as GPS tags. It refuses a
+// file that it cannot clean. On error, it deletes the original and keeps no copy.
 func (cs *chats) withoutPlace(original storedFile, file demes.NewFile) (out storedFile, err error) {
 	// The original is stored before it is cleaned, because a video's layout may be described only in its last bytes,
 	// and the file should not be held in memory. The stored original leaks no location: it is encrypted on disk, and
@@ -31,6 +31,9 @@ func (cs *chats) withoutPlace(original storedFile, file demes.NewFile) (out stor
 	plan, err := outgoing.Examine(disk.Plain(chunks.Key(original.GetKey())), disk.Size, file)
 	if err != nil {
 		return out, err
+	}
+	if !plan.IsSafe() {
+		return out, errPlaceUnsure
 	}
 	out = original
 	if plan.Rewrite != nil {

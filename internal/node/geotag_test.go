@@ -13,11 +13,10 @@ import (
 	"testing"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/node/outgoing"
 )
 
-// TestThePlaceIsRemovedOnRequest from a picture of several chunks, and its original is not kept.
-func TestThePlaceIsRemovedOnRequest(t *testing.T) {
+// TestThePlaceIsRemovedByDefault from a picture of several chunks, and its original is not kept.
+func TestThePlaceIsRemovedByDefault(t *testing.T) {
 	w := newWorld(t)
 	w.files = true
 	id, all := w.group("Ann", "Bo")
@@ -31,12 +30,8 @@ func TestThePlaceIsRemovedOnRequest(t *testing.T) {
 	photo := plain.String()[:33] + "\x00\x00\x00\x06tEXtBerlin...." + plain.String()[33:]
 	preview := photo[:51] + photo[len(photo)-12:] // without pixels
 	send := func(content string, remove bool) (demes.MessageView, error) {
-		file := demes.NewFile{Name: "lake", Type: "image/png", Preview: []byte(preview), RemovePlace: remove}
-		var body io.Reader = strings.NewReader(content)
-		if !remove {
-			body = outgoing.Original(body)
-		}
-		return ann.SendFile(ctx, id, file, -1, body, "")
+		file := demes.NewFile{Name: "lake", Type: "image/png", Preview: []byte(preview), Original: !remove}
+		return ann.SendFile(ctx, id, file, -1, strings.NewReader(content), "")
 	}
 	cases := []struct {
 		content, stored string
@@ -61,7 +56,7 @@ func TestThePlaceIsRemovedOnRequest(t *testing.T) {
 			t.Errorf("want %q and %d bytes, got %q and %d: %v", c.place, len(c.stored), sent.Files[0].Place, len(got), err)
 		}
 	}
-	if _, err := send(photo[:1000], true); !errors.Is(err, &demes.Error{Code: demes.CodeBadInput}) {
+	if _, err := send(photo[:1000], true); !errors.Is(err, &demes.Error{Code: demes.CodePlaceUnsure}) {
 		t.Errorf("a damaged picture was sent: %v", err)
 	}
 	if kept, err := os.ReadDir(ann.folder); err != nil || len(kept) != len(cases) {

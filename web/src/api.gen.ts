@@ -3469,7 +3469,7 @@ export interface components {
             overlaps?: boolean;
             /** @description The names in the file, those with the most messages first. */
             people: string[];
-            /** @description Only in the answer that shares it: what became of the place where its photos and videos were taken. With unsure, some were sent as they are: warn the user. */
+            /** @description Only in the answer that shares it: what became of the place where its photos and videos were taken. With unsure, the members do not get those from which it cannot be removed. */
             place?: string;
             /** @description Why it cannot be read. */
             problem?: components["schemas"]["ProblemNote"];
@@ -7276,7 +7276,7 @@ export interface operations {
                 voice?: boolean;
                 /** @description The loudness of a sound in up to 64 equal steps: a byte each, from 0 to 255, in base64. */
                 waveform?: string;
-                /** @description Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored. */
+                /** @description Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed, or none (unchanged: it has no such metadata, or is neither picture nor video). One that is damaged or of an unknown format is refused with place-unsure. With false, the exact bytes are stored. */
                 remove_place?: boolean;
                 /** @description A caption. */
                 text?: string;
@@ -11443,7 +11443,7 @@ export interface operations {
                 voice?: boolean;
                 /** @description The loudness of a sound in up to 64 equal steps: a byte each, from 0 to 255, in base64. */
                 waveform?: string;
-                /** @description Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored. */
+                /** @description Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed, or none (unchanged: it has no such metadata, or is neither picture nor video). One that is damaged or of an unknown format is refused with place-unsure. With false, the exact bytes are stored. */
                 remove_place?: boolean;
             };
             header?: {

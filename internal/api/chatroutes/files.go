@@ -17,7 +17,6 @@ import (
 	"github.com/demes-chat/demes/internal/api/route"
 	"github.com/demes-chat/demes/internal/files/chunks"
 	"github.com/demes-chat/demes/internal/node"
-	"github.com/demes-chat/demes/internal/node/outgoing"
 	"github.com/demes-chat/demes/internal/text/filename"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -54,7 +53,7 @@ type UploadInput struct {
 	Voice      bool   `query:"voice" doc:"The sound is a voice message. Its type must begin with audio/."`
 	Waveform   string `query:"waveform" maxLength:"88" doc:"The loudness of a sound in up to 64 equal steps: a byte each, from 0 to 255, in base64."`
 
-	RemovePlace bool `query:"remove_place" doc:"Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed; none (unchanged: it has no such metadata, or is neither picture nor video); or unsure (unchanged: damaged, or of an unknown format). send-file refuses an unsure file. Without this, the exact bytes are stored."`
+	RemovePlace bool `query:"remove_place" default:"true" doc:"Remove from a photo or video all metadata that could tell where it was taken. The file in the answer then has a place: removed, or none (unchanged: it has no such metadata, or is neither picture nor video). One that is damaged or of an unknown format is refused with place-unsure. With false, the exact bytes are stored."`
 
 	upload
 }
@@ -128,16 +127,8 @@ func (in *UploadInput) file() (demes.NewFile, error) {
 	}
 	return demes.NewFile{
 		Name: filename.Line(in.Name, demes.MaxFileName), Type: fileType(in.Type), Preview: preview, Width: in.Width, Height: in.Height,
-		DurationMs: in.DurationMs, Voice: in.Voice, Waveform: waveform, RemovePlace: in.RemovePlace,
+		DurationMs: in.DurationMs, Voice: in.Voice, Waveform: waveform, Original: !in.RemovePlace,
 	}, nil
-}
-
-// content returns the bytes of the file. Without remove_place, the caller has chosen the original.
-func (in *UploadInput) content() io.Reader {
-	if in.RemovePlace {
-		return in.body
-	}
-	return outgoing.Original(in.body)
 }
 
 func uploadFile(ctx context.Context, n *node.Node, in *UploadInput) (*route.Answer[demes.FileView], error) {
@@ -146,7 +137,7 @@ func uploadFile(ctx context.Context, n *node.Node, in *UploadInput) (*route.Answ
 	if err != nil {
 		return nil, err
 	}
-	stored, err := n.Upload(ctx, file, in.size, in.content())
+	stored, err := n.Upload(ctx, file, in.size, in.body)
 	return route.Answered(stored, err)
 }
 
@@ -171,7 +162,7 @@ func sendFile(ctx context.Context, n *node.Node, in *sendFileInput) (*route.Answ
 	if file.ReplyTo, err = optionalMessage("query.reply_to", in.ReplyTo); err != nil {
 		return nil, err
 	}
-	message, err := n.SendFile(ctx, in.ChatID(), file, in.size, in.content(), in.Key)
+	message, err := n.SendFile(ctx, in.ChatID(), file, in.size, in.body, in.Key)
 	return route.Answered(route.WholeMessage(message), err)
 }
 

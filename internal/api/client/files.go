@@ -17,8 +17,8 @@ import (
 // Upload stores a file for a message that SendFiles sends. One that grows is sent up to size.
 func (c *Client) Upload(ctx context.Context, file demes.NewFile, size int64, content io.Reader) (stored demes.FileView, err error) {
 	query := url.Values{"name": {file.Name}, "type": {file.Type}}
-	if file.RemovePlace {
-		query.Set("remove_place", "true")
+	if file.Original {
+		query.Set("remove_place", "false")
 	}
 	if file.Voice {
 		query.Set("voice", "true")

@@ -54,6 +54,7 @@ var Statuses = map[demes.Code]int{
 	demes.CodeUnknownImport:  http.StatusNotFound,
 	demes.CodeIndexing:       http.StatusServiceUnavailable,
 	demes.CodeChatAmbiguous:  http.StatusUnprocessableEntity,
+	demes.CodePlaceUnsure:    http.StatusUnprocessableEntity,
 	demes.CodeDatesAmbiguous: http.StatusUnprocessableEntity,
 	demes.CodeNoCall:         http.StatusNotFound,
 	demes.CodeFileTooLarge:   http.StatusRequestEntityTooLarge,

@@ -118,7 +118,7 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 	default:
 		t.PrintResult(found, "%sImported as %s. %s.\n", summary(found, f.leftOut), wording.Short(found.ID), whoHas(t.Chat, found))
 	}
-	warnOfPlace(t, found)
+	reportWithheld(t, found)
 	warnOfFilesBeside(t, export, found)
 	return nil
 }
@@ -163,11 +163,10 @@ func warnOfTimer(t *task.Task, v demes.ImportView) {
 	}
 }
 
-// warnOfPlace warns if an import that was just shared may tell where a photo or video was taken.
-func warnOfPlace(t *task.Task, shared demes.ImportView) {
+// reportWithheld says if an import was shared without some of its files.
+func reportWithheld(t *task.Task, shared demes.ImportView) {
 	if shared.Place == demes.PlaceUnsure {
-		t.Warn("Some of its files are sent as they are, and may tell where they were taken",
-			"They are damaged, or DeMes does not know their format. To take the import back: demes chat imports delete "+wording.Short(shared.ID))
+		t.Warn("Some files were not shared, because they may tell where they were taken", "To send one as it is: demes send --original --file FILE")
 	}
 }
 

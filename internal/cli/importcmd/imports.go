@@ -105,7 +105,7 @@ func share(ctx context.Context, t *task.Task, one demes.ImportView) error {
 		}
 	}
 	shared, err := client.Post[demes.ImportView](ctx, t.Node, t.InChat("imports", one.ID, "share"), nil)
-	warnOfPlace(t, shared)
+	reportWithheld(t, shared)
 	return err
 }
 

@@ -2,6 +2,7 @@ package messagecmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"mime"
 	"os"
@@ -48,24 +49,9 @@ func sendFiles(ctx context.Context, t *task.Task, paths []string, about demes.Ne
 				return err
 			}
 		}
-		if about.RemovePlace {
-			warnOfPlace(t, path, stored.Place)
-		}
 		ids = append(ids, stored.ID)
 	}
 	return sendUploads(ctx, t, caption, ids...)
-}
-
-// warnOfPlace warns if a file may still tell where it was taken.
-func warnOfPlace(t *task.Task, path string, place demes.Place) {
-	switch place {
-	case demes.PlaceUnsure:
-		t.Warn(path+" is sent as it is, and may tell where it was taken",
-			"It is damaged, or DeMes does not know its format. To take it back, delete the message.")
-	case "":
-		t.Warn(path+" is sent as it is: the running DeMes is too old to remove the place from photos and videos",
-			"Restart DeMes to use this version.")
-	}
 }
 
 // sendUploads sends a message with files that the node has.
@@ -90,7 +76,12 @@ func upload(ctx context.Context, t *task.Task, path string, about demes.NewFile)
 	}
 	defer func() { _ = file.Close() }()
 	about.Name, about.Type = filepath.Base(path), typeOf(path, about)
-	return t.Node.Upload(ctx, about, size, t.Progress(file, 0, size))
+	stored, err := t.Node.Upload(ctx, about, size, t.Progress(file, 0, size))
+	if errors.Is(err, &demes.Error{Code: demes.CodePlaceUnsure}) {
+		return stored, demes.Problem(demes.CodePlaceUnsure, path+" may tell where it was taken",
+			"Nothing was sent. It is damaged, or DeMes does not know its format. To send it as it is, add --original.")
+	}
+	return stored, err
 }
 
 // sizeToSend returns the size of a file that can be sent. It does not open it: a named pipe would wait.

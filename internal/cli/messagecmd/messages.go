@@ -59,7 +59,7 @@ With --voice, a sound file is a voice message. DeMes does not decode it: give
 		if err != nil {
 			return err
 		}
-		about.RemovePlace = !original
+		about.Original = original
 		t.WarnOfSuccessor()
 		if len(files) > 0 {
 			return sendFiles(ctx, t, files, about)

@@ -42,6 +42,8 @@ var known = []deliberate{
 	{RoutesFile, "`ignores_admins_post`", []string{"answer Member.ignores_admins_post", "answer Member.history_needs_update", "answer Member.calls_need_update"}},
 	{GoFile, "`IgnoresAdminsPost`", []string{"demes.MemberView.IgnoresAdminsPost", "demes.MemberView.HistoryNeedsUpdate", "demes.MemberView.CallsNeedUpdate"}},
 	{RoutesFile, "only for its six digits", []string{"POST /account/devices/confirm request"}},
+	{GoFile, "`NewFile.RemovePlace`", []string{"demes.NewFile.RemovePlace"}},
+	{RoutesFile, "unless it gets `remove_place=false`", []string{"POST /chats/{chat}/files query remove_place", "POST /uploads query remove_place"}},
 	{RoutesFile, "no longer lists `application/json`", []string{"GET /chats/{chat}/export 200 application/json"}},
 }
 

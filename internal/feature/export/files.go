@@ -24,25 +24,24 @@ type fileSaver struct {
 	chat    demes.ChatID
 	archive *transcript.Archive
 	stalls  int
-	// isForPages marks voice messages, and removes the place from imported files, as sharing them does.
+	// isForPages marks voice messages.
 	isForPages bool
 }
 
+// saveImported saves the file of an imported message without its place, as sharing does. One that cannot be cleaned
+// is only named.
 func (s *fileSaver) saveImported(v demes.MessageView, open func() (*io.SectionReader, error)) (transcript.File, error) {
 	f := v.Files[0]
 	content, err := open()
 	if err != nil {
 		return transcript.File{Name: f.Name, Missing: true}, nil
 	}
-	if !s.isForPages {
-		return s.archive.Add(f.Name, f.Type, v.SentAt, content)
-	}
 	plan, err := geotag.Examine(content, content.Size(), f.Name, f.Type)
-	if err != nil {
+	if err != nil || plan.Outcome == demes.PlaceUnsure {
 		return transcript.File{Name: f.Name, Missing: true}, nil
 	}
 	saved, err := s.archive.Add(f.Name, f.Type, v.SentAt, plan.Reader())
-	saved.Voice = f.Voice
+	saved.Voice = f.Voice && s.isForPages
 	return saved, err
 }
 

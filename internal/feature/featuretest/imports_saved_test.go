@@ -94,7 +94,7 @@ func (w *importWorld) wantImported(what, file string, want ...string) {
 
 func TestEveryFormOfASavedChatIsImported(t *testing.T) {
 	inImportWorld(t, func(w *importWorld) {
-		const typed, recording = "*one* ~two~ <b> ||three||", "\x1a\x45\xdf\xa3\x42\x82\x84webm\x00A_OPUS"
+		const typed, recording = "*one* ~two~ <b> ||three||", "\x1a\x45\xdf\xa3\x42\x82\x84webm\x86\x86A_OPUS"
 		w.imports(w.ann, "13/01/2024, 09:00 - Mum: *old*\n", demes.NewImport{Share: true})
 		w.Settle(w.chat, w.bo.Say(w.chat, typed), w.ann, w.bo)
 		w.Settle(w.chat, w.ann.Share(w.chat, demes.NewFile{Name: "né.png", Type: "image/png", Caption: "look"}, []byte(photo)), w.ann, w.bo)
@@ -137,13 +137,13 @@ func TestPagesInEveryLanguageAreImported(t *testing.T) {
 	})
 }
 
-func TestOnlyPagesLackThePlaceOfAnImportedPhoto(t *testing.T) {
+func TestASavedChatLacksThePlaceOfAnImportedPhoto(t *testing.T) {
 	inImportWorld(t, func(w *importWorld) {
 		old := []said{{at: time.Date(2024, 3, 20, 9, 0, 0, 0, time.UTC), file: drawPhoto(rand.New(rand.NewPCG(1, 1)), 1)}}
 		w.imports(w.ann, zipOf(androidExport(old, []string{"Mum"})), demes.NewImport{})
 		for _, hasPages := range []bool{true, false} {
 			picture := unzipped(w.t, w.saved(w.ann, hasPages))["files/0001-IMG-20240320-WA0000.jpg"]
-			if picture == "" || strings.Contains(picture, "GPS") == hasPages {
+			if picture == "" || strings.Contains(picture, "GPS") {
 				w.t.Errorf("with pages %t, the photo is %.30q", hasPages, picture)
 			}
 		}

@@ -19,7 +19,8 @@ import (
 	"github.com/demes-chat/demes/internal/node/nodetest"
 )
 
-const photo = "\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR and so on"
+// photo is a PNG of one pixel.
+const photo = "\x89PNG\x0d\x0a\x1a\x0a\x00\x00\x00\x0dIHDR\x00\x00\x00\x01\x00\x00\x00\x01\x08\x00\x00\x00\x00\x3a\x7e\x9bU\x00\x00\x00\x0aIDAT\x78\x9c\x63\x60\x00\x00\x00\x02\x00\x01H\xaf\xa4\x71\x00\x00\x00\x00IEND\xaeB\x60\x82"
 
 // export is a chat with a photo. Virtual time begins in 2000, so its dates are in the future there.
 func export(word string) string {

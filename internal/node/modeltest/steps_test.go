@@ -191,7 +191,7 @@ func photo() (clean, tagged []byte) {
 
 func sendPhoto(w *world, d *device) {
 	clean, tagged := photo()
-	w.share(d, demes.NewFile{Name: "lake.png", Type: "image/png", RemovePlace: true}, tagged, clean)
+	w.share(d, demes.NewFile{Name: "lake.png", Type: "image/png"}, tagged, clean)
 }
 
 func sendApp(w *world, d *device) {

@@ -1,7 +1,7 @@
 // Package outgoing decides which bytes of a file leave this device: by default, none that could reveal where a
 // photo or video was taken (spec/security.md#the-place-in-photos-and-videos).
 //
-// The node stores every attachment in one function, which calls Examine unless the user has chosen the Original.
+// The node stores every attachment in one function, which calls Examine unless the user has chosen the original.
 // So a new feature that sends files is covered automatically. The tests of this package fail when code gets a file
 // or a picture into a message in another way.
 package outgoing
@@ -15,18 +15,6 @@ import (
 	"github.com/demes-chat/demes/internal/files/geotag"
 )
 
-type original struct{ io.Reader }
-
-// Original wraps content so that it is sent unmodified, including its location metadata. It is used at the user's
-// request.
-func Original(content io.Reader) io.Reader { return original{content} }
-
-// IsOriginal reports whether content was wrapped by Original, and so must be sent unmodified.
-func IsOriginal(content io.Reader) bool {
-	_, is := content.(original)
-	return is
-}
-
 // Plan describes the removal of a file's location metadata.
 type Plan struct {
 	Place demes.Place
@@ -34,6 +22,9 @@ type Plan struct {
 	// nothing changes.
 	Rewrite func() io.ReadCloser
 }
+
+// IsSafe reports whether following the plan leaves no location in what is sent.
+func (p Plan) IsSafe() bool { return p.Place != demes.PlaceUnsure || p.Rewrite != nil }
 
 // Examine scans a file for location metadata, and returns a plan for removing it. In an archive of imported chat
 // history, it scans each contained file. It returns only I/O errors.
@@ -48,8 +39,8 @@ func Examine(content io.ReaderAt, size int64, file demes.NewFile) (Plan, error) 
 	return Plan{plan.Outcome, func() io.ReadCloser { return io.NopCloser(plan.Reader()) }}, nil
 }
 
-// examineImport plans the removal of location metadata from each file in an archive of imported chat history. If
-// any file may retain a location, the plan's Place is PlaceUnsure, but the plan still cleans the other files.
+// examineImport plans the removal of location metadata from each file in an archive of imported chat history. A
+// file that cannot be cleaned is left out, and the plan's Place is then PlaceUnsure.
 func examineImport(content io.ReaderAt, size int64) (Plan, error) {
 	outcomes := map[demes.Place]bool{}
 	bundle, err := parse.Open(content, size)
@@ -67,11 +58,10 @@ func examineImport(content io.ReaderAt, size int64) (Plan, error) {
 		return Plan{}, err
 	}
 	plan := Plan{Place: demes.PlaceNone}
-	if outcomes[demes.PlaceRemoved] {
-		plan = Plan{demes.PlaceRemoved, func() io.ReadCloser { return rewriteImport(bundle) }}
-	}
-	if outcomes[demes.PlaceUnsure] {
-		plan.Place = demes.PlaceUnsure
+	for _, place := range []demes.Place{demes.PlaceRemoved, demes.PlaceUnsure} {
+		if outcomes[place] {
+			plan = Plan{place, func() io.ReadCloser { return rewriteImport(bundle) }}
+		}
 	}
 	return plan, nil
 }
@@ -83,7 +73,7 @@ func rewriteImport(bundle *parse.Bundle) io.ReadCloser {
 	go func() {
 		to.CloseWithError(bundle.Rewrite(to, func(file demes.ImportedFile, content *io.SectionReader) (io.Reader, error) {
 			plan, err := geotag.Examine(content, content.Size(), file.Name, file.Type)
-			if err != nil {
+			if err != nil || plan.Outcome == demes.PlaceUnsure {
 				return nil, err
 			}
 			return plan.Reader(), nil

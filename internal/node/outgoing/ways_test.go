@@ -75,7 +75,7 @@ func TestAFileGetsIntoAMessageInOneWay(t *testing.T) {
 		".storeBytes":         {"storeFile", "withoutPlace"},
 		".withoutPlace":       {"storeFile"},
 		".Outbox().SendFiles": {"sendStored"},
-		"outgoing.Original":   {"content"}, // of the API's UploadInput, without remove_place
+		"set Original":        {"Send", "add", "file", "proof"}, // Send for --original, and file for remove_place=false. The others set a field of exports
 	}
 	users := map[string][]string{}
 	eachUse(t, func(function, used string) {
@@ -92,7 +92,8 @@ func TestAFileGetsIntoAMessageInOneWay(t *testing.T) {
 	}
 }
 
-// eachUse reports what each function of the product calls, and the types of its composite literals.
+// eachUse reports what each function of the product calls, the types of its composite literals, and where it
+// sets a field named Original.
 func eachUse(t *testing.T, use func(function, used string)) {
 	err := filepath.WalkDir(filepath.Join("..", ".."), func(path string, entry fs.DirEntry, err error) error {
 		switch {
@@ -114,6 +115,14 @@ func eachUse(t *testing.T, use func(function, used string)) {
 				function = node.Name.Name
 			case *ast.CallExpr:
 				use(function, types.ExprString(node.Fun))
+			case *ast.KeyValueExpr:
+				if types.ExprString(node.Key) == "Original" {
+					use(function, "set Original")
+				}
+			case *ast.AssignStmt:
+				if strings.HasSuffix(types.ExprString(node.Lhs[0]), ".Original") {
+					use(function, "set Original")
+				}
 			case *ast.CompositeLit:
 				if node.Type != nil {
 					use(function, types.ExprString(node.Type))

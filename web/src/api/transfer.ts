@@ -20,7 +20,7 @@ export function upload(transport: Transport, file: Prepared, onProgress: OnProgr
   return post(transport, '/uploads', {
     query: {
       name, type,
-      remove_place: file.original === true ? undefined : true,
+      remove_place: file.original !== true,
       width, height, duration_ms, voice, waveform,
       preview_size: preview.length > 0 ? preview.length : undefined,
     },

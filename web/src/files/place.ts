@@ -1,10 +1,6 @@
 /** What the page does about the place where a photo or video was taken. The node removes it. */
-import type { ChatFile } from '../api/types'
 import { harmlessFileName } from '../text/harmless'
 import { t } from '../words/words'
-
-/** Reports whether the node could not make sure that the place is gone. */
-export const mayTellPlace = (place: ChatFile['place']) => place === 'unsure'
 
 /** Reports whether a file may be a photo or video. Many systems know no type for HEIC, and none knows one for mini apps. */
 export const mayHavePlace = ({ name, type }: File) => /^(image\/|video\/|application\/octet-stream$|$)/u.test(type) && !/\.xdc$/iu.test(name)

@@ -4,9 +4,10 @@
  */
 import { useSyncExternalStore } from 'react'
 import type { Api } from '../api/client'
+import { problemOf } from '../api/request'
 import type { ChatFile } from '../api/types'
 import { isScaledDown, MAILED_PHOTO, MAX_MAILED } from './limit'
-import { mayHavePlace, mayTellPlace } from './place'
+import { mayHavePlace } from './place'
 import { prepare, type Prepared } from './prepare'
 import { previewBytes, previewRoom } from './preview'
 import { setAskBeforeLeaving } from '../ui/leaving'
@@ -172,8 +173,14 @@ async function store(api: Api, message: string, upload: Upload, room: number, ru
   const fits = whole.content.size <= (isForwardedByMail ? MAILED_PHOTO : limit)
   const prepared = fits ? whole : await (await import('./shrink')).shrink(whole, limit)
   signal.throwIfAborted()
-  const stored = await api.upload(prepared, (progress) => changeUpload(message, key, { progress }), signal)
-  if (!original && mayTellPlace(stored.place) && !signal.aborted) await ask(message, key, signal)
+  const send = (file: Prepared) => api.upload(file, (progress) => changeUpload(message, key, { progress }), signal)
+  try {
+    return await send(prepared)
+  } catch (error) {
+    if (problemOf(error).code !== 'place-unsure' || signal.aborted) throw error
+  }
+  await ask(message, key, signal)
+  signal.throwIfAborted()
   changeUpload(message, key, { agree: null })
-  return stored
+  return send({ ...prepared, original: true })
 }

@@ -10,7 +10,7 @@ import { formatNumber } from '../text/time'
 import { Button } from '../ui/Button'
 import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
-import { messengerOf, period, placeHint, wholeOf } from './describe'
+import { messengerOf, period, wholeOf } from './describe'
 import { OverLimit, Unused } from './FilesLeftOut'
 import { TimerWarning } from './TimerWarning'
 import { useImports } from './useImports'
@@ -27,10 +27,9 @@ const REASONS = {
 
 /** Says what else an export has, and shows what is left out. */
 function Details({ found }: { found: Import }) {
-  const { files, known = 0, left_out: leftOut = [] } = found
+  const { known = 0, left_out: leftOut = [] } = found
   return (
     <ul className="import-counts">
-      {files > 0 && <li className="hint">{placeHint()}</li>}
       {known > 0 && <li className="hint">{t('Imported earlier: {n}', { n: known })}</li>}
       <li className="hint">{t('Reactions and quotes are not imported.')}</li>
       {leftOut.map(({ reason, count, lines }) => (

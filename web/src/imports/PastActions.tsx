@@ -7,7 +7,7 @@ import { canManage, canPost } from '../state/rights'
 import { Button } from '../ui/Button'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
-import { extent, placeHint, placeWarning, wholeOf } from './describe'
+import { extent, placeWarning } from './describe'
 import { ThisIsMe } from './ThisIsMe'
 import { TimerWarning } from './TimerWarning'
 import { importsChanged } from './useImports'
@@ -38,7 +38,6 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
         {past.problem === undefined && <p><strong>{extent(past)}</strong></p>}
         <TimerWarning chat={chat} past={past} />
         <LeftOut chat={chat.id} size={past.size ?? 0} />
-        {wholeOf(past).files > 0 && <p className="hint">{placeHint()}</p>}
       </ConfirmDialog>
       <ConfirmDialog
         open={asking === 'delete'} title={t('Delete the imported chat?')} action={forAll ? t('Delete for everyone') : t('Delete for me')} icon="trash"

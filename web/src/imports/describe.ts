@@ -1,15 +1,11 @@
 import type { Import } from '../api/imports'
 import type { Problem } from '../api/types'
-import { mayTellPlace } from '../files/place'
 import { formatDate } from '../text/time'
 import { t } from '../words/words'
 
-/** What the user reads before sharing an import with files. */
-export const placeHint = () => t('DeMes removes where photos and videos were taken. In damaged files and rare formats, it can’t.')
-
-/** Returns the warning after sharing; null if there is none. */
+/** Says that an import was shared without some of its files; null if it has all. */
 export const placeWarning = ({ place }: Import): Problem | null =>
-  mayTellPlace(place) ? { code: 'bad-input', title: t('Some files may tell where they were taken'), detail: t('To take them back, delete the imported chat for everyone.') } : null
+  place === 'unsure' ? { code: 'bad-input', title: t('Some files may tell where they were taken'), detail: t('They were not shared.') } : null
 
 const MESSENGERS: Partial<Record<Import['source'], string>> = { telegram: 'Telegram', demes: 'DeMes' }
 

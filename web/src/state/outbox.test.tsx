@@ -22,7 +22,7 @@ afterEach(() => {
 URL.createObjectURL = () => 'blob:file'
 URL.revokeObjectURL = () => undefined
 
-const stored = (name: string): ChatFile => ({ id: name, name, type: '', size: 1, here: true, copies: 1, place: name.endsWith('.avi') ? 'unsure' : 'none' })
+const stored = (name: string): ChatFile => ({ id: name, name, type: '', size: 1, here: true, copies: 1, place: 'none' })
 const EARLIER = [{ ...settled('bob', 1, 1), text: 'where?' }, { ...settled('alice', 1, 2), text: 'at the lake' }]
 
 function Screen() {
@@ -37,7 +37,8 @@ function open() {
   const [sent, refused] = [[] as string[], new Set<string>()]
   const take = (to: string, ...parts: unknown[]) => message('alice', 10 + sent.push([to, ...parts].filter(Boolean).join(' ')), { chat: to })
   const api: Partial<Api> = {
-    upload: async ({ name }) => {
+    upload: async ({ name, original }) => {
+      if (name.endsWith('.avi') && original !== true) throw new ApiError({ code: 'place-unsure', title: 'It has a place', detail: '' })
       if (refused.has(name)) throw new ApiError({ code: 'file-too-large', title: 'No room', detail: '' })
       return stored(name)
     },

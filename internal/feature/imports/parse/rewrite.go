@@ -32,17 +32,21 @@ func (b *Bundle) EachFile(visit func(demes.ImportedFile, *io.SectionReader) erro
 	return nil
 }
 
-// Rewrite writes a copy of the bundle, in which each file is what replace returns for it. The digest stays, so
-// the copy counts as the same import.
+// omitted is the size of a file that Rewrite leaves out.
+const omitted = -1
+
+// Rewrite writes a copy of the bundle, in which each file is what replace returns for it. If that is nil, the file
+// counts as missing. The digest stays, so the copy counts as the same import.
 func (b *Bundle) Rewrite(to io.Writer, replace func(demes.ImportedFile, *io.SectionReader) (io.Reader, error)) error {
 	w := &writer{Writer: zip.NewWriter(to)}
 	sizes := map[int]int64{} // of the files that are written, by entry
+	manifest := b.Manifest
 	for at := range b.ends {
 		page, err := b.page(at)
 		if err != nil {
 			return err
 		}
-		for _, m := range page {
+		for i, m := range page {
 			if !b.hasFile(m) {
 				continue
 			}
@@ -52,13 +56,18 @@ func (b *Bundle) Rewrite(to io.Writer, replace func(demes.ImportedFile, *io.Sect
 				}
 			}
 			m.File.Size = sizes[m.Entry]
+			if m.File.Size == omitted {
+				page[i].File, page[i].Entry, page[i].Sum, page[i].Missing = nil, 0, 0, true
+				manifest.Summary.Files--
+				manifest.Summary.Missing++
+			}
 		}
 		w.page = page
 		if err := w.endPage(); err != nil {
 			return err
 		}
 	}
-	if err := w.putJSON(manifestName, b.Manifest); err != nil {
+	if err := w.putJSON(manifestName, manifest); err != nil {
 		return err
 	}
 	return w.Close()
@@ -72,6 +81,9 @@ func (b *Bundle) rewriteFile(w *writer, m stored, replace func(demes.ImportedFil
 	replacement, err := replace(*m.File, content)
 	if err != nil {
 		return 0, err
+	}
+	if replacement == nil {
+		return omitted, nil
 	}
 	part, err := w.createFile(m.Entry)
 	if err != nil {
