@@ -1,6 +1,8 @@
 package node
 
 import (
+	"context"
+	"crypto/ed25519"
 	"math"
 	"slices"
 
@@ -123,8 +125,17 @@ func openInvites(c *chat.Chat, self demes.DeviceID, now demes.Now) (out []wire.O
 	for key, i := range state.Invites {
 		isUsable := i.UsesLeft > 0 && i.NotAfter > now.Wall
 		if (i.Author == self || standsIn) && isUsable {
-			out = append(out, wire.OpenInvite{Key: key, Maker: i.Author, NotAfter: i.NotAfter})
+			out = append(out, wire.OpenInvite{Key: key, Maker: i.Author, Server: c.Servers().ActiveServer(), NotAfter: i.NotAfter})
 		}
 	}
 	return out
+}
+
+// expectGuest prepares the transport for the holder of an invite, unless the chat's server is connected: the guest
+// then joins through that, and the router is not asked.
+func (cs *chats) expectGuest(ctx context.Context, id demes.ChatID, invite ed25519.PublicKey) {
+	server, err := submitToChat(ctx, cs, id, nil, func(c *chat.Chat) (demes.DeviceID, error) { return c.Servers().ActiveServer(), nil })
+	if err != nil || !cs.links.IsUp(server) {
+		cs.transport.Expect(ctx, invite)
+	}
 }

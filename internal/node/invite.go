@@ -121,7 +121,7 @@ func (cs *chats) makeLink(ctx context.Context, id demes.ChatID, secret []byte, i
 	if err != nil {
 		return "", time.Time{}, err
 	}
-	cs.transport.Expect(ctx, key.Public().(ed25519.PublicKey))
+	cs.expectGuest(ctx, id, key.Public().(ed25519.PublicKey))
 	var notAfter int64 // only the chat's goroutine uses it
 	made, err := submitToChat(ctx, cs, id, func(c *chat.Chat, now demes.Now) (err error) {
 		notAfter, err = invite(c, now, key.Public().(ed25519.PublicKey))
@@ -155,7 +155,7 @@ func (cs *chats) InviteAgain(ctx context.Context, id demes.ChatID, old string) (
 	if at < 0 {
 		return "", time.Time{}, demes.Problem(demes.CodeUnknownInvite, "This device has no such open link", "Create a new one.")
 	}
-	cs.transport.Expect(ctx, key[:])
+	cs.expectGuest(ctx, id, key[:])
 	was, _ := wire.GetLink(old) // parsed successfully above
 	link, err = submitToChat(ctx, cs, id, nil, func(c *chat.Chat) (string, error) {
 		again := cs.buildLink(c, was.GetSecret(), open[at].ExpiresAt.UnixMilli())

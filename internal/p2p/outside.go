@@ -74,16 +74,38 @@ type outreachNode struct{ *sleep }
 
 func (o outreachNode) Reach() outreach.Reach { return o.t.reach }
 
-// HasOutsideMember reports whether any peer is absent, or is known at a public address outside the local network.
+// HasOutsideMember reports whether any peer without a server is absent, or is known at a public address outside the
+// local network.
 func (o outreachNode) HasOutsideMember() bool {
 	here := o.t.reach.Local()
-	return slices.ContainsFunc(o.t.allPairs(), func(p *pair) bool { return p.isAbsent() || hasExternalAddress(p.dialer.addresses(), here) })
+	return slices.ContainsFunc(o.unservedPairs(), func(p *pair) bool { return p.isAbsent() || hasExternalAddress(p.dialer.addresses(), here) })
 }
 
-// Absent lists the absent peers, wherever they were last. Those with frequent heartbeats come first.
+// unservedPairs returns the peers with which this node shares no available server. The others meet it at the server,
+// so neither the DHT nor the router is needed for them.
+func (o outreachNode) unservedPairs() []*pair {
+	rosters, all := o.rosters.Load(), o.t.allPairs()
+	var servers []demes.DeviceID
+	for _, p := range all {
+		if rosters.isKeeper(p.device) && o.IsServerAvailable(p.device) {
+			servers = append(servers, p.device)
+		}
+	}
+	return slices.DeleteFunc(all, func(p *pair) bool {
+		return slices.ContainsFunc(servers, func(server demes.DeviceID) bool { return rosters.hasKeeperFor(p.device, server) })
+	})
+}
+
+// IsServerAvailable reports whether a keeper is a server, and is connected or has only just been dialled.
+func (o outreachNode) IsServerAvailable(keeper demes.DeviceID) bool {
+	p := o.t.pairOf(keeper)
+	return p != nil && slices.ContainsFunc(p.dialer.addresses(), address.IsPipe) && !p.isAbsent()
+}
+
+// Absent lists the absent peers without a server, wherever they were last. Those with frequent heartbeats come first.
 func (o outreachNode) Absent() []demes.DeviceID {
 	intervals := map[demes.DeviceID]uint32{}
-	for _, p := range o.t.allPairs() {
+	for _, p := range o.unservedPairs() {
 		if p.isAbsent() {
 			intervals[p.device] = p.beatInterval()
 		}

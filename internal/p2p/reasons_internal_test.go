@@ -52,6 +52,37 @@ func TestAMemberIsSearchedWhereverItWasAndAFormerOneNever(t *testing.T) {
 	}
 }
 
+func TestAMemberIsNotSearchedWhileItsServerIsThere(t *testing.T) {
+	_, key := newKey(t)
+	node, err := Open(Config{Key: key, Handler: transporttest.NewRecorder(), Log: slog.New(slog.DiscardHandler), Loopback: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = node.Close() }()
+	newDevice := func() demes.DeviceID {
+		public, _ := newKey(t)
+		return demes.DeviceID(public)
+	}
+	server, member := newDevice(), newDevice()
+	node.SetRosters([]wire.Roster{{server: true, member: false}})
+	node.SetPeers(map[demes.DeviceID][]string{server: {"/ip4/127.0.0.1/tcp/1/ws"}, member: {"/ip4/127.0.0.1/udp/1"}})
+	goAway := func(device demes.DeviceID) {
+		p := node.pairOf(device)
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.awaySince = time.Now().Add(-absentThreshold)
+	}
+	outside := outreachNode{node.sleep}
+	goAway(member)
+	if got := outside.Absent(); len(got) > 0 || outside.HasOutsideMember() {
+		t.Errorf("with the server, it searches for %v, or wants a port at the router", got)
+	}
+	goAway(server)
+	if got := outside.Absent(); len(got) != 2 || !outside.HasOutsideMember() {
+		t.Errorf("without the server, it searches for %v, or wants no port; want both devices", got)
+	}
+}
+
 // TestTheDHTSeesTheSocketOfTheMembers has a node with an invite ask the DHT: the question comes
 // from the port where members are awaited.
 func TestTheDHTSeesTheSocketOfTheMembers(t *testing.T) {

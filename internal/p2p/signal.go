@@ -108,7 +108,7 @@ func (p *pair) sendSignal(send func(*wire.Ways)) {
 	if !timing.Sleep(t.ctx, signalDelay) || !p.wantsLink() || !t.signals.Allow() {
 		return
 	}
-	if t.settings.Get().DHT {
+	if t.settings.Get().DHT && slices.Contains(outreachNode{t.sleep}.unservedPairs(), p) {
 		t.reach.RecordDHTObserved(t.dht.Observe(t.ctx))
 	}
 	w := &wire.Ways{Addresses: t.candidateAddresses(), Nat: t.natKind()}

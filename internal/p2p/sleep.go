@@ -380,6 +380,11 @@ func (r *rosters) share(a, b demes.DeviceID) bool {
 	})
 }
 
+// hasKeeperFor reports whether d is in one of this node's chats that has the given keeper.
+func (r *rosters) hasKeeperFor(d, keeper demes.DeviceID) bool {
+	return slices.ContainsFunc(r.of[d], func(roster wire.Roster) bool { return roster[keeper] })
+}
+
 // isKeeper reports whether d is a keeper (storage-only peer) in any of this node's chats.
 func (r *rosters) isKeeper(d demes.DeviceID) bool {
 	return slices.ContainsFunc(r.of[d], func(roster wire.Roster) bool { return roster[d] })

@@ -10,5 +10,6 @@ import (
 type OpenInvite struct {
 	Key      [ed25519.PublicKeySize]byte
 	Maker    demes.DeviceID // this device, or another member
+	Server   demes.DeviceID // the chat's server, through which guests join; zero: none
 	NotAfter int64          // Unix ms
 }

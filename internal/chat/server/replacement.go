@@ -59,6 +59,16 @@ func (o *Offers) ReplacementOf(keeper demes.DeviceID) (newest demes.DeviceID) {
 // IsReplaced reports whether another server has taken a keeper's place.
 func (o *Offers) IsReplaced(keeper demes.DeviceID) bool { return !o.ReplacementOf(keeper).IsZero() }
 
+// ActiveServer returns the first of the active keepers that is a server, or zero.
+func (o *Offers) ActiveServer() demes.DeviceID {
+	for _, keeper := range o.ActiveKeepers() {
+		if len(o.endpointsOf(keeper)) > 0 {
+			return keeper
+		}
+	}
+	return demes.DeviceID{}
+}
+
 // ActiveKeepers returns the chat's keepers without the replaced ones, sorted.
 func (o *Offers) ActiveKeepers() []demes.DeviceID {
 	return slices.DeleteFunc(demes.SortedDevices(o.facts.State().Keepers), o.IsReplaced)

@@ -16,7 +16,8 @@ import (
 
 const mailboxQuestion = `DeMes can leave messages, encrypted, on up to three public servers run by others.
 These see your IP address, and when and how much is sent. They cannot read
-messages or names.
+messages or names. With No, DeMes does not look for members in the BitTorrent
+network either, where strangers see your IP address.
 Deliver messages while you are offline?`
 
 // How long a command waits for a relay's acknowledgement.

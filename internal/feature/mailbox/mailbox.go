@@ -32,8 +32,14 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// valueConsent is the key under which the profile stores the user's consent to mailboxes: 1 for yes, 0 for no.
+// valueConsent is the key under which the profile stores the user's answer about public servers.
 var valueConsent = storekey.NewProfile("mailboxes", storekey.NotInBackup, storekey.KeptOnRestore)
+
+// The stored answers. Earlier releases stored 0 for a No that left the DHT on, which counts as no answer.
+const (
+	answerYes = 1
+	answerNo  = 2
+)
 
 // flushTimeout is how long Flush waits for the last letters to be posted.
 const flushTimeout = 2 * time.Second
@@ -100,8 +106,8 @@ func Open(cfg Config) *Mailboxes {
 	ms.budget = loadBudget(cfg.Store, cfg.Files.daily())
 	ms.loadServers()
 	answer, err := cfg.Store.Value(valueConsent)
-	ms.asked = err == nil && len(answer) == 1
-	ms.allowed.Store(ms.asked && answer[0] == 1 && cfg.Possible)
+	ms.asked = err == nil && len(answer) == 1 && answer[0] != 0
+	ms.allowed.Store(ms.asked && answer[0] == answerYes && cfg.Possible)
 	return ms
 }
 
@@ -126,11 +132,15 @@ func (ms *Mailboxes) FillSettings(s demes.NetworkSettings) demes.NetworkSettings
 }
 
 // ApplySettings changes the network settings. It persists the user's consent to using Nostr relays, and delegates
-// all other settings to applyOthers.
+// all other settings to applyOthers. A first answer of No refuses the DHT too, unless the change sets that.
 func (ms *Mailboxes) ApplySettings(change demes.NetworkChange, applyOthers func(demes.NetworkChange) error) error {
 	yes := change.Mailboxes
 	if yes != nil && *yes && !ms.cfg.Possible {
 		return unavailableError()
+	}
+	isFirstNo := yes != nil && !*yes && !ms.FillSettings(demes.NetworkSettings{}).MailboxesAsked
+	if isFirstNo && change.DHT == nil {
+		change.DHT = new(false)
 	}
 	// The other settings are applied first; if that fails, the consent stays unchanged.
 	change.Mailboxes = nil
@@ -142,9 +152,9 @@ func (ms *Mailboxes) ApplySettings(change demes.NetworkChange, applyOthers func(
 	defer ms.cfg.Wake()
 	ms.consenting.Lock()
 	defer ms.consenting.Unlock()
-	answer := []byte{0}
+	answer := []byte{answerNo}
 	if *yes {
-		answer[0] = 1
+		answer[0] = answerYes
 	}
 	if err := ms.cfg.Store.SetValue(valueConsent, answer); err != nil {
 		return fmt.Errorf("keep network settings: %w", err)

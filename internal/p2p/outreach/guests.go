@@ -30,12 +30,11 @@ type memberSearch struct {
 // newest first. SetInvites retains up to maxInvites invites created by this device, and as many created by other
 // members. It returns the public keys of the retained invites of other members.
 func (r *Policy) SetInvites(open []wire.OpenInvite) (nearby []ed25519.PublicKey) {
-	var own []ed25519.PublicKey
-	var others []wire.OpenInvite
+	var own, others []wire.OpenInvite
 	for _, i := range open {
 		switch {
 		case i.Maker == r.self && len(own) < maxInvites:
-			own = append(own, i.Key[:])
+			own = append(own, i)
 		case i.Maker != r.self && len(others) < maxInvites:
 			others, nearby = append(others, i), append(nearby, i.Key[:])
 		}
@@ -44,6 +43,19 @@ func (r *Policy) SetInvites(open []wire.OpenInvite) (nearby []ed25519.PublicKey)
 	defer r.mu.Unlock()
 	r.invites, r.others = own, others
 	return nearby
+}
+
+// unservedInvites returns the keys of this device's open invites whose holders cannot join through a server.
+func (r *Policy) unservedInvites() (keys []ed25519.PublicKey) {
+	r.mu.Lock()
+	own := r.invites
+	r.mu.Unlock()
+	for _, i := range own {
+		if i.Server.IsZero() || !r.node.IsServerAvailable(i.Server) {
+			keys = append(keys, i.Key[:])
+		}
+	}
+	return keys
 }
 
 // proxyTargets returns DHT searches for people who were invited by a member that is now offline, so that this node

@@ -71,6 +71,8 @@ type Node interface {
 	HasOutsideMember() bool
 	// Absent lists the members that have been disconnected for a while, in a stable order and the most needed first.
 	Absent() []demes.DeviceID
+	// IsServerAvailable reports whether guests can join through a keeper.
+	IsServerAvailable(demes.DeviceID) bool
 	// HasLeftRecently reports whether an absent member was connected within the last hours.
 	HasLeftRecently(demes.DeviceID) bool
 
@@ -89,11 +91,11 @@ type Policy struct {
 	log      *slog.Logger
 
 	mu             sync.Mutex
-	invites        []ed25519.PublicKey // open invites created by this device
-	others         []wire.OpenInvite   // of other members
-	links          []inviteLink        // the newest last
-	expected       time.Time           // when the last invite or device link was created
-	waiting        bool                // nobody has joined since
+	invites        []wire.OpenInvite // open invites created by this device
+	others         []wire.OpenInvite // of other members
+	links          []inviteLink      // the newest last
+	expected       time.Time         // when the last invite or device link was created
+	waiting        bool              // nobody has joined since
 	joins          []pendingJoin
 	memberSearches []*memberSearch
 }
@@ -128,9 +130,9 @@ func (r *Policy) WantsPortMapping() bool {
 		return false
 	}
 	r.mu.Lock()
-	guests := len(r.invites) > 0 || time.Since(r.expected) < guestWindow
+	isExpecting := time.Since(r.expected) < guestWindow
 	r.mu.Unlock()
-	return guests || r.node.HasOutsideMember()
+	return isExpecting || len(r.unservedInvites()) > 0 || r.node.HasOutsideMember()
 }
 
 // PortMappingPaused reports whether port mapping requests to the router should be withheld to save power. The
@@ -240,9 +242,10 @@ func (r *Policy) unreachableInvites() []ed25519.PublicKey {
 	isDoor := func(text string) bool {
 		return slices.ContainsFunc(doors, func(door ma.Multiaddr) bool { return door.String() == text })
 	}
+	invites := r.unservedInvites()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(r.invites), func(key ed25519.PublicKey) bool {
+	return slices.DeleteFunc(invites, func(key ed25519.PublicKey) bool {
 		shown := slices.DeleteFunc(slices.Clone(r.links), func(l inviteLink) bool { return !l.Key.Equal(key) }) // each link has the address of the day it was shown
 		return len(shown) > 0 && !slices.ContainsFunc(shown, func(l inviteLink) bool { return !isDoor(l.Address) })
 	})

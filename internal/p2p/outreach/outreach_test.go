@@ -72,3 +72,19 @@ func TestAMemberStandsInForAnAbsentInviter(t *testing.T) {
 		}
 	}
 }
+
+// served is a lonely node whose server is device 1.
+type served struct{ lonely }
+
+func (served) HasOutsideMember() bool                  { return false }
+func (served) IsServerAvailable(d demes.DeviceID) bool { return d == demes.DeviceID{1} }
+
+func TestAnInviteNeedsNoStrangersWhileItsServerIsThere(t *testing.T) {
+	r := New(demes.DeviceID{9}, served{}, OpenSettings(NoValues{}, true, true), slog.Default())
+	for server, want := range map[demes.DeviceID]bool{{}: true, {1}: false, {2}: true} {
+		r.SetInvites([]wire.OpenInvite{{Maker: r.self, Server: server}})
+		if dht, router := r.AwaitsGuests(), r.WantsPortMapping(); dht != want || router != want {
+			t.Errorf("with server %d, the DHT is asked: %t, and the router: %t; want %t", server[0], dht, router, want)
+		}
+	}
+}

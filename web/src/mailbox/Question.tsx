@@ -17,7 +17,7 @@ interface QuestionProps {
   onAnswer?: (yes: boolean) => void
 }
 
-/** The one question about mailboxes. No public relay is contacted before its Yes. */
+/** The one question about public servers. No public relay is contacted before its Yes. */
 export function Question({ takesFocus = false, onAnswer }: QuestionProps) {
   const session = useSession()
   const id = useId()
@@ -34,6 +34,7 @@ export function Question({ takesFocus = false, onAnswer }: QuestionProps) {
     <div className="mailbox-question" role="group" aria-labelledby={id} aria-describedby={`${id}-about`}>
       <strong id={id}>{t('Deliver messages while you are offline?')}</strong>
       <p id={`${id}-about`}>{t('They wait, encrypted, on public servers that see your IP address and who talks with whom.')}</p>
+      {canConnect && <p>{t('With No, DeMes also stays out of the BitTorrent network, where it looks for members and strangers see your IP address.')}</p>}
       <div className="banner-actions">
         <Button look="primary" autoFocus={takesFocus} onKeyDown={ignoreHeldKey} onClick={() => void answer(true)}>{t('Yes')}</Button>
         <Button onClick={() => void answer(false)}>{t('No')}</Button>
