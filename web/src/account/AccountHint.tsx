@@ -22,10 +22,13 @@ interface Reminder {
   isDue: (account: Account, devices: Devices | undefined, used: boolean) => boolean
 }
 
+/** The question with which a recovery ends. No other hint comes before it. */
+export const LOST_DEVICE = 'lost device'
+
 /** The most urgent comes first. */
 const REMINDERS: Reminder[] = [
   {
-    id: 'lost device', label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices', group: 'devices', warns: true,
+    id: LOST_DEVICE, label: 'Your devices', title: 'Have you lost a device?', text: 'It gets your messages until you remove it.', action: 'Show devices', group: 'devices', warns: true,
     isDue: (account, devices) => account.recovered === true &&
       devices?.devices.some((device) => device.revoked !== true && Date.parse(device.added_at) < account.device_number * 1000) === true,
   },

@@ -1,9 +1,10 @@
 import type { Devices, OwnDevice } from '../api/types'
 import { useSession } from '../state/context'
+import { fullTime } from '../text/time'
 import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { useLastValue } from '../ui/useLastValue'
 import { t } from '../words/words'
-import { deviceName } from './deviceName'
+import { deviceLabel, deviceName } from './deviceName'
 
 interface RemoveDeviceDialogProps {
   device: OwnDevice | null
@@ -26,6 +27,7 @@ export function RemoveDeviceDialog({ device, onClose, onDone }: RemoveDeviceDial
       onClose={onClose}
     >
       <div className="stack-small">
+        {shown?.name !== undefined && <p>{deviceLabel(shown)} · {t('added on {date}', { date: fullTime(shown.added_at) })}</p>}
         <p className="hint">{t('People hear of it from this device and from the other members of their chats, once they’re online. Tell everyone else yourself.')}</p>
         <p className="hint">{t('If the device has your 24 words, anyone who can unlock it can still act as you. Then you need a new account.')}</p>
       </div>

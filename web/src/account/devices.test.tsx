@@ -1,5 +1,5 @@
 import { cleanup, fireEvent, screen, waitFor, within } from '@testing-library/react'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ApiError } from '../api/request'
 import type { Devices, Invite, OwnDevice, PendingDevice } from '../api/types'
 import { UserMenu } from '../shell/UserMenu'
@@ -116,6 +116,17 @@ describe('your devices', () => {
     await show({ ...only, devices: [second, { ...mine, added_at: new Date(NOW).toISOString() }] }, { account: () => Promise.resolve(restored) })
     fireEvent.click(await screen.findByRole('button', { name: 'Show devices' }))
     expect(await screen.findByRole('button', { name: 'Remove Device dev-seco' })).toBeTruthy()
+  })
+
+  it('from before the 24 words come before the offer of notifications, and are told apart', async () => {
+    vi.stubGlobal('Notification', { permission: 'default' })
+    onTestFinished(() => void vi.unstubAllGlobals())
+    const restored = { account: 'acc', device: 'dev-alice', device_number: NOW / 1000, has_words: true, words_saved: true, recovered: true }
+    const devices = [{ ...second, name: 'Browser' }, { ...mine, name: 'Browser', added_at: new Date(NOW).toISOString() }]
+    await show({ ...only, devices }, { account: () => Promise.resolve(restored) })
+    fireEvent.click(await screen.findByRole('button', { name: 'Show devices' }))
+    fireEvent.click(await screen.findByRole('button', { name: 'Remove Browser' }))
+    expect(await screen.findByText(/^Device dev-seco · added on/u)).toBeTruthy()
   })
 
   it('say why none can be added here', async () => {

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { AccountHint, useReminder } from '../account/AccountHint'
+import { AccountHint, LOST_DEVICE, useReminder } from '../account/AccountHint'
 import { DeviceHint } from '../account/DeviceHint'
 import { MoveDialog } from '../account/MoveDialog'
 import { useAccount } from '../account/useAccount'
@@ -49,15 +49,14 @@ export function UserMenu({ onOpen }: { onOpen: (dialog: DialogName) => void }) {
   if (node === null) return null
   const hint = isWebapp() ? <EvictionHint onBackup={() => setSection('recovery')}><SaveWords /></EvictionHint> : <AutostartOffer />
   const awaitsReminders = isWebapp() && (account === null || devices === null) // one would replace the hint
+  const accountHint = reminder && <AccountHint reminder={reminder} onOpen={() => setSection(reminder.group)} onLater={remindLater} />
   const pending = devices?.devices.pending
   const needsDevices = pending !== undefined || account?.account.revoked === true
   const unsaved = account !== null && account.account.has_words && !account.account.words_saved
   return (
     <footer className="me">
       {pending !== undefined && section === null && comparing === null && <DeviceHint pending={pending} onOpen={() => setComparing(pending.move === true ? 'move' : 'add')} />}
-      <NotifyHint>
-        <Outdated>{reminder === undefined ? !awaitsReminders && hint : <AccountHint reminder={reminder} onOpen={() => setSection(reminder.group)} onLater={remindLater} />}</Outdated>
-      </NotifyHint>
+      {reminder?.id === LOST_DEVICE ? accountHint : <NotifyHint><Outdated>{accountHint ?? (!awaitsReminders && hint)}</Outdated></NotifyHint>}
       <Menu
         side="top"
         align="start"

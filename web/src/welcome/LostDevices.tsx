@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { deviceName } from '../account/deviceName'
+import { deviceLabel, deviceName } from '../account/deviceName'
 import { RemoveDeviceDialog } from '../account/RemoveDeviceDialog'
 import { useDevices } from '../account/useDevices'
 import type { OwnDevice } from '../api/types'
@@ -16,7 +16,7 @@ export function LostDevices({ awaited }: { awaited: string[] }) {
     <>
       {lost.map((device) => (
         <Button key={device.device} aria-haspopup="dialog" onClick={() => setChosen(device)}>
-          {t('Remove the lost device…')}{lost.length > 1 && ` (${deviceName(device)})`}
+          {t('Remove the lost device…')}{lost.length > 1 && ` (${[...new Set([deviceName(device), deviceLabel(device)])].join(', ')})`}
         </Button>
       ))}
       <RemoveDeviceDialog device={chosen} onClose={() => setChosen(null)} onDone={state.setDevices} />
