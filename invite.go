@@ -73,8 +73,7 @@ type OpenInviteView struct {
 	By        Peer      `json:"by" doc:"The device that made it."`
 	UsesLeft  int       `json:"uses_left" doc:"How many more can join with it."`
 	ExpiresAt time.Time `json:"expires_at"`
-	History   bool      `json:"history" doc:"People who join with it can see earlier messages."`
-	Past      bool      `json:"past,omitempty" doc:"People who join with it get the shared imports, and what the founder wrote alone."`
+	History   bool      `json:"history" doc:"People who join with it now can see earlier messages, as the chat's setting decides."`
 	Keeper    bool      `json:"keeper" doc:"Only a keeper can join with it."`
 	For       string    `json:"for,omitempty" doc:"The person whom this device has invited by name with it."`
 	CanCancel bool      `json:"can_cancel" doc:"This device made it, or this user is the founder or an admin."`

@@ -123,7 +123,7 @@ func (c *crowd) gather() {
 	c.must(err)
 	c.chat, err = demes.ParseChatID(v.ID)
 	c.must(err)
-	link, _, err := founder.Invite(ctx, c.chat, len(waiting), 0, false)
+	link, _, err := founder.Invite(ctx, c.chat, len(waiting), 0)
 	c.must(err)
 	joins, begin, shownAt := map[*crowdMember]string{}, time.Now(), time.Now()
 	for len(waiting)+len(joins) > 0 {

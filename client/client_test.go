@@ -285,7 +285,10 @@ func TestTheHistoryOfANewChatIsNotNew(t *testing.T) {
 			s.chat = s.ada.Found("Geese")
 			old := s.ada.Say(s.chat, "history")
 			s.Settle(s.chat, old, s.ada)
-			link, _, err := s.ada.Invite(s.ctx, s.chat, 0, 0, true)
+			if err := s.ada.SetSettings(s.ctx, s.chat, demes.SettingsChange{History: new(true)}); err != nil {
+				t.Fatal(err)
+			}
+			link, _, err := s.ada.Invite(s.ctx, s.chat, 0, 0)
 			s.check(err)
 			s.bot.Enter(link)
 			s.say("welcome")

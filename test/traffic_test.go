@@ -61,7 +61,8 @@ func TestTsharkShowsFramesButNoContents(t *testing.T) {
 		t.Errorf("demes node frames printed %s: %v", line, err)
 	}
 	var invite demes.InviteView
-	alice.Must("POST", "/chats/"+g.Chat+"/invites", map[string]bool{"history": true}, &invite)
+	alice.Must("PATCH", "/chats/"+g.Chat, map[string]any{"settings": map[string]bool{"history": true}}, nil)
+	alice.Must("POST", "/chats/"+g.Chat+"/invites", map[string]bool{}, &invite)
 	dave := g.Add(flags(3)...)
 	dave.Join(invite.Link)
 	g.Until(group.WaitTimeout, "Dave to read the history", func() error {

@@ -14,10 +14,11 @@ func TestInvitesAreListedAndCancelled(t *testing.T) {
 		path := "chats/" + started(t, s) + "/invites"
 		var made demes.InviteView
 		var open invitesOutput
-		want(t, s, 201, ask{method: "POST", path: path, body: `{"uses":3,"history":true}`}, &made)
+		want(t, s, 201, ask{method: "POST", path: path, body: `{"uses":3}`}, &made)
+		refused(t, s, 400, demes.CodeBadInput, ask{method: "POST", path: path, body: `{"history":true}`})
 		rest()
 		want(t, s, 200, ask{path: path}, &open)
-		if len(open.Invites) != 1 || made.ID == "" || open.Invites[0].ID != made.ID || open.Invites[0].UsesLeft != 3 || !open.Invites[0].History {
+		if len(open.Invites) != 1 || made.ID == "" || open.Invites[0].ID != made.ID || open.Invites[0].UsesLeft != 3 || open.Invites[0].History {
 			t.Fatalf("made %q, and the list is %+v", made.ID, open.Invites)
 		}
 		carriedOut(t, s, ask{method: "DELETE", path: path + "/" + made.ID}, nil)

@@ -205,7 +205,7 @@ func TestANewcomerKnowsHowTheChatWentOn(t *testing.T) {
 	line := r.guests[0].chat.facts.State().Head.Line
 	r.leaves(r.guest(r.guests[0].chat.facts.Lines().Known[line].First))
 	by, key := r.guests[0], ledgertest.KeyOf(7_000)
-	if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), 1, hour, false); err != nil {
+	if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), 1, hour); err != nil {
 		t.Fatal(err)
 	}
 	g := &guest{Author: ledgertest.NewAuthor(30), room: r, disk: journaltest.NewDisk()}

@@ -73,7 +73,6 @@ func (c *Chat) enterBase(base *wire.Base, secrets *mls.KeyPackageSecrets, first 
 	c.metadata.SetTitle(title)
 	c.metadata.RollBackTitle(state.Head.Index) // it may have changed after the state of the base
 	c.metadata.LoadBoard(base.GetBoard())
-	c.contents.Prologue().InitFromBase(base.GetPrologue())
 	c.mailbox.InitFromBase(base, secrets)
 	c.keys.EnterGroup(base, secrets)
 	for _, other := range others {

@@ -41,7 +41,7 @@ func (r *room) wishWith(of *ledgertest.Author, key ed25519.PrivateKey, change fu
 func (r *room) invited(by *guest, uses uint32) ed25519.PrivateKey {
 	r.t.Helper()
 	key := ledgertest.KeyOf(7_000)
-	if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), uses, 3_600_000, false); err != nil {
+	if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), uses, 3_600_000); err != nil {
 		r.t.Fatal(err)
 	}
 	r.run(500)
@@ -158,7 +158,7 @@ func TestAnInviteIsRefusedOnlyWhenItIsNotGood(t *testing.T) {
 	by := r.backup()
 	invite := func(n uint64, uses uint32) ed25519.PrivateKey {
 		key := ledgertest.KeyOf(7_000 + n)
-		if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), uses, hour, false); err != nil {
+		if _, err := by.chat.At(r.clock()).outbox.Invite(key.Public().(ed25519.PublicKey), uses, hour); err != nil {
 			t.Fatal(err)
 		}
 		by.turn() // held, and not settled

@@ -26,7 +26,7 @@ func TestWhatAUserEntersAtItsLimits(t *testing.T) {
 	r := newRoom(t, 2)
 	c := r.guests[0].chat
 	invite := func(uses uint32, ms int64) error {
-		_, err := c.At(r.clock()).outbox.Invite(ledgertest.KeyOf(7_000).Public().(ed25519.PublicKey), uses, ms, false)
+		_, err := c.At(r.clock()).outbox.Invite(ledgertest.KeyOf(7_000).Public().(ed25519.PublicKey), uses, ms)
 		return err
 	}
 	asks := func(question string, options ...string) error {

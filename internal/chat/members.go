@@ -30,7 +30,6 @@ func (c *Chat) answerJoin(now demes.Now, from demes.DeviceID, address string, as
 			return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING, Card: card}
 		}
 		base.Board, base.Mailboxes = c.metadata.Proofs(), c.mailbox.ForBase(base.GetState().GetIndex())
-		base.Prologue = c.contents.Prologue().ForBase(from)
 		base.Title, base.Read = c.metadata.Title().Wire(), c.reads.ReadBy(from)
 		if c.roster.IsMine(from) {
 			base.Read = max(base.GetRead(), c.outbox.ReadMarks().Receipt()) // the rest follows in Marks

@@ -21,7 +21,7 @@ func (c *Chat) View() demes.ChatView {
 		Problem: c.facts.FatalError(), Members: memberViews(c), Latency: c.hosting.LatencyView(), Succession: []demes.RankView{},
 		Suite: f.Suite.String(), PostQuantum: f.Suite == mls.XWing, Keys: keysView(c),
 	}
-	showSettings(&v.Settings, f)
+	showSettings(c, &v.Settings, f)
 	v.Untitled = v.Title == ""
 	if v.Untitled {
 		v.Title = titleFromMembers(c)
@@ -49,7 +49,6 @@ func (c *Chat) View() demes.ChatView {
 	c.contents.Features().ShowChat(&v, shown.Unsettled)
 	c.metadata.ShowRights(&v)
 	showPending(c, &v, shown)
-	v.NextSeesAll = f.GivesEverything()
 	v.History, v.Cleared = c.history.Progress(), c.contents.ClearedPosition()
 	host, known := c.hosts.CurrentHost()
 	if v.Problem == nil {

@@ -10,7 +10,8 @@ import (
 )
 
 // showSettings copies the settings of a state into their view.
-func showSettings(v *demes.SettingsView, s *ledger.State) {
+func showSettings(c *Chat, v *demes.SettingsView, s *ledger.State) {
+	v.History = c.metadata.History(s)
 	v.AdminsInvite, v.DisappearAfterS, v.Copies = s.Settings.AdminsInvite, s.Settings.DisappearAfter/1000, s.Settings.FileCopies()
 }
 
@@ -22,7 +23,7 @@ func showPending(c *Chat, v *demes.ChatView, shown contents.Provisional) {
 	next, changes := c.changes.Preview(unsettledChanges(c, shown))
 	v.PendingChanges = changes
 	settings := v.Settings
-	showSettings(&settings, next)
+	showSettings(c, &settings, next)
 	settings.AdminsPost = shown.AdminsPost(settings.AdminsPost)
 	if settings != v.Settings {
 		v.PendingSettings = new(settings)

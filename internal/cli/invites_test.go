@@ -8,7 +8,8 @@ import (
 func TestLinksAreListedAndCancelledFromTheTerminal(t *testing.T) {
 	inScene(t, func(t *testing.T, s *scene) {
 		s.ann.Found("Ducks")
-		s.run("invite", "--uses", "3", "--history")
+		s.run("chat", "settings", "--history", "on")
+		s.run("invite", "--uses", "3")
 		lines := strings.Split(strings.TrimSpace(s.run("chat", "invites")), "\n")
 		if len(lines) != 2 || !strings.Contains(lines[1], "Ann") || !strings.Contains(lines[1], "3 people") || !strings.HasSuffix(lines[1], "  shared") {
 			t.Fatalf("the list is %q", lines)
@@ -38,29 +39,17 @@ func TestALinkThatNamesOnlyThisDeviceSaysSo(t *testing.T) {
 	})
 }
 
-func TestALinkShownAgainSaysWhoseMessagesItShares(t *testing.T) {
+func TestAnInviteSaysIfTheHistoryIsOn(t *testing.T) {
 	inScene(t, func(t *testing.T, s *scene) {
+		const warning = "Guests see this chat's earlier messages"
 		s.Group("Ducks", s.ann)
-		for flag, shares := range map[string]bool{"--history": true, "--uses=3": false} {
-			first := s.run("invite", flag)
-			link, _, _ := strings.Cut(first[strings.Index(first, "demes://"):], "\n")
-			if again := s.run("invite", "--again", link); strings.Contains(again, "everybody's earlier messages") != shares {
-				t.Errorf("after invite %s, invite --again says\n%s", flag, again)
-			}
+		if got := s.run("invite"); strings.Contains(got, warning) {
+			t.Errorf("by default, invite says\n%s", got)
 		}
-	})
-}
-
-func TestTheListOfLinksSaysThatTheFirstGuestSeesAll(t *testing.T) {
-	inScene(t, func(t *testing.T, s *scene) {
-		const warning = "the first guest sees all"
-		s.Group("Alone", s.ann)
-		s.Group("Together", s.ann, s.Add("Bo"))
-		for title, warns := range map[string]bool{"Alone": true, "Together": false} {
-			s.run("invite", "-c", title)
-			if list := s.run("chat", "invites", "-c", title); strings.Contains(list, warning) != warns {
-				t.Errorf("the links of %s are\n%s", title, list)
-			}
+		s.run("chat", "settings", "--history", "on")
+		s.rest()
+		if got := s.run("invite"); !strings.Contains(got, warning) {
+			t.Errorf("with the history, invite says\n%s", got)
 		}
 	})
 }

@@ -226,7 +226,7 @@ func TestTheShellSaysFirstThatALinkHasExpired(t *testing.T) {
 	longtest.OrRace(t)
 	withRelay(t, func(s *scene, _ *relaytest.Relay, canMail func(*node.Config)) {
 		bo := s.Add("Bo", canMail)
-		link, _, err := bo.Invite(s.t.Context(), bo.Found("Ducks"), 1, time.Minute, false)
+		link, _, err := bo.Invite(s.t.Context(), bo.Found("Ducks"), 1, time.Minute)
 		s.must(err)
 		bo.Kill()
 		time.Sleep(2 * time.Minute)

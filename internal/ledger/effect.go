@@ -76,6 +76,8 @@ func (s *State) applyPayload(author *Member, e *demes.Event) (void string) {
 		return s.applySettings(author, e.Payload)
 	case demes.KindKeeper:
 		return s.applyKeeperChange(author, e.Payload)
+	case demes.KindHistory:
+		return s.applyHistory(author, e.Payload)
 	}
 	return VoidKind
 }
@@ -103,9 +105,7 @@ func (s *State) applyInvite(author *Member, payload []byte) (void string) {
 	if len(s.Invites) >= MaxInvites {
 		return VoidFull
 	}
-	s.Invites[key] = &Invite{
-		Author: author.Device, UsesLeft: invite.GetUses(), NotAfter: invite.GetNotAfterMs(), History: invite.GetHistory(), Keeper: invite.GetKeeper(),
-	}
+	s.Invites[key] = s.InviteOf(author.Device, invite)
 	return ""
 }
 

@@ -25,13 +25,11 @@ func (s *State) addMember(author *Member, request *wire.JoinRequest, p *proposal
 		Device: device, Account: account, Cert: body.GetCert(), Name: body.GetName(), Role: s.roleOfAccount(account),
 		SinceIndex: s.Head.Index, SinceMs: s.LogMs, SinceEpoch: s.Epoch + 1, Addresses: body.GetAddresses(),
 	}
-	s.grantHistory(member)
 	if key, invited := wire.Bytes32(body.GetInviteKey()); invited {
-		invite := s.Invites[key]
-		if invite.History {
-			member.History, member.VisibleFrom = true, 1
-		}
+		s.grantHistory(member, s.Invites[key])
 		s.useInvite(key)
+	} else {
+		s.grantHistory(member, nil)
 	}
 	if gone, was := s.Gone[device]; was {
 		member.LastSeq, member.LastHash = gone.LastSeq, gone.LastHash
@@ -63,40 +61,6 @@ func (s *State) useInvite(key [32]byte) {
 // device that the new one replaces, if any.
 func (s *State) TryAdd(author demes.DeviceID, request *wire.JoinRequest, keys *mls.KeyPackage, replaces demes.DeviceID) (void string) {
 	return s.addMember(s.Members[author], request, &proposals{adds: []*mls.KeyPackage{keys}, removes: map[demes.DeviceID]bool{replaces: true}})
-}
-
-// grantHistory sets how much of the chat's earlier history the new member m may read.
-func (s *State) grantHistory(m *Member) {
-	// By default, m may read as much as the other devices of its account.
-	m.VisibleFrom = s.VisibleFrom(m.Account, m.SinceIndex)
-	// The first account to join the founder may read everything, so that the founder does not hold the only copy.
-	if s.Live && !s.FirstRelease() && s.isFirstToJoin(m.Account) {
-		m.VisibleFrom = 1
-	}
-	m.History = m.VisibleFrom < m.SinceIndex
-	// So may anyone who joins before messaging has started.
-	if !s.Live {
-		m.VisibleFrom = 1
-	}
-}
-
-// GivesEverything reports whether the next person to join may read the whole chat, whatever their invite says.
-func (s *State) GivesEverything() bool { return !s.Live || s.isFirstToJoin(demes.AccountID{}) }
-
-// isFirstToJoin reports whether the given account is new to a chat in which the founder has always been alone.
-func (s *State) isFirstToJoin(account demes.AccountID) bool {
-	// The result is false if any member has left or been removed before.
-	for _, gone := range s.Gone {
-		if !gone.Keeper {
-			return false
-		}
-	}
-	for _, m := range s.Members {
-		if m.Account == account || m.Account != s.Members[s.Founder].Account {
-			return false
-		}
-	}
-	return true
 }
 
 // VisibleFrom returns the first log index that a new device of the given account may read. By default that is
@@ -162,10 +126,16 @@ func (s *State) checkInvite(body *wire.JoinBody) (void string) {
 	if requestExpired || !usable || s.Members[invite.Author] == nil {
 		return VoidInvite
 	}
-	if invite.Keeper && !body.GetKeeper() {
+	isForAnother := invite.IsByName() && invite.Guest != demes.AccountID(wire.HashOf(body.GetCert().GetAccount()))
+	if invite.Keeper && !body.GetKeeper() || isForAnother || !s.IsHonoured(invite) {
 		return VoidRight
 	}
 	return ""
+}
+
+// IsHonoured reports whether the author of an invite still has the right to make it.
+func (s *State) IsHonoured(invite *Invite) bool {
+	return !s.hasHistoryRules() || s.MayInvite(invite.Author)
 }
 
 // mayAddWithoutInvite reports whether the author may add the device to the chat without an invite. accountDevices
@@ -240,7 +210,9 @@ func (s *State) dropMember(device demes.DeviceID, revoked bool) {
 	delete(s.Members, device)
 	s.Gone[device] = Gone{LastSeq: member.LastSeq, LastHash: member.LastHash, Name: member.Name, Index: s.Head.Index, Revoked: revoked}
 	for key, invite := range s.Invites {
-		if invite.Author == device {
+		// An invite by name would let its guest return, and read what was written meanwhile.
+		isGuestGone := invite.Guest == member.Account && s.DevicesOf(member.Account) == 0
+		if invite.Author == device || isGuestGone {
 			delete(s.Invites, key)
 		}
 	}

@@ -34,6 +34,7 @@ type State struct {
 	Invites   map[[32]byte]*Invite    // by public invite key
 	Plan      []Rank                  // ranking of the candidates for Raft leader, best first
 	Settings  Settings
+	History   HistoryChoice
 	Switched  uint32  // protocol version that the chat has switched to; 0: none. See Rules
 	Refreshed Instant // the last commit that only renewed keys
 	// Group is the public side of the chat's MLS group. Invariant: its leaves are the
@@ -121,8 +122,14 @@ type Invite struct {
 	Author   demes.DeviceID // who made it; the invite ends when this device is removed
 	UsesLeft uint32
 	NotAfter int64 // log time, Unix ms
-	History  bool  // members that join with it may read earlier messages
 	Keeper   bool  // it admits only keepers
+
+	History   bool // it is from before wire.HistoryRules, and its author chose to share earlier messages
+	BySetting bool // the chat's setting decides on earlier messages
+
+	Guest     demes.AccountID // the only person whom it admits; zero: anybody
+	GuestFrom uint64          // the index at which that person was added
+	Position  uint64          // of the log at GuestFrom; 0 if that is unknown
 }
 
 // Rank is one member's entry in the ranking of candidates for Raft leader.
@@ -180,7 +187,7 @@ func (s *State) Wire() *wire.State {
 		Chat: s.Chat[:], Format: s.Format, Suite: uint32(s.Suite), Title: s.Title, Founder: s.Founder[:],
 		Line: s.Head.Line, Term: s.Term, Host: s.Host[:], Index: s.Head.Index, Position: s.Position,
 		Hash: s.Head.Hash[:], LogMs: s.LogMs, Lamport: s.Lamport, Epoch: s.Epoch, Live: s.Live, Slot: s.Slot,
-		Group: s.Group.State(), Refreshed: s.Refreshed.encode(), Rules: s.Switched,
+		Group: s.Group.State(), Refreshed: s.Refreshed.encode(), Rules: s.Switched, History: s.History.encode(),
 		Settings: &wire.Settings{
 			AdminsInvite: s.Settings.AdminsInvite, DisappearAfterMs: s.Settings.DisappearAfter, Copies: uint32(s.Settings.Copies),
 		},
@@ -203,8 +210,7 @@ func (s *State) Wire() *wire.State {
 	}
 	slices.SortFunc(keys, func(a, b [32]byte) int { return slices.Compare(a[:], b[:]) })
 	for _, k := range keys {
-		i := s.Invites[k]
-		out.Invites = append(out.Invites, &wire.InviteState{InviteKey: k[:], Author: i.Author[:], UsesLeft: i.UsesLeft, NotAfterMs: i.NotAfter, History: i.History, Keeper: i.Keeper})
+		out.Invites = append(out.Invites, s.Invites[k].encode(k))
 	}
 	out.Plan = EncodeRanks(s.Plan)
 	for _, d := range s.Council {
@@ -243,6 +249,17 @@ func (i Instant) encode() *wire.Instant {
 }
 
 func readInstant(m *wire.Instant) Instant { return Instant{Ms: m.GetMs(), Index: m.GetIndex()} }
+
+func (i *Invite) encode(key [32]byte) *wire.InviteState {
+	out := &wire.InviteState{
+		InviteKey: key[:], Author: i.Author[:], UsesLeft: i.UsesLeft, NotAfterMs: i.NotAfter, Keeper: i.Keeper,
+		History: i.History, BySetting: i.BySetting, ShownFrom: i.GuestFrom, Position: i.Position,
+	}
+	if i.IsByName() {
+		out.Guest = i.Guest[:]
+	}
+	return out
+}
 
 func (m *Member) encode() *wire.MemberState {
 	return &wire.MemberState{
@@ -284,6 +301,7 @@ func decode(checker wire.Checker, state *wire.State) (*State, error) {
 	s.LogMs, s.Lamport, s.Epoch, s.Live = state.GetLogMs(), state.GetLamport(), state.GetEpoch(), state.GetLive()
 	s.Refreshed, s.Switched = readInstant(state.GetRefreshed()), state.GetRules()
 	s.Settings = readSettings(state.GetSettings())
+	s.History = HistoryChoice{On: state.GetHistory().GetOn(), Index: state.GetHistory().GetChosenAt()}
 	tooManyDevices := len(state.GetMembers()) > s.MemberLimit() || len(state.GetKeepers()) > MaxKeepers || len(state.GetGone()) > MaxGone
 	tooManyCandidates := len(state.GetCouncil()) > s.maxCouncil() || len(state.GetPlan()) > maxRanks
 	if tooManyDevices || tooManyCandidates || len(state.GetInvites()) > MaxInvites {
@@ -310,7 +328,11 @@ func decode(checker wire.Checker, state *wire.State) (*State, error) {
 	}
 	for _, i := range state.GetInvites() {
 		key, _ := wire.Bytes32(i.GetInviteKey())
-		s.Invites[key] = &Invite{Author: wire.Device(i.GetAuthor()), UsesLeft: i.GetUsesLeft(), NotAfter: i.GetNotAfterMs(), History: i.GetHistory(), Keeper: i.GetKeeper()}
+		s.Invites[key] = &Invite{
+			Author: wire.Device(i.GetAuthor()), UsesLeft: i.GetUsesLeft(), NotAfter: i.GetNotAfterMs(), Keeper: i.GetKeeper(),
+			History: i.GetHistory(), BySetting: i.GetBySetting(),
+			Guest: demes.AccountID(wire.HashOf(i.GetGuest())), GuestFrom: i.GetShownFrom(), Position: i.GetPosition(),
+		}
 	}
 	s.Plan = readRanks(state.GetPlan())
 	for _, d := range state.GetCouncil() {

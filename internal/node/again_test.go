@@ -156,7 +156,7 @@ func TestEnteringAgainWithTheHistoryShowsNothingTwice(t *testing.T) {
 		l := newLeftBehind(t)
 		l.write("early")
 		l.abandon("early")
-		link, _, err := l.bob.Invite(context.Background(), l.id, 0, 0, true)
+		link, _, err := l.bob.Invite(context.Background(), l.id, 0, 0)
 		l.must(err)
 		l.enterBy(link)
 		l.haveSettled(l.id, []*party{l.carol}, "early", "not for Carol")

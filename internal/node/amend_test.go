@@ -168,7 +168,7 @@ func TestTitleRulesAndRolesReachEverybody(t *testing.T) {
 	everybody("both rules", func(v demes.ChatView) bool {
 		return v.Settings == demes.SettingsView{AdminsInvite: true, DisappearAfterS: hour, Copies: 3}
 	})
-	if _, _, err := carol.Invite(ctx, id, 0, 0, false); !errors.Is(err, &demes.Error{Code: demes.CodeNotAllowed}) {
+	if _, _, err := carol.Invite(ctx, id, 0, 0); !errors.Is(err, &demes.Error{Code: demes.CodeNotAllowed}) {
 		t.Errorf("a member invites where only admins do: %v", err)
 	}
 	sent := carol.say(id, "for an hour")
@@ -286,7 +286,10 @@ func TestDeletedMessagesHideNothingFromWhoComesLater(t *testing.T) {
 		w.until("Eve is out", func() bool { return len(bob.chat(id).Members) == 3 })
 		bob.close()
 
-		link, _, err := alice.Invite(ctx, id, 0, 0, true)
+		if err := alice.SetSettings(ctx, id, demes.SettingsChange{History: new(true)}); err != nil {
+			t.Fatal(err)
+		}
+		link, _, err := alice.Invite(ctx, id, 0, 0)
 		do(err)
 		dan := w.add("Dan")
 		dan.join(link, "")

@@ -7,6 +7,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
 	"github.com/demes-chat/demes/internal/feature/anew"
+	"github.com/demes-chat/demes/internal/node/invites"
 )
 
 // StartAnew founds a chat like a group, and invites its people except some. Any member may. The new chat begins with
@@ -45,7 +46,7 @@ func (cs *chats) StartAnew(ctx context.Context, oldID demes.ChatID, without []de
 		func() error { return cs.inheritFrom(ctx, id, oldID) },
 		func() error { return cs.sendFirst(ctx, id, cmp.Or(text, plan.Text)) }, // before a timer is set
 		func() error { return cs.copySettings(ctx, id, anew.Settings(old.Settings, fresh.Settings)) },
-		func() error { return cs.addPeople(ctx, id, plan.Invited, true, guests) },
+		func() error { return cs.addPeople(ctx, id, plan.Invited, invites.AtFounding, guests) },
 	}
 	for _, step := range steps {
 		if err := step(); err != nil {

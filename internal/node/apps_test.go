@@ -115,7 +115,8 @@ func TestAllCopiesOfAnAppAreToldTheSame(t *testing.T) {
 		t.Errorf("Bo's apps are %v, %v", apps, err)
 	}
 
-	link, _, err := ann.Invite(ctx, id, 0, 0, true)
+	_ = ann.SetSettings(ctx, id, demes.SettingsChange{History: new(true)}) // a failure shows in what the guest has
+	link, _, err := ann.Invite(ctx, id, 0, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

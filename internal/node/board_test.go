@@ -155,7 +155,10 @@ func TestPinsFollowTheirMessages(t *testing.T) {
 		bo.Start()
 		allSee(w, id, "Bo lacks one more", are(said[4:]), bo)
 
-		link, _, err := ann.Invite(ctx, id, 0, 0, true)
+		if err := ann.SetSettings(ctx, id, demes.SettingsChange{History: new(true)}); err != nil {
+			t.Fatal(err)
+		}
+		link, _, err := ann.Invite(ctx, id, 0, 0)
 		succeeds(t, err)
 		cy := w.Add("Cy")
 		cy.Enter(link)

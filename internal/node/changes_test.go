@@ -86,7 +86,7 @@ func TestEverybodyHasTheSameChanges(t *testing.T) {
 		}
 		dora := w.add("Dora") // Ben's title counts, although he is no admin any more
 		dora.join(ana.inviteWithHistory(id), "")
-		w.wantChanges(id, append(want, "3 Dora joined"), ana, dora)
+		w.wantChanges(id, append(want, "3 Ana let new members see earlier messages", "3 Dora joined"), ana, dora)
 	})
 }
 

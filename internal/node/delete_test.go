@@ -200,7 +200,7 @@ func TestOffersAndOwnDevicesDoNotBringADeletedChatBack(t *testing.T) {
 		w.until("the rest is deleted", func() bool { return bo.isPurged(id) })
 		bo.close()
 		bo.open()
-		if err := ann.AddPeople(t.Context(), id, []demes.AccountID{bo.person()}, false); err != nil {
+		if err := ann.AddPeople(t.Context(), id, []demes.AccountID{bo.person()}); err != nil {
 			t.Fatal(err)
 		}
 		w.until("the offer is refused", func() bool { return len(ann.chat(id).Invited) == 0 })

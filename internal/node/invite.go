@@ -25,57 +25,31 @@ const (
 )
 
 // Invite creates an invite link, which works as soon as the invite is committed to the chat's log. A maxUses of 0
-// means 10, and a validFor of 0 means 7 days. If history is true, invitees can read all older messages. Otherwise they
-// get the prologue (the shared imports, and what the founder wrote alone), unless the history setting is turned off.
-func (cs *chats) Invite(ctx context.Context, id demes.ChatID, maxUses int, validFor time.Duration, history bool) (link string, expires time.Time, err error) {
-	return cs.inviteWithSecret(ctx, id, newInviteSecret(), maxUses, validFor, history)
-}
-
-func newInviteSecret() []byte {
-	secret := randomNonce()
-	return secret[:]
-}
-
-// inviteWithSecret is Invite for a link with a given secret.
-func (cs *chats) inviteWithSecret(ctx context.Context, id demes.ChatID, secret []byte, maxUses int, validFor time.Duration, history bool) (string, time.Time, error) {
-	if err := cs.checkInvitable(id); err != nil {
-		return "", time.Time{}, err
-	}
-	uses, validForMs := inviteLimits(maxUses, validFor)
-	return cs.makeLink(ctx, id, secret, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
-		if history || c.View().Settings.WithoutPast {
-			return c.At(now).Outbox().Invite(key, uses, validForMs, history)
-		}
-		notAfter, err := c.At(now).Outbox().InviteWithPrologue(key, uses, validForMs)
-		if err == nil {
-			c.Contents().Prologue().RecordInvite(key) // so that it is listed correctly before it settles
-		}
-		return notAfter, err
-	})
-}
-
-// SharesHistory returns whether a new invite shares all earlier messages: as chosen or, if that is nil, as the chat's
-// setting says.
-func (cs *chats) SharesHistory(ctx context.Context, id demes.ChatID, chosen *bool) (bool, error) {
-	if chosen != nil {
-		return *chosen, nil
-	}
-	return readChat(ctx, cs, id, func(_ *runner, c *chat.Chat) (bool, error) { return c.View().Settings.History, nil })
-}
-
-// InviteWithoutPast creates an invite link whose guests get no earlier message. It fails while the log's rules give
-// the next guest everything.
-func (cs *chats) InviteWithoutPast(ctx context.Context, id demes.ChatID, maxUses int, validFor time.Duration) (link string, expires time.Time, err error) {
+// means 10, and a validFor of 0 means 7 days.
+func (cs *chats) Invite(ctx context.Context, id demes.ChatID, maxUses int, validFor time.Duration) (link string, expires time.Time, err error) {
 	if err := cs.checkInvitable(id); err != nil {
 		return "", time.Time{}, err
 	}
 	uses, validForMs := inviteLimits(maxUses, validFor)
 	return cs.makeLink(ctx, id, newInviteSecret(), func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
-		if c.Facts().State().GivesEverything() {
-			return 0, demes.Problem(demes.CodeWrongPhase, "The first guest of a chat always sees all of it", "Delete what they should not see, and create an ordinary link.")
-		}
-		return c.At(now).Outbox().Invite(key, uses, validForMs, false)
+		return c.At(now).Outbox().Invite(key, uses, validForMs)
 	})
+}
+
+// inviteByName creates an invite link with a given secret, which admits only one person.
+func (cs *chats) inviteByName(ctx context.Context, id demes.ChatID, secret []byte, guest invites.Guest, validFor time.Duration) (string, error) {
+	if err := cs.checkInvitable(id); err != nil {
+		return "", err
+	}
+	link, _, err := cs.makeLink(ctx, id, secret, func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
+		return c.At(now).Outbox().InviteByName(key, uint32(guest.Devices), validFor.Milliseconds(), guest.Account, guest.AddedAt)
+	})
+	return link, err
+}
+
+func newInviteSecret() []byte {
+	secret := randomNonce()
+	return secret[:]
 }
 
 // inviteLimits applies the defaults to the limits of an invite.

@@ -84,7 +84,10 @@ func TestAHistoryWithDroppedPayloadsIsSharedRestoredAndExported(t *testing.T) {
 		id := s.regret(s.ann)
 		s.untilDropped(id, s.ann, s.bo)
 
-		link, _, err := s.ann.Invite(s.Context(), s.chat, 0, 0, true)
+		if err := s.ann.SetSettings(s.Context(), s.chat, demes.SettingsChange{History: new(true)}); err != nil {
+			t.Fatal(err)
+		}
+		link, _, err := s.ann.Invite(s.Context(), s.chat, 0, 0)
 		s.ok(err)
 		cy := s.Add("Cy")
 		cy.Enter(link)
@@ -94,7 +97,7 @@ func TestAHistoryWithDroppedPayloadsIsSharedRestoredAndExported(t *testing.T) {
 		s.ok(err)
 		back, err := transcript.Check(export.HTML())
 		s.ok(err)
-		if len(back.Messages) != 2 || !back.Messages[0].Hidden || len(back.Signers) != 3 {
+		if len(back.Messages) != 2 || !back.Messages[0].Hidden || len(back.Signers) != 2 { // Bo has joined without the history
 			s.Errorf("the export has %+v, signed by %v", back.Messages, back.Signers)
 		}
 

@@ -40,7 +40,7 @@ func TestMembersJoinAndChat(t *testing.T) {
 		w := nodetest.ForTest(t)
 		founder := w.Add("Member 1")
 		chat := founder.Found("Large")
-		link, _, err := founder.Invite(context.Background(), chat, members, 24*time.Hour, false)
+		link, _, err := founder.Invite(context.Background(), chat, members, 24*time.Hour)
 		if err != nil {
 			t.Fatal(err)
 		}

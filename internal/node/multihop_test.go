@@ -184,6 +184,6 @@ func (c *crowd) tryLargeFile() {
 func (c *crowd) tryOffer() {
 	ann, bo := c.plain[0], c.plain[1]
 	chat := ann.Found("The two")
-	c.must(ann.AddPeople(c.t.Context(), chat, []demes.AccountID{bo.AccountID}, false))
+	c.must(ann.AddPeople(c.t.Context(), chat, []demes.AccountID{bo.AccountID}))
 	c.Until("an offer arrives", func() bool { return bo.Stats().Chats == 2 })
 }

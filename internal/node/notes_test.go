@@ -102,10 +102,10 @@ func TestNobodyIsInvitedToNotes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, all := newWorld(t).group("Ann", "Bob")
 		ann, refused := all[0], &demes.Error{Code: demes.CodeNotAllowed}
-		if _, _, err := ann.Invite(t.Context(), ann.notes(), 0, 0, true); !errors.Is(err, refused) {
+		if _, _, err := ann.Invite(t.Context(), ann.notes(), 0, 0); !errors.Is(err, refused) {
 			t.Errorf("a link to Ann's notes: %v", err)
 		}
-		if err := ann.AddPeople(t.Context(), ann.notes(), []demes.AccountID{all[1].person()}, true); !errors.Is(err, refused) {
+		if err := ann.AddPeople(t.Context(), ann.notes(), []demes.AccountID{all[1].person()}); !errors.Is(err, refused) {
 			t.Errorf("Bob is added to Ann's notes: %v", err)
 		}
 	})

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -28,8 +29,17 @@ func (o offerer) State(ctx context.Context, id demes.ChatID) (invites.Chat, erro
 		state := offeredChat(c)
 		state.AwaitsServer, state.HasMessage = awaitsServer, c.HasMessage()
 		state.IsRead, state.HasPostedAll = c.Mailbox().IsRead(), c.Mailbox().HasPostedAll()
+		state.AddedAt = map[demes.AccountID]uint64{}
+		for _, invite := range c.Facts().State().Invites {
+			state.AddedAt[invite.Guest] = max(state.AddedAt[invite.Guest], invite.GuestFrom)
+		}
 		return state, nil
 	})
+}
+
+// InviteByName creates an invite link that admits only one person.
+func (o offerer) InviteByName(ctx context.Context, id demes.ChatID, guest invites.Guest, validFor time.Duration) (string, error) {
+	return o.inviteByName(ctx, id, newInviteSecret(), guest, validFor)
 }
 
 // offerProgress describes a chat's offers to package view.

@@ -32,9 +32,12 @@ func (cs *chats) Invites(ctx context.Context, id demes.ChatID) ([]demes.OpenInvi
 		}
 		revocable := c.Membership().Invites()
 		for at, i := range slices.Concat(revocable, c.Membership().OthersPendingInvites()) {
+			if !c.Facts().State().IsHonoured(&i.Invite) {
+				continue
+			}
 			out = append(out, demes.OpenInviteView{
 				ID: invites.ID(i.Key), By: demes.Peer{Device: i.Author.String(), Name: c.Roster().Name(i.Author)}, UsesLeft: int(i.UsesLeft),
-				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: i.History, Past: i.History || c.Contents().Prologue().IsGrantedBy(i.Key[:]), Keeper: i.Keeper,
+				ExpiresAt: time.UnixMilli(i.NotAfter).UTC(), History: !i.Keeper && c.Facts().State().SharesHistory(&i.Invite), Keeper: i.Keeper,
 				For: named[i.Key], CanCancel: at < len(revocable) && c.Membership().MayRevoke(c.Facts().Self(), i.Author),
 			})
 		}

@@ -215,7 +215,7 @@ func TestTheMembersSayWhetherAnInviteHasExpired(t *testing.T) {
 		w := newWorld(t)
 		alice := w.add("Alice")
 		id := alice.lobby("Ducks")
-		link, _, err := alice.Invite(context.Background(), id, 5, time.Hour, false)
+		link, _, err := alice.Invite(context.Background(), id, 5, time.Hour)
 		if err != nil {
 			t.Fatal(err)
 		}

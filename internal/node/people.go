@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/node/invites"
 	"github.com/demes-chat/demes/internal/node/prepared"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
@@ -118,7 +119,7 @@ func (cs *chats) openChatWith(ctx context.Context, title string, people []demes.
 	if err := cs.inheritMailbox(ctx, id, people); err != nil {
 		return v, err
 	}
-	if err := cs.addPeople(ctx, id, people, true, guests); err != nil {
+	if err := cs.addPeople(ctx, id, people, invites.AtFounding, guests); err != nil {
 		return v, err
 	}
 	return cs.Chat(ctx, id)
@@ -172,14 +173,14 @@ func (cs *chats) checkCanInviteDirectly(account demes.AccountID) error {
 	return demes.Problem(demes.CodeUnknownMember, "You share no chat with this person", "Send them an invite link instead.")
 }
 
-// AddPeople invites people whom the user knows from other chats. They join as soon as they are online. If history
-// is true, they can read older messages.
-func (cs *chats) AddPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, history bool) error {
-	return cs.addPeople(ctx, id, people, history, nil)
+// AddPeople invites people whom the user knows from other chats. They join as soon as they are online. They read
+// from now on, or everything if the chat's history is on.
+func (cs *chats) AddPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID) error {
+	return cs.addPeople(ctx, id, people, 0, nil)
 }
 
 // addPeople is AddPeople for a chat that some guests have asked to join in advance.
-func (cs *chats) addPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, history bool, guests map[demes.AccountID]prepared.Guest) error {
+func (cs *chats) addPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID, addedAt uint64, guests map[demes.AccountID]prepared.Guest) error {
 	r, err := cs.find(id)
 	if err != nil {
 		return err
@@ -196,10 +197,11 @@ func (cs *chats) addPeople(ctx context.Context, id demes.ChatID, people []demes.
 			return err
 		}
 		person := demes.PersonView{Account: account.String(), Name: cs.nameOf(account.String())}
+		named := invites.Guest{Account: account, Devices: max(len(cs.devicesOf(account)), 1), AddedAt: addedAt}
 		if guest, hasAsked := guests[account]; hasAsked {
-			err = cs.invitePrepared(ctx, id, person, len(cs.devicesOf(account)), guest)
+			err = cs.invitePrepared(ctx, id, person, named, guest)
 		} else {
-			err = cs.offers.Add(ctx, id, person, len(cs.devicesOf(account)), history)
+			err = cs.offers.Add(ctx, id, named, person.Name)
 		}
 		if err != nil {
 			return err

@@ -96,7 +96,7 @@ func TestWhoLeftIsNotBroughtBack(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.until("Bob is out", func() bool { return len(alice.titled("Party").Members) == 2 })
-		if err := alice.AddPeople(t.Context(), id, []demes.AccountID{bob.person()}, false); err != nil {
+		if err := alice.AddPeople(t.Context(), id, []demes.AccountID{bob.person()}); err != nil {
 			t.Fatal(err)
 		}
 		w.until("the offer is refused", func() bool { return len(alice.titled("Party").Invited) == 0 })

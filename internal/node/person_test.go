@@ -101,7 +101,10 @@ func (p *party) lists(id demes.ChatID, d demes.DeviceID) bool {
 // comesBy lets a party join with a new link for one device.
 func (p *party) comesBy(inviter *party, id demes.ChatID, history bool) {
 	p.w.t.Helper()
-	link, _, err := inviter.Invite(p.w.t.Context(), id, 1, 0, history)
+	if history {
+		inviter.ok(inviter.SetSettings(p.w.t.Context(), id, demes.SettingsChange{History: &history}))
+	}
+	link, _, err := inviter.Invite(p.w.t.Context(), id, 1, 0)
 	inviter.ok(err)
 	if v := p.join(link, ""); v.State != demes.JoinJoined {
 		p.w.t.Fatalf("%s did not join: %+v, %v", p.name, v, v.Problem)

@@ -272,7 +272,7 @@ func TestTheGateIsTriedWithEveryKind(t *testing.T) {
 			"server " + // counts only from a keeper, which is nobody whom the policy concerns
 			"hint", // counts only in very large chats, and is tried there
 		// They change the state, which must be the same for all members; or they have a content.
-		"Kind": "found start commit leave invite revoke role profile settings keeper message amend",
+		"Kind": "found start commit leave invite revoke role profile settings keeper history message amend",
 	} {
 		for field := range strings.FieldsSeq(fields) {
 			listed[message+"."+field] = true

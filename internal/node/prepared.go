@@ -113,8 +113,9 @@ func (cs *chats) foundFor(ctx context.Context, title string, people []demes.Acco
 
 // invitePrepared writes the invite with which a person has asked to join a prepared chat, and queues its offer. One use
 // is left, so that the invitation can be cancelled.
-func (cs *chats) invitePrepared(ctx context.Context, id demes.ChatID, to demes.PersonView, devices int, guest prepared.Guest) error {
-	link, _, err := cs.inviteWithSecret(ctx, id, guest.Secret, devices+1, invites.OfferLifetime, true)
+func (cs *chats) invitePrepared(ctx context.Context, id demes.ChatID, to demes.PersonView, named invites.Guest, guest prepared.Guest) error {
+	named.Devices++
+	link, err := cs.inviteByName(ctx, id, guest.Secret, named, invites.OfferLifetime)
 	if err != nil {
 		return err
 	}

@@ -32,7 +32,8 @@ func (p *party) remove(id demes.ChatID, device demes.DeviceID) {
 // inviteWithHistory makes a link that shares the history.
 func (p *party) inviteWithHistory(id demes.ChatID) string {
 	p.w.t.Helper()
-	link, _, err := p.Invite(context.Background(), id, 0, 0, true)
+	_ = p.SetSettings(context.Background(), id, demes.SettingsChange{History: new(true)}) // only an admin can
+	link, _, err := p.Invite(context.Background(), id, 0, 0)
 	if err != nil {
 		p.w.t.Fatal(err)
 	}
@@ -201,7 +202,7 @@ func TestAnInvitationByNameOutlivesARemoval(t *testing.T) {
 			account, _ := demes.ParseAccountID(guest.Describe().Account)
 			time.Sleep(time.Second)
 			guest.close()
-			if err := all[i].AddPeople(context.Background(), id, []demes.AccountID{account}, true); err != nil {
+			if err := all[i].AddPeople(context.Background(), id, []demes.AccountID{account}); err != nil {
 				t.Fatal(err)
 			}
 			guests = append(guests, guest)
@@ -230,14 +231,14 @@ func TestLinksAreListedAndCancelled(t *testing.T) {
 			}
 			return open
 		}
-		link, expires, err := bob.Invite(ctx, id, 3, time.Hour, true)
+		link, expires, err := bob.Invite(ctx, id, 3, time.Hour)
 		if err != nil {
 			t.Fatal(err)
 		}
 		lasting := bob.invite(id)
 		w.add("Dora").join(link, "")
 		w.until("Carol sees Dora", func() bool { return carol.has(id, "Dora") })
-		if got := find(carol, link); got.By.Name != "Bob" || got.UsesLeft != 2 || !got.History || !got.ExpiresAt.Equal(expires) || got.CanCancel {
+		if got := find(carol, link); got.By.Name != "Bob" || got.UsesLeft != 2 || got.History || !got.ExpiresAt.Equal(expires) || got.CanCancel {
 			t.Errorf("Carol sees %+v", got)
 		}
 		if err := carol.CancelInvite(ctx, id, carol.InviteID(lasting)); !errors.Is(err, &demes.Error{Code: demes.CodeNotAllowed}) {
@@ -272,7 +273,7 @@ func TestACancelledInvitationByNameIsNotMadeAgain(t *testing.T) {
 		account, _ := demes.ParseAccountID(carol.Describe().Account)
 		time.Sleep(time.Second)
 		carol.close()
-		if err := bob.AddPeople(ctx, id, []demes.AccountID{account}, false); err != nil {
+		if err := bob.AddPeople(ctx, id, []demes.AccountID{account}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)

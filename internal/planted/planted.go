@@ -70,7 +70,8 @@ const (
 	Backdated  = SameCallKey + 1 + iota // T1: a guest gives receipts for messages from before the join
 	Sweeping                            // T1: one person's early receipt counts for everybody
 	Presuming                           // T1: an early receipt says read for all that has arrived
-	Stateless                           // T3: a prologue has its messages without their amends
+	Stateless                           // T3: a device shows the state of a message although its log has a gap after it
+	Chatty                              // C3: every guest gets the history
 	Untold                              // M1: nobody tells a straggler of the newest box, or of its removal
 	Premature                           // M2: a device deletes the keys of ended epochs before it has read its letters
 	Discreet                            // M3: letters carry no revocations

@@ -2,13 +2,12 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 )
 
-// TestWhatWasWrittenAloneReachesTheFirstGuest has somebody write before anybody has
-// joined, by an invite that shares no history. Who comes after the first guest sees what
-// is said from then on.
-func TestWhatWasWrittenAloneReachesTheFirstGuest(t *testing.T) {
+// TestNoGuestGetsWhatWasWrittenAlone has somebody write before anybody has joined, with the history off.
+func TestNoGuestGetsWhatWasWrittenAlone(t *testing.T) {
 	for seed := range uint64(4) {
 		w := live(t, 450+seed, 1, lan)
 		for i := range 3 {
@@ -24,14 +23,13 @@ func TestWhatWasWrittenAloneReachesTheFirstGuest(t *testing.T) {
 		if !w.Until(20_000, func() bool { return told(w, guests[0]) }) {
 			t.Fatalf("seed %d: the first guest is told nothing\n%s", w.Seed, w.Describe())
 		}
-		sameHistory(t, w, guests[0], w.Nodes[0])
 		w.JoinBy(guests[1].index, 0, historySecret)
 		if !w.Until(20_000, func() bool { return told(w, guests[1]) }) {
 			t.Fatalf("seed %d: the second guest does not come in\n%s", w.Seed, w.Describe())
 		}
-		for _, s := range guests[1].disk.Entries {
+		for _, s := range slices.Concat(guests[0].disk.Entries, guests[1].disk.Entries) {
 			if s.Position != 0 {
-				t.Errorf("seed %d: the second guest has message %d of before", w.Seed, s.Position)
+				t.Errorf("seed %d: a guest has message %d of before", w.Seed, s.Position)
 			}
 		}
 	}

@@ -24,6 +24,10 @@ func (p *parted) invitedBy(n *Node, validFor int64) *invited {
 	return &invited{p, p.relay.addGuest(link)}
 }
 
+func (n *Node) sharesHistory() {
+	n.input(func() { _ = n.chat.At(n.clock()).Metadata().SetHistory(true) })
+}
+
 // isResponse reports whether a letter is a member's in the guest's box.
 func (i *invited) isResponse(l stored) bool {
 	return l.from != i.guest.Node && l.secret == i.guest.route.Secrets(0)[0]
@@ -74,7 +78,10 @@ func (p *parted) wantTexts(n *Node, texts ...string) {
 func TestAGuestJoinsWithoutMeetingAnybody(t *testing.T) {
 	for _, people := range []int{2, 3} { // one voter, and three
 		p := partedChat(t, 1, people, lan.Planted)
-		p.visit(p.founder, func() { _ = p.founder.Say("before the guest") })
+		p.visit(p.founder, func() {
+			p.founder.sharesHistory()
+			_ = p.founder.Say("before the guest")
+		})
 		i := p.invitedBy(p.Nodes[1], wire.WeekMs)
 		i.admit()
 		p.visit(p.founder, func() { _ = p.founder.Say("to the guest") })

@@ -197,7 +197,8 @@ func (r *rare) one(w *World, what string, step int) error {
 				for range 1 + w.Rand.IntN(8) {
 					r.keys++
 					public := key(w.Seed, 5000+r.keys).Public().(ed25519.PublicKey)
-					_, _ = n.chat.At(n.clock()).Outbox().Invite(public, 1+uint32(w.Rand.IntN(3)), 1+w.Rand.Int64N(100_000), w.Rand.IntN(2) == 0)
+					_, _ = n.chat.At(n.clock()).Outbox().Invite(public, 1+uint32(w.Rand.IntN(3)), 1+w.Rand.Int64N(100_000))
+					_ = n.chat.At(n.clock()).Metadata().SetHistory(w.Rand.IntN(2) == 0)
 				}
 			})
 		}

@@ -52,7 +52,10 @@ func (r *relay) inviteByMail(n *Node, validFor int64) *wire.Link {
 	key := r.inviteKeyOf(link)
 	r.links[string(key)] = n
 	n.input(func() {
-		if _, err := n.chat.At(n.clock()).Outbox().Invite(key, 10, validFor, true); err != nil {
+		if !n.chat.Facts().State().History.On {
+			_ = n.chat.At(n.clock()).Metadata().SetHistory(true) // only an admin can
+		}
+		if _, err := n.chat.At(n.clock()).Outbox().Invite(key, 10, validFor); err != nil {
 			r.check.fail("%s cannot invite: %v", n.Name, err)
 		}
 	})

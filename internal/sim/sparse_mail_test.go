@@ -27,7 +27,7 @@ func (s *sparse) needOrder() {
 // inviteAnybody writes an invite that nobody uses, and returns its key.
 func (n *Node) inviteAnybody() (key [32]byte) {
 	key = demes.Sum(fmt.Append(nil, n.Name, n.clock().Wall))
-	n.input(func() { _, _ = n.chat.At(n.clock()).Outbox().Invite(key[:], 1, 30*day, false) })
+	n.input(func() { _, _ = n.chat.At(n.clock()).Outbox().Invite(key[:], 1, 30*day) })
 	return key
 }
 

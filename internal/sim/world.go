@@ -276,7 +276,10 @@ func (w *World) invite(i int, secret []byte, history bool) error {
 	n := w.Nodes[i]
 	w.links[string(key.Public().(ed25519.PublicKey))] = n
 	n.invites.begin(key.Public().(ed25519.PublicKey))
-	_, err = n.chat.At(n.clock()).Outbox().Invite(key.Public().(ed25519.PublicKey), 1000, 365*day, history) // longer than any clock here is wrong
+	if history {
+		_ = n.chat.At(n.clock()).Metadata().SetHistory(true) // only an admin can
+	}
+	_, err = n.chat.At(n.clock()).Outbox().Invite(key.Public().(ed25519.PublicKey), 1000, 365*day) // longer than any clock here is wrong
 	n.turn()
 	return err
 }

@@ -133,7 +133,7 @@ func (x CallStep_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallStep_Kind.Descriptor instead.
 func (CallStep_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42, 0}
+	return file_demes_proto_rawDescGZIP(), []int{43, 0}
 }
 
 type ServerOffer_Room int32
@@ -182,7 +182,7 @@ func (x ServerOffer_Room) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ServerOffer_Room.Descriptor instead.
 func (ServerOffer_Room) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76, 0}
+	return file_demes_proto_rawDescGZIP(), []int{74, 0}
 }
 
 type PushResult_Outcome int32
@@ -231,7 +231,7 @@ func (x PushResult_Outcome) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use PushResult_Outcome.Descriptor instead.
 func (PushResult_Outcome) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77, 0}
+	return file_demes_proto_rawDescGZIP(), []int{75, 0}
 }
 
 type CallPresence_Role int32
@@ -283,7 +283,7 @@ func (x CallPresence_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Role.Descriptor instead.
 func (CallPresence_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84, 0}
+	return file_demes_proto_rawDescGZIP(), []int{82, 0}
 }
 
 type CallPresence_Picture int32
@@ -332,7 +332,7 @@ func (x CallPresence_Picture) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Picture.Descriptor instead.
 func (CallPresence_Picture) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84, 1}
+	return file_demes_proto_rawDescGZIP(), []int{82, 1}
 }
 
 type CallPresence_Pairing int32
@@ -381,7 +381,7 @@ func (x CallPresence_Pairing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CallPresence_Pairing.Descriptor instead.
 func (CallPresence_Pairing) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84, 2}
+	return file_demes_proto_rawDescGZIP(), []int{82, 2}
 }
 
 type Cells_Column int32
@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125, 0}
+	return file_demes_proto_rawDescGZIP(), []int{123, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144, 0}
+	return file_demes_proto_rawDescGZIP(), []int{142, 0}
 }
 
 type VoterState_Role int32
@@ -540,7 +540,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149, 0}
+	return file_demes_proto_rawDescGZIP(), []int{147, 0}
 }
 
 type JoinAnswer_State int32
@@ -598,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167, 0}
+	return file_demes_proto_rawDescGZIP(), []int{165, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -648,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171, 0}
+	return file_demes_proto_rawDescGZIP(), []int{169, 0}
 }
 
 type Sleep_Minder int32
@@ -697,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172, 0}
+	return file_demes_proto_rawDescGZIP(), []int{170, 0}
 }
 
 // Why there are no notes, or not all.
@@ -762,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183, 0}
+	return file_demes_proto_rawDescGZIP(), []int{181, 0}
 }
 
 type Event struct {
@@ -2374,9 +2374,11 @@ type Invite struct {
 	InviteKey     []byte                 `protobuf:"bytes,1,opt,name=invite_key,json=inviteKey,proto3" json:"invite_key,omitempty"` // the public half
 	Uses          uint32                 `protobuf:"varint,2,opt,name=uses,proto3" json:"uses,omitempty"`
 	NotAfterMs    int64                  `protobuf:"varint,3,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
-	History       bool                   `protobuf:"varint,4,opt,name=history,proto3" json:"history,omitempty"`     // who joins by it may see earlier messages
-	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`      // it lets in only keepers
-	Prologue      bool                   `protobuf:"varint,900,opt,name=prologue,proto3" json:"prologue,omitempty"` // who joins by it gets the prologue; no part of the state
+	History       bool                   `protobuf:"varint,4,opt,name=history,proto3" json:"history,omitempty"`                      // only in stored logs: its author chose to share earlier messages
+	BySetting     bool                   `protobuf:"varint,5,opt,name=by_setting,json=bySetting,proto3" json:"by_setting,omitempty"` // the chat's setting decides on earlier messages; retires history
+	Guest         []byte                 `protobuf:"bytes,6,opt,name=guest,proto3" json:"guest,omitempty"`                           // the only account that it admits; empty: any. Retires prologue
+	ShownFrom     uint64                 `protobuf:"varint,7,opt,name=shown_from,json=shownFrom,proto3" json:"shown_from,omitempty"` // with guest: where that person was added; 0: here
+	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`                       // it lets in only keepers
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2439,6 +2441,27 @@ func (x *Invite) GetHistory() bool {
 	return false
 }
 
+func (x *Invite) GetBySetting() bool {
+	if x != nil {
+		return x.BySetting
+	}
+	return false
+}
+
+func (x *Invite) GetGuest() []byte {
+	if x != nil {
+		return x.Guest
+	}
+	return nil
+}
+
+func (x *Invite) GetShownFrom() uint64 {
+	if x != nil {
+		return x.ShownFrom
+	}
+	return 0
+}
+
 func (x *Invite) GetKeeper() bool {
 	if x != nil {
 		return x.Keeper
@@ -2446,11 +2469,57 @@ func (x *Invite) GetKeeper() bool {
 	return false
 }
 
-func (x *Invite) GetPrologue() bool {
+// HistoryChoice is the payload of a history event (spec/members.md#history). It retires BoardChange.history.
+type HistoryChoice struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	On            bool                   `protobuf:"varint,1,opt,name=on,proto3" json:"on,omitempty"`
+	ChosenAt      uint64                 `protobuf:"varint,2,opt,name=chosen_at,json=chosenAt,proto3" json:"chosen_at,omitempty"` // the index of the stored board change that it repeats; 0: it is a new choice
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HistoryChoice) Reset() {
+	*x = HistoryChoice{}
+	mi := &file_demes_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HistoryChoice) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HistoryChoice) ProtoMessage() {}
+
+func (x *HistoryChoice) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[24]
 	if x != nil {
-		return x.Prologue
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HistoryChoice.ProtoReflect.Descriptor instead.
+func (*HistoryChoice) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *HistoryChoice) GetOn() bool {
+	if x != nil {
+		return x.On
 	}
 	return false
+}
+
+func (x *HistoryChoice) GetChosenAt() uint64 {
+	if x != nil {
+		return x.ChosenAt
+	}
+	return 0
 }
 
 type Revoke struct {
@@ -2463,7 +2532,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2475,7 +2544,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[24]
+	mi := &file_demes_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2488,7 +2557,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{24}
+	return file_demes_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Revoke) GetInviteKey() []byte {
@@ -2517,7 +2586,7 @@ type Exclusions struct {
 
 func (x *Exclusions) Reset() {
 	*x = Exclusions{}
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2529,7 +2598,7 @@ func (x *Exclusions) String() string {
 func (*Exclusions) ProtoMessage() {}
 
 func (x *Exclusions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[25]
+	mi := &file_demes_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2542,7 +2611,7 @@ func (x *Exclusions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Exclusions.ProtoReflect.Descriptor instead.
 func (*Exclusions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{25}
+	return file_demes_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Exclusions) GetRemovals() []*Removal {
@@ -2577,7 +2646,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2589,7 +2658,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[26]
+	mi := &file_demes_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2602,7 +2671,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{26}
+	return file_demes_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Removal) GetDevice() []byte {
@@ -2680,7 +2749,7 @@ type RemovalNote struct {
 
 func (x *RemovalNote) Reset() {
 	*x = RemovalNote{}
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2692,7 +2761,7 @@ func (x *RemovalNote) String() string {
 func (*RemovalNote) ProtoMessage() {}
 
 func (x *RemovalNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[27]
+	mi := &file_demes_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2705,7 +2774,7 @@ func (x *RemovalNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalNote.ProtoReflect.Descriptor instead.
 func (*RemovalNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{27}
+	return file_demes_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *RemovalNote) GetBody() []byte {
@@ -2741,7 +2810,7 @@ type RemovalBody struct {
 
 func (x *RemovalBody) Reset() {
 	*x = RemovalBody{}
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2753,7 +2822,7 @@ func (x *RemovalBody) String() string {
 func (*RemovalBody) ProtoMessage() {}
 
 func (x *RemovalBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[28]
+	mi := &file_demes_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2766,7 +2835,7 @@ func (x *RemovalBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalBody.ProtoReflect.Descriptor instead.
 func (*RemovalBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{28}
+	return file_demes_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *RemovalBody) GetChat() []byte {
@@ -2809,7 +2878,7 @@ type CancelledInvite struct {
 
 func (x *CancelledInvite) Reset() {
 	*x = CancelledInvite{}
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2821,7 +2890,7 @@ func (x *CancelledInvite) String() string {
 func (*CancelledInvite) ProtoMessage() {}
 
 func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[29]
+	mi := &file_demes_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2834,7 +2903,7 @@ func (x *CancelledInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CancelledInvite.ProtoReflect.Descriptor instead.
 func (*CancelledInvite) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{29}
+	return file_demes_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *CancelledInvite) GetInviteKey() []byte {
@@ -2876,7 +2945,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2888,7 +2957,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[30]
+	mi := &file_demes_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2901,7 +2970,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{30}
+	return file_demes_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Profile) GetName() string {
@@ -2936,7 +3005,7 @@ type Role struct {
 
 func (x *Role) Reset() {
 	*x = Role{}
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2948,7 +3017,7 @@ func (x *Role) String() string {
 func (*Role) ProtoMessage() {}
 
 func (x *Role) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[31]
+	mi := &file_demes_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2961,7 +3030,7 @@ func (x *Role) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Role.ProtoReflect.Descriptor instead.
 func (*Role) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{31}
+	return file_demes_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Role) GetAccount() []byte {
@@ -2991,7 +3060,7 @@ type Settings struct {
 
 func (x *Settings) Reset() {
 	*x = Settings{}
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3003,7 +3072,7 @@ func (x *Settings) String() string {
 func (*Settings) ProtoMessage() {}
 
 func (x *Settings) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[32]
+	mi := &file_demes_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3016,7 +3085,7 @@ func (x *Settings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settings.ProtoReflect.Descriptor instead.
 func (*Settings) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{32}
+	return file_demes_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Settings) GetAdminsInvite() bool {
@@ -3059,7 +3128,7 @@ type Credential struct {
 
 func (x *Credential) Reset() {
 	*x = Credential{}
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3071,7 +3140,7 @@ func (x *Credential) String() string {
 func (*Credential) ProtoMessage() {}
 
 func (x *Credential) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[33]
+	mi := &file_demes_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3084,7 +3153,7 @@ func (x *Credential) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credential.ProtoReflect.Descriptor instead.
 func (*Credential) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{33}
+	return file_demes_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Credential) GetCert() *DeviceCert {
@@ -3113,7 +3182,7 @@ type Voucher struct {
 
 func (x *Voucher) Reset() {
 	*x = Voucher{}
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3125,7 +3194,7 @@ func (x *Voucher) String() string {
 func (*Voucher) ProtoMessage() {}
 
 func (x *Voucher) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[34]
+	mi := &file_demes_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3138,7 +3207,7 @@ func (x *Voucher) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Voucher.ProtoReflect.Descriptor instead.
 func (*Voucher) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{34}
+	return file_demes_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Voucher) GetDevice() []byte {
@@ -3167,7 +3236,7 @@ type JoinRequest struct {
 
 func (x *JoinRequest) Reset() {
 	*x = JoinRequest{}
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3179,7 +3248,7 @@ func (x *JoinRequest) String() string {
 func (*JoinRequest) ProtoMessage() {}
 
 func (x *JoinRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[35]
+	mi := &file_demes_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3192,7 +3261,7 @@ func (x *JoinRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinRequest.ProtoReflect.Descriptor instead.
 func (*JoinRequest) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{35}
+	return file_demes_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *JoinRequest) GetBody() []byte {
@@ -3235,7 +3304,7 @@ type JoinBody struct {
 
 func (x *JoinBody) Reset() {
 	*x = JoinBody{}
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3247,7 +3316,7 @@ func (x *JoinBody) String() string {
 func (*JoinBody) ProtoMessage() {}
 
 func (x *JoinBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[36]
+	mi := &file_demes_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3260,7 +3329,7 @@ func (x *JoinBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinBody.ProtoReflect.Descriptor instead.
 func (*JoinBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{36}
+	return file_demes_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *JoinBody) GetChat() []byte {
@@ -3351,7 +3420,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3363,7 +3432,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[37]
+	mi := &file_demes_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3376,7 +3445,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{37}
+	return file_demes_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Message) GetSalt() []byte {
@@ -3418,7 +3487,7 @@ type MessageContent struct {
 
 func (x *MessageContent) Reset() {
 	*x = MessageContent{}
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3430,7 +3499,7 @@ func (x *MessageContent) String() string {
 func (*MessageContent) ProtoMessage() {}
 
 func (x *MessageContent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[38]
+	mi := &file_demes_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3443,7 +3512,7 @@ func (x *MessageContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageContent.ProtoReflect.Descriptor instead.
 func (*MessageContent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{38}
+	return file_demes_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *MessageContent) GetText() string {
@@ -3529,7 +3598,7 @@ type LinkPreview struct {
 
 func (x *LinkPreview) Reset() {
 	*x = LinkPreview{}
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3541,7 +3610,7 @@ func (x *LinkPreview) String() string {
 func (*LinkPreview) ProtoMessage() {}
 
 func (x *LinkPreview) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[39]
+	mi := &file_demes_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3554,7 +3623,7 @@ func (x *LinkPreview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPreview.ProtoReflect.Descriptor instead.
 func (*LinkPreview) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{39}
+	return file_demes_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *LinkPreview) GetUrl() string {
@@ -3601,7 +3670,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3613,7 +3682,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[40]
+	mi := &file_demes_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3626,7 +3695,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{40}
+	return file_demes_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Activity) GetKind() isActivity_Kind {
@@ -3694,7 +3763,7 @@ type Call struct {
 
 func (x *Call) Reset() {
 	*x = Call{}
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3706,7 +3775,7 @@ func (x *Call) String() string {
 func (*Call) ProtoMessage() {}
 
 func (x *Call) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[41]
+	mi := &file_demes_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3719,7 +3788,7 @@ func (x *Call) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Call.ProtoReflect.Descriptor instead.
 func (*Call) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{41}
+	return file_demes_proto_rawDescGZIP(), []int{42}
 }
 
 // CallStep is what became of a call.
@@ -3734,7 +3803,7 @@ type CallStep struct {
 
 func (x *CallStep) Reset() {
 	*x = CallStep{}
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3746,7 +3815,7 @@ func (x *CallStep) String() string {
 func (*CallStep) ProtoMessage() {}
 
 func (x *CallStep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[42]
+	mi := &file_demes_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3759,7 +3828,7 @@ func (x *CallStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallStep.ProtoReflect.Descriptor instead.
 func (*CallStep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{42}
+	return file_demes_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *CallStep) GetKind() CallStep_Kind {
@@ -3793,7 +3862,7 @@ type App struct {
 
 func (x *App) Reset() {
 	*x = App{}
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3805,7 +3874,7 @@ func (x *App) String() string {
 func (*App) ProtoMessage() {}
 
 func (x *App) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[43]
+	mi := &file_demes_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3818,7 +3887,7 @@ func (x *App) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use App.ProtoReflect.Descriptor instead.
 func (*App) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{43}
+	return file_demes_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *App) GetName() string {
@@ -3840,7 +3909,7 @@ type Poll struct {
 
 func (x *Poll) Reset() {
 	*x = Poll{}
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3852,7 +3921,7 @@ func (x *Poll) String() string {
 func (*Poll) ProtoMessage() {}
 
 func (x *Poll) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[44]
+	mi := &file_demes_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3865,7 +3934,7 @@ func (x *Poll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Poll.ProtoReflect.Descriptor instead.
 func (*Poll) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{44}
+	return file_demes_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Poll) GetOptions() []string {
@@ -3906,7 +3975,7 @@ type Action struct {
 
 func (x *Action) Reset() {
 	*x = Action{}
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3918,7 +3987,7 @@ func (x *Action) String() string {
 func (*Action) ProtoMessage() {}
 
 func (x *Action) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[45]
+	mi := &file_demes_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3931,7 +4000,7 @@ func (x *Action) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Action.ProtoReflect.Descriptor instead.
 func (*Action) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{45}
+	return file_demes_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Action) GetCert() *DeviceCert {
@@ -4028,7 +4097,7 @@ type AppUpdate struct {
 
 func (x *AppUpdate) Reset() {
 	*x = AppUpdate{}
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4040,7 +4109,7 @@ func (x *AppUpdate) String() string {
 func (*AppUpdate) ProtoMessage() {}
 
 func (x *AppUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[46]
+	mi := &file_demes_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4053,7 +4122,7 @@ func (x *AppUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppUpdate.ProtoReflect.Descriptor instead.
 func (*AppUpdate) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{46}
+	return file_demes_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *AppUpdate) GetPayload() string {
@@ -4117,7 +4186,7 @@ type AppPart struct {
 
 func (x *AppPart) Reset() {
 	*x = AppPart{}
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4129,7 +4198,7 @@ func (x *AppPart) String() string {
 func (*AppPart) ProtoMessage() {}
 
 func (x *AppPart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[47]
+	mi := &file_demes_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4142,7 +4211,7 @@ func (x *AppPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppPart.ProtoReflect.Descriptor instead.
 func (*AppPart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{47}
+	return file_demes_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *AppPart) GetIndex() uint32 {
@@ -4177,7 +4246,7 @@ type AppNotice struct {
 
 func (x *AppNotice) Reset() {
 	*x = AppNotice{}
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4189,7 +4258,7 @@ func (x *AppNotice) String() string {
 func (*AppNotice) ProtoMessage() {}
 
 func (x *AppNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[48]
+	mi := &file_demes_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4202,7 +4271,7 @@ func (x *AppNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppNotice.ProtoReflect.Descriptor instead.
 func (*AppNotice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{48}
+	return file_demes_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *AppNotice) GetAccount() []byte {
@@ -4230,7 +4299,7 @@ type Choice struct {
 
 func (x *Choice) Reset() {
 	*x = Choice{}
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4242,7 +4311,7 @@ func (x *Choice) String() string {
 func (*Choice) ProtoMessage() {}
 
 func (x *Choice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[49]
+	mi := &file_demes_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4255,7 +4324,7 @@ func (x *Choice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Choice.ProtoReflect.Descriptor instead.
 func (*Choice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{49}
+	return file_demes_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Choice) GetOption() uint32 {
@@ -4295,7 +4364,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4307,7 +4376,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[50]
+	mi := &file_demes_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4320,7 +4389,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{50}
+	return file_demes_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *File) GetId() []byte {
@@ -4441,7 +4510,7 @@ type Amend struct {
 
 func (x *Amend) Reset() {
 	*x = Amend{}
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4453,7 +4522,7 @@ func (x *Amend) String() string {
 func (*Amend) ProtoMessage() {}
 
 func (x *Amend) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[51]
+	mi := &file_demes_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4466,7 +4535,7 @@ func (x *Amend) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Amend.ProtoReflect.Descriptor instead.
 func (*Amend) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{51}
+	return file_demes_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Amend) GetTarget() *EventRef {
@@ -4606,7 +4675,7 @@ type BoardChange struct {
 
 func (x *BoardChange) Reset() {
 	*x = BoardChange{}
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4618,7 +4687,7 @@ func (x *BoardChange) String() string {
 func (*BoardChange) ProtoMessage() {}
 
 func (x *BoardChange) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[52]
+	mi := &file_demes_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4631,7 +4700,7 @@ func (x *BoardChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BoardChange.ProtoReflect.Descriptor instead.
 func (*BoardChange) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{52}
+	return file_demes_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *BoardChange) GetKind() isBoardChange_Kind {
@@ -4760,7 +4829,7 @@ type BoardChange_Mailbox struct {
 }
 
 type BoardChange_History struct {
-	History bool `protobuf:"varint,7,opt,name=history,proto3,oneof"` // by default, an invite shares all earlier messages, or else none
+	History bool `protobuf:"varint,7,opt,name=history,proto3,oneof"` // only in stored logs; see HistoryChoice
 }
 
 type BoardChange_WebApp struct {
@@ -4806,7 +4875,7 @@ type Anew struct {
 
 func (x *Anew) Reset() {
 	*x = Anew{}
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4818,7 +4887,7 @@ func (x *Anew) String() string {
 func (*Anew) ProtoMessage() {}
 
 func (x *Anew) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[53]
+	mi := &file_demes_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4831,7 +4900,7 @@ func (x *Anew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Anew.ProtoReflect.Descriptor instead.
 func (*Anew) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{53}
+	return file_demes_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Anew) GetChat() []byte {
@@ -4860,7 +4929,7 @@ type Portrait struct {
 
 func (x *Portrait) Reset() {
 	*x = Portrait{}
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4872,7 +4941,7 @@ func (x *Portrait) String() string {
 func (*Portrait) ProtoMessage() {}
 
 func (x *Portrait) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[54]
+	mi := &file_demes_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4885,7 +4954,7 @@ func (x *Portrait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Portrait.ProtoReflect.Descriptor instead.
 func (*Portrait) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{54}
+	return file_demes_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Portrait) GetCert() *DeviceCert {
@@ -4919,7 +4988,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4931,7 +5000,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[55]
+	mi := &file_demes_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4944,7 +5013,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{55}
+	return file_demes_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *EventRef) GetDevice() []byte {
@@ -4978,7 +5047,7 @@ type Entry struct {
 
 func (x *Entry) Reset() {
 	*x = Entry{}
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4990,7 +5059,7 @@ func (x *Entry) String() string {
 func (*Entry) ProtoMessage() {}
 
 func (x *Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[56]
+	mi := &file_demes_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5003,7 +5072,7 @@ func (x *Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entry.ProtoReflect.Descriptor instead.
 func (*Entry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{56}
+	return file_demes_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Entry) GetLine() uint64 {
@@ -5084,7 +5153,7 @@ type Continuation struct {
 
 func (x *Continuation) Reset() {
 	*x = Continuation{}
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5096,7 +5165,7 @@ func (x *Continuation) String() string {
 func (*Continuation) ProtoMessage() {}
 
 func (x *Continuation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[57]
+	mi := &file_demes_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5109,7 +5178,7 @@ func (x *Continuation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Continuation.ProtoReflect.Descriptor instead.
 func (*Continuation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{57}
+	return file_demes_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Continuation) GetChat() []byte {
@@ -5166,7 +5235,7 @@ type Stand struct {
 
 func (x *Stand) Reset() {
 	*x = Stand{}
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5178,7 +5247,7 @@ func (x *Stand) String() string {
 func (*Stand) ProtoMessage() {}
 
 func (x *Stand) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[58]
+	mi := &file_demes_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5191,7 +5260,7 @@ func (x *Stand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stand.ProtoReflect.Descriptor instead.
 func (*Stand) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{58}
+	return file_demes_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Stand) GetBody() []byte {
@@ -5226,7 +5295,7 @@ type StandBody struct {
 
 func (x *StandBody) Reset() {
 	*x = StandBody{}
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5238,7 +5307,7 @@ func (x *StandBody) String() string {
 func (*StandBody) ProtoMessage() {}
 
 func (x *StandBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[59]
+	mi := &file_demes_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5251,7 +5320,7 @@ func (x *StandBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StandBody.ProtoReflect.Descriptor instead.
 func (*StandBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{59}
+	return file_demes_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *StandBody) GetChat() []byte {
@@ -5286,7 +5355,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5298,7 +5367,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[60]
+	mi := &file_demes_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5311,7 +5380,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{60}
+	return file_demes_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Lines) GetContinuations() [][]byte {
@@ -5358,14 +5427,15 @@ type State struct {
 	Settings      *Settings              `protobuf:"bytes,23,opt,name=settings,proto3" json:"settings,omitempty"`
 	Refreshed     *Instant               `protobuf:"bytes,24,opt,name=refreshed,proto3" json:"refreshed,omitempty"` // the last commit that only renewed keys
 	Keepers       []*KeeperState         `protobuf:"bytes,28,rep,name=keepers,proto3" json:"keepers,omitempty"`
-	Rules         uint32                 `protobuf:"varint,29,opt,name=rules,proto3" json:"rules,omitempty"` // that the newest rules record names; 0: there is none
+	Rules         uint32                 `protobuf:"varint,29,opt,name=rules,proto3" json:"rules,omitempty"`    // that the newest rules record names; 0: there is none
+	History       *HistoryChoice         `protobuf:"bytes,30,opt,name=history,proto3" json:"history,omitempty"` // the one in force, with its index; absent: nobody has chosen
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *State) Reset() {
 	*x = State{}
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5377,7 +5447,7 @@ func (x *State) String() string {
 func (*State) ProtoMessage() {}
 
 func (x *State) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[61]
+	mi := &file_demes_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5390,7 +5460,7 @@ func (x *State) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use State.ProtoReflect.Descriptor instead.
 func (*State) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{61}
+	return file_demes_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *State) GetChat() []byte {
@@ -5575,6 +5645,13 @@ func (x *State) GetRules() uint32 {
 	return 0
 }
 
+func (x *State) GetHistory() *HistoryChoice {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
 // Instant is a position in the log, with its log time.
 type Instant struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5586,7 +5663,7 @@ type Instant struct {
 
 func (x *Instant) Reset() {
 	*x = Instant{}
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5598,7 +5675,7 @@ func (x *Instant) String() string {
 func (*Instant) ProtoMessage() {}
 
 func (x *Instant) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[62]
+	mi := &file_demes_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5611,7 +5688,7 @@ func (x *Instant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Instant.ProtoReflect.Descriptor instead.
 func (*Instant) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{62}
+	return file_demes_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Instant) GetMs() int64 {
@@ -5651,7 +5728,7 @@ type MemberState struct {
 
 func (x *MemberState) Reset() {
 	*x = MemberState{}
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5663,7 +5740,7 @@ func (x *MemberState) String() string {
 func (*MemberState) ProtoMessage() {}
 
 func (x *MemberState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[63]
+	mi := &file_demes_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5676,7 +5753,7 @@ func (x *MemberState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberState.ProtoReflect.Descriptor instead.
 func (*MemberState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{63}
+	return file_demes_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *MemberState) GetDevice() []byte {
@@ -5792,7 +5869,7 @@ type KeeperState struct {
 
 func (x *KeeperState) Reset() {
 	*x = KeeperState{}
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5804,7 +5881,7 @@ func (x *KeeperState) String() string {
 func (*KeeperState) ProtoMessage() {}
 
 func (x *KeeperState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[64]
+	mi := &file_demes_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5817,7 +5894,7 @@ func (x *KeeperState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeeperState.ProtoReflect.Descriptor instead.
 func (*KeeperState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{64}
+	return file_demes_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *KeeperState) GetDevice() []byte {
@@ -5878,7 +5955,7 @@ type GoneState struct {
 
 func (x *GoneState) Reset() {
 	*x = GoneState{}
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5890,7 +5967,7 @@ func (x *GoneState) String() string {
 func (*GoneState) ProtoMessage() {}
 
 func (x *GoneState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[65]
+	mi := &file_demes_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5903,7 +5980,7 @@ func (x *GoneState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneState.ProtoReflect.Descriptor instead.
 func (*GoneState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{65}
+	return file_demes_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *GoneState) GetDevice() []byte {
@@ -5962,6 +6039,10 @@ type InviteState struct {
 	UsesLeft      uint32                 `protobuf:"varint,3,opt,name=uses_left,json=usesLeft,proto3" json:"uses_left,omitempty"`
 	NotAfterMs    int64                  `protobuf:"varint,4,opt,name=not_after_ms,json=notAfterMs,proto3" json:"not_after_ms,omitempty"`
 	History       bool                   `protobuf:"varint,5,opt,name=history,proto3" json:"history,omitempty"`
+	BySetting     bool                   `protobuf:"varint,6,opt,name=by_setting,json=bySetting,proto3" json:"by_setting,omitempty"`
+	Guest         []byte                 `protobuf:"bytes,7,opt,name=guest,proto3" json:"guest,omitempty"`
+	ShownFrom     uint64                 `protobuf:"varint,8,opt,name=shown_from,json=shownFrom,proto3" json:"shown_from,omitempty"`
+	Position      uint64                 `protobuf:"varint,9,opt,name=position,proto3" json:"position,omitempty"` // with guest: the state's position at shown_from, or 0 if that is unknown
 	Keeper        bool                   `protobuf:"varint,20,opt,name=keeper,proto3" json:"keeper,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5969,7 +6050,7 @@ type InviteState struct {
 
 func (x *InviteState) Reset() {
 	*x = InviteState{}
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5981,7 +6062,7 @@ func (x *InviteState) String() string {
 func (*InviteState) ProtoMessage() {}
 
 func (x *InviteState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[66]
+	mi := &file_demes_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5994,7 +6075,7 @@ func (x *InviteState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteState.ProtoReflect.Descriptor instead.
 func (*InviteState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{66}
+	return file_demes_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *InviteState) GetInviteKey() []byte {
@@ -6032,6 +6113,34 @@ func (x *InviteState) GetHistory() bool {
 	return false
 }
 
+func (x *InviteState) GetBySetting() bool {
+	if x != nil {
+		return x.BySetting
+	}
+	return false
+}
+
+func (x *InviteState) GetGuest() []byte {
+	if x != nil {
+		return x.Guest
+	}
+	return nil
+}
+
+func (x *InviteState) GetShownFrom() uint64 {
+	if x != nil {
+		return x.ShownFrom
+	}
+	return 0
+}
+
+func (x *InviteState) GetPosition() uint64 {
+	if x != nil {
+		return x.Position
+	}
+	return 0
+}
+
 func (x *InviteState) GetKeeper() bool {
 	if x != nil {
 		return x.Keeper
@@ -6055,7 +6164,7 @@ type KnownDevice struct {
 
 func (x *KnownDevice) Reset() {
 	*x = KnownDevice{}
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6067,7 +6176,7 @@ func (x *KnownDevice) String() string {
 func (*KnownDevice) ProtoMessage() {}
 
 func (x *KnownDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[67]
+	mi := &file_demes_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6080,7 +6189,7 @@ func (x *KnownDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownDevice.ProtoReflect.Descriptor instead.
 func (*KnownDevice) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{67}
+	return file_demes_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *KnownDevice) GetCert() *DeviceCert {
@@ -6144,7 +6253,7 @@ type HistoryEnd struct {
 
 func (x *HistoryEnd) Reset() {
 	*x = HistoryEnd{}
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6156,7 +6265,7 @@ func (x *HistoryEnd) String() string {
 func (*HistoryEnd) ProtoMessage() {}
 
 func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[68]
+	mi := &file_demes_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6169,7 +6278,7 @@ func (x *HistoryEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryEnd.ProtoReflect.Descriptor instead.
 func (*HistoryEnd) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{68}
+	return file_demes_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *HistoryEnd) GetHead() *Head {
@@ -6200,14 +6309,13 @@ type Base struct {
 	Removals      []*Removal             `protobuf:"bytes,9,rep,name=removals,proto3" json:"removals,omitempty"`     // the newest that have a note
 	Board         []*Retitled            `protobuf:"bytes,500,rep,name=board,proto3" json:"board,omitempty"`         // the changes of the board that are in force, without pins
 	Mailboxes     []*Mailbox             `protobuf:"bytes,501,rep,name=mailboxes,proto3" json:"mailboxes,omitempty"` // the box that is in force at the state, and later ones
-	Prologue      *PrologueGrants        `protobuf:"bytes,900,opt,name=prologue,proto3" json:"prologue,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Base) Reset() {
 	*x = Base{}
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6219,7 +6327,7 @@ func (x *Base) String() string {
 func (*Base) ProtoMessage() {}
 
 func (x *Base) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[69]
+	mi := &file_demes_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6232,7 +6340,7 @@ func (x *Base) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Base.ProtoReflect.Descriptor instead.
 func (*Base) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{69}
+	return file_demes_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Base) GetState() *State {
@@ -6312,238 +6420,32 @@ func (x *Base) GetMailboxes() []*Mailbox {
 	return nil
 }
 
-func (x *Base) GetPrologue() *PrologueGrants {
-	if x != nil {
-		return x.Prologue
-	}
-	return nil
-}
-
-// PrologueGrants tells a joiner who gets the prologue (spec/members.md#the-prologue).
-type PrologueGrants struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Invites       [][]byte               `protobuf:"bytes,1,rep,name=invites,proto3" json:"invites,omitempty"`   // the keys of invites with prologue
-	Accounts      [][]byte               `protobuf:"bytes,2,rep,name=accounts,proto3" json:"accounts,omitempty"` // the people who joined by one
-	Ask           bool                   `protobuf:"varint,3,opt,name=ask,proto3" json:"ask,omitempty"`          // the joiner is one of them, and the prologue may have messages
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *PrologueGrants) Reset() {
-	*x = PrologueGrants{}
-	mi := &file_demes_proto_msgTypes[70]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *PrologueGrants) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*PrologueGrants) ProtoMessage() {}
-
-func (x *PrologueGrants) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[70]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use PrologueGrants.ProtoReflect.Descriptor instead.
-func (*PrologueGrants) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{70}
-}
-
-func (x *PrologueGrants) GetInvites() [][]byte {
-	if x != nil {
-		return x.Invites
-	}
-	return nil
-}
-
-func (x *PrologueGrants) GetAccounts() [][]byte {
-	if x != nil {
-		return x.Accounts
-	}
-	return nil
-}
-
-func (x *PrologueGrants) GetAsk() bool {
-	if x != nil {
-		return x.Ask
-	}
-	return false
-}
-
-// Prologue has the messages from before a guest joined that it gets without the history.
-type Prologue struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Events        []*PrologueEvent       `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`                               // oldest first; an edit follows its message
-	Complete      bool                   `protobuf:"varint,2,opt,name=complete,proto3" json:"complete,omitempty"`                          // the sender has all of it
-	States        []*PrologueState       `protobuf:"bytes,3,rep,name=states,proto3" json:"states,omitempty"`                               // of some of these messages
-	Below         uint64                 `protobuf:"varint,4,opt,name=below,proto3" json:"below,omitempty"`                                // the receiver's shown_from, where the states end
-	KnowsStates   bool                   `protobuf:"varint,5,opt,name=knows_states,json=knowsStates,proto3" json:"knows_states,omitempty"` // a state is left out only because of its size
-	Certs         []*DeviceCert          `protobuf:"bytes,6,rep,name=certs,proto3" json:"certs,omitempty"`                                 // of the authors that are no members any more
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Prologue) Reset() {
-	*x = Prologue{}
-	mi := &file_demes_proto_msgTypes[71]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Prologue) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Prologue) ProtoMessage() {}
-
-func (x *Prologue) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[71]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Prologue.ProtoReflect.Descriptor instead.
-func (*Prologue) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{71}
-}
-
-func (x *Prologue) GetEvents() []*PrologueEvent {
-	if x != nil {
-		return x.Events
-	}
-	return nil
-}
-
-func (x *Prologue) GetComplete() bool {
-	if x != nil {
-		return x.Complete
-	}
-	return false
-}
-
-func (x *Prologue) GetStates() []*PrologueState {
-	if x != nil {
-		return x.States
-	}
-	return nil
-}
-
-func (x *Prologue) GetBelow() uint64 {
-	if x != nil {
-		return x.Below
-	}
-	return 0
-}
-
-func (x *Prologue) GetKnowsStates() bool {
-	if x != nil {
-		return x.KnowsStates
-	}
-	return false
-}
-
-func (x *Prologue) GetCerts() []*DeviceCert {
-	if x != nil {
-		return x.Certs
-	}
-	return nil
-}
-
-// PrologueState has all amends of a message from before a guest joined, except for its edits.
-type PrologueState struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Message       *EventRef              `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
-	Amends        []*PrologueEvent       `protobuf:"bytes,2,rep,name=amends,proto3" json:"amends,omitempty"` // by index
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *PrologueState) Reset() {
-	*x = PrologueState{}
-	mi := &file_demes_proto_msgTypes[72]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *PrologueState) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*PrologueState) ProtoMessage() {}
-
-func (x *PrologueState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[72]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use PrologueState.ProtoReflect.Descriptor instead.
-func (*PrologueState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{72}
-}
-
-func (x *PrologueState) GetMessage() *EventRef {
-	if x != nil {
-		return x.Message
-	}
-	return nil
-}
-
-func (x *PrologueState) GetAmends() []*PrologueEvent {
-	if x != nil {
-		return x.Amends
-	}
-	return nil
-}
-
-type PrologueEvent struct {
+// EarlierEvent is a message or an edit of a history, without the log around it.
+type EarlierEvent struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Event         *Event                 `protobuf:"bytes,1,opt,name=event,proto3" json:"event,omitempty"`                           // without its payload
 	Plain         []byte                 `protobuf:"bytes,2,opt,name=plain,proto3" json:"plain,omitempty"`                           // Message
 	ExpiresMs     int64                  `protobuf:"varint,3,opt,name=expires_ms,json=expiresMs,proto3" json:"expires_ms,omitempty"` // 0: never
-	Index         uint64                 `protobuf:"varint,4,opt,name=index,proto3" json:"index,omitempty"`                          // of an amend: where it settled
-	Departure     uint64                 `protobuf:"varint,5,opt,name=departure,proto3" json:"departure,omitempty"`                  // of an action: where its person next left or was removed, if that is before the guest joined
+	Index         uint64                 `protobuf:"varint,4,opt,name=index,proto3" json:"index,omitempty"`                          // of an edit: where it settled
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *PrologueEvent) Reset() {
-	*x = PrologueEvent{}
-	mi := &file_demes_proto_msgTypes[73]
+func (x *EarlierEvent) Reset() {
+	*x = EarlierEvent{}
+	mi := &file_demes_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *PrologueEvent) String() string {
+func (x *EarlierEvent) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*PrologueEvent) ProtoMessage() {}
+func (*EarlierEvent) ProtoMessage() {}
 
-func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[73]
+func (x *EarlierEvent) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6554,42 +6456,35 @@ func (x *PrologueEvent) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use PrologueEvent.ProtoReflect.Descriptor instead.
-func (*PrologueEvent) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{73}
+// Deprecated: Use EarlierEvent.ProtoReflect.Descriptor instead.
+func (*EarlierEvent) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{71}
 }
 
-func (x *PrologueEvent) GetEvent() *Event {
+func (x *EarlierEvent) GetEvent() *Event {
 	if x != nil {
 		return x.Event
 	}
 	return nil
 }
 
-func (x *PrologueEvent) GetPlain() []byte {
+func (x *EarlierEvent) GetPlain() []byte {
 	if x != nil {
 		return x.Plain
 	}
 	return nil
 }
 
-func (x *PrologueEvent) GetExpiresMs() int64 {
+func (x *EarlierEvent) GetExpiresMs() int64 {
 	if x != nil {
 		return x.ExpiresMs
 	}
 	return 0
 }
 
-func (x *PrologueEvent) GetIndex() uint64 {
+func (x *EarlierEvent) GetIndex() uint64 {
 	if x != nil {
 		return x.Index
-	}
-	return 0
-}
-
-func (x *PrologueEvent) GetDeparture() uint64 {
-	if x != nil {
-		return x.Departure
 	}
 	return 0
 }
@@ -6607,7 +6502,7 @@ type Retitled struct {
 
 func (x *Retitled) Reset() {
 	*x = Retitled{}
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6619,7 +6514,7 @@ func (x *Retitled) String() string {
 func (*Retitled) ProtoMessage() {}
 
 func (x *Retitled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[74]
+	mi := &file_demes_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6632,7 +6527,7 @@ func (x *Retitled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retitled.ProtoReflect.Descriptor instead.
 func (*Retitled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{74}
+	return file_demes_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Retitled) GetEvent() *Event {
@@ -6712,7 +6607,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6724,7 +6619,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[75]
+	mi := &file_demes_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6737,7 +6632,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{75}
+	return file_demes_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Frame) GetChat() []byte {
@@ -7424,7 +7319,7 @@ type ServerOffer struct {
 
 func (x *ServerOffer) Reset() {
 	*x = ServerOffer{}
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7436,7 +7331,7 @@ func (x *ServerOffer) String() string {
 func (*ServerOffer) ProtoMessage() {}
 
 func (x *ServerOffer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[76]
+	mi := &file_demes_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7449,7 +7344,7 @@ func (x *ServerOffer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerOffer.ProtoReflect.Descriptor instead.
 func (*ServerOffer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{76}
+	return file_demes_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ServerOffer) GetOrigin() string {
@@ -7555,7 +7450,7 @@ type PushResult struct {
 
 func (x *PushResult) Reset() {
 	*x = PushResult{}
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7567,7 +7462,7 @@ func (x *PushResult) String() string {
 func (*PushResult) ProtoMessage() {}
 
 func (x *PushResult) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[77]
+	mi := &file_demes_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7580,7 +7475,7 @@ func (x *PushResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushResult.ProtoReflect.Descriptor instead.
 func (*PushResult) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{77}
+	return file_demes_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *PushResult) GetOutcome() PushResult_Outcome {
@@ -7617,7 +7512,7 @@ type PreviewKey struct {
 
 func (x *PreviewKey) Reset() {
 	*x = PreviewKey{}
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7629,7 +7524,7 @@ func (x *PreviewKey) String() string {
 func (*PreviewKey) ProtoMessage() {}
 
 func (x *PreviewKey) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[78]
+	mi := &file_demes_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7642,7 +7537,7 @@ func (x *PreviewKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreviewKey.ProtoReflect.Descriptor instead.
 func (*PreviewKey) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{78}
+	return file_demes_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *PreviewKey) GetDevice() []byte {
@@ -7685,7 +7580,7 @@ type Previews struct {
 
 func (x *Previews) Reset() {
 	*x = Previews{}
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7697,7 +7592,7 @@ func (x *Previews) String() string {
 func (*Previews) ProtoMessage() {}
 
 func (x *Previews) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[79]
+	mi := &file_demes_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7710,7 +7605,7 @@ func (x *Previews) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews.ProtoReflect.Descriptor instead.
 func (*Previews) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79}
+	return file_demes_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Previews) GetSeq() uint64 {
@@ -7760,7 +7655,7 @@ type PushNote struct {
 
 func (x *PushNote) Reset() {
 	*x = PushNote{}
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7772,7 +7667,7 @@ func (x *PushNote) String() string {
 func (*PushNote) ProtoMessage() {}
 
 func (x *PushNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[80]
+	mi := &file_demes_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7785,7 +7680,7 @@ func (x *PushNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushNote.ProtoReflect.Descriptor instead.
 func (*PushNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{80}
+	return file_demes_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *PushNote) GetChat() []byte {
@@ -7918,7 +7813,7 @@ type ServeAsk struct {
 
 func (x *ServeAsk) Reset() {
 	*x = ServeAsk{}
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7930,7 +7825,7 @@ func (x *ServeAsk) String() string {
 func (*ServeAsk) ProtoMessage() {}
 
 func (x *ServeAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[81]
+	mi := &file_demes_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7943,7 +7838,7 @@ func (x *ServeAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServeAsk.ProtoReflect.Descriptor instead.
 func (*ServeAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{81}
+	return file_demes_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ServeAsk) GetLink() *Link {
@@ -7973,7 +7868,7 @@ type AccountFileAsk struct {
 
 func (x *AccountFileAsk) Reset() {
 	*x = AccountFileAsk{}
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7985,7 +7880,7 @@ func (x *AccountFileAsk) String() string {
 func (*AccountFileAsk) ProtoMessage() {}
 
 func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[82]
+	mi := &file_demes_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7998,7 +7893,7 @@ func (x *AccountFileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountFileAsk.ProtoReflect.Descriptor instead.
 func (*AccountFileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{82}
+	return file_demes_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *AccountFileAsk) GetSealed() []byte {
@@ -8042,7 +7937,7 @@ type SetupLink struct {
 
 func (x *SetupLink) Reset() {
 	*x = SetupLink{}
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8054,7 +7949,7 @@ func (x *SetupLink) String() string {
 func (*SetupLink) ProtoMessage() {}
 
 func (x *SetupLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[83]
+	mi := &file_demes_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8067,7 +7962,7 @@ func (x *SetupLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetupLink.ProtoReflect.Descriptor instead.
 func (*SetupLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{83}
+	return file_demes_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *SetupLink) GetDevice() []byte {
@@ -8126,7 +8021,7 @@ type CallPresence struct {
 
 func (x *CallPresence) Reset() {
 	*x = CallPresence{}
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8138,7 +8033,7 @@ func (x *CallPresence) String() string {
 func (*CallPresence) ProtoMessage() {}
 
 func (x *CallPresence) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[84]
+	mi := &file_demes_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8151,7 +8046,7 @@ func (x *CallPresence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallPresence.ProtoReflect.Descriptor instead.
 func (*CallPresence) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{84}
+	return file_demes_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *CallPresence) GetRole() CallPresence_Role {
@@ -8293,7 +8188,7 @@ type CallSignal struct {
 
 func (x *CallSignal) Reset() {
 	*x = CallSignal{}
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8305,7 +8200,7 @@ func (x *CallSignal) String() string {
 func (*CallSignal) ProtoMessage() {}
 
 func (x *CallSignal) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[85]
+	mi := &file_demes_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8318,7 +8213,7 @@ func (x *CallSignal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallSignal.ProtoReflect.Descriptor instead.
 func (*CallSignal) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{85}
+	return file_demes_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CallSignal) GetId() uint64 {
@@ -8363,7 +8258,7 @@ type CallRelay struct {
 
 func (x *CallRelay) Reset() {
 	*x = CallRelay{}
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8375,7 +8270,7 @@ func (x *CallRelay) String() string {
 func (*CallRelay) ProtoMessage() {}
 
 func (x *CallRelay) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[86]
+	mi := &file_demes_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8388,7 +8283,7 @@ func (x *CallRelay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallRelay.ProtoReflect.Descriptor instead.
 func (*CallRelay) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{86}
+	return file_demes_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CallRelay) GetPort() uint32 {
@@ -8447,7 +8342,7 @@ type CallBeat struct {
 
 func (x *CallBeat) Reset() {
 	*x = CallBeat{}
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8459,7 +8354,7 @@ func (x *CallBeat) String() string {
 func (*CallBeat) ProtoMessage() {}
 
 func (x *CallBeat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[87]
+	mi := &file_demes_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8472,7 +8367,7 @@ func (x *CallBeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallBeat.ProtoReflect.Descriptor instead.
 func (*CallBeat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{87}
+	return file_demes_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *CallBeat) GetSession() uint64 {
@@ -8570,7 +8465,7 @@ type CallFeedback struct {
 
 func (x *CallFeedback) Reset() {
 	*x = CallFeedback{}
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8582,7 +8477,7 @@ func (x *CallFeedback) String() string {
 func (*CallFeedback) ProtoMessage() {}
 
 func (x *CallFeedback) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[88]
+	mi := &file_demes_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8595,7 +8490,7 @@ func (x *CallFeedback) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallFeedback.ProtoReflect.Descriptor instead.
 func (*CallFeedback) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{88}
+	return file_demes_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CallFeedback) GetMissing() []uint32 {
@@ -8625,7 +8520,7 @@ type Desk struct {
 
 func (x *Desk) Reset() {
 	*x = Desk{}
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8637,7 +8532,7 @@ func (x *Desk) String() string {
 func (*Desk) ProtoMessage() {}
 
 func (x *Desk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[89]
+	mi := &file_demes_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8650,7 +8545,7 @@ func (x *Desk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Desk.ProtoReflect.Descriptor instead.
 func (*Desk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{89}
+	return file_demes_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Desk) GetHash() []byte {
@@ -8693,7 +8588,7 @@ type DeletionsAsk struct {
 
 func (x *DeletionsAsk) Reset() {
 	*x = DeletionsAsk{}
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8705,7 +8600,7 @@ func (x *DeletionsAsk) String() string {
 func (*DeletionsAsk) ProtoMessage() {}
 
 func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[90]
+	mi := &file_demes_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8718,7 +8613,7 @@ func (x *DeletionsAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeletionsAsk.ProtoReflect.Descriptor instead.
 func (*DeletionsAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{90}
+	return file_demes_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *DeletionsAsk) GetHeld() *Head {
@@ -8753,7 +8648,7 @@ type Deletions struct {
 
 func (x *Deletions) Reset() {
 	*x = Deletions{}
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8765,7 +8660,7 @@ func (x *Deletions) String() string {
 func (*Deletions) ProtoMessage() {}
 
 func (x *Deletions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[91]
+	mi := &file_demes_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8778,7 +8673,7 @@ func (x *Deletions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletions.ProtoReflect.Descriptor instead.
 func (*Deletions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{91}
+	return file_demes_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Deletions) GetFrom() uint64 {
@@ -8813,7 +8708,7 @@ type Deletion struct {
 
 func (x *Deletion) Reset() {
 	*x = Deletion{}
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8825,7 +8720,7 @@ func (x *Deletion) String() string {
 func (*Deletion) ProtoMessage() {}
 
 func (x *Deletion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[92]
+	mi := &file_demes_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8838,7 +8733,7 @@ func (x *Deletion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deletion.ProtoReflect.Descriptor instead.
 func (*Deletion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{92}
+	return file_demes_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Deletion) GetEvent() *Event {
@@ -8866,7 +8761,7 @@ type Knock struct {
 
 func (x *Knock) Reset() {
 	*x = Knock{}
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8878,7 +8773,7 @@ func (x *Knock) String() string {
 func (*Knock) ProtoMessage() {}
 
 func (x *Knock) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[93]
+	mi := &file_demes_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8891,7 +8786,7 @@ func (x *Knock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Knock.ProtoReflect.Descriptor instead.
 func (*Knock) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{93}
+	return file_demes_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Knock) GetAsk() *JoinAsk {
@@ -8922,7 +8817,7 @@ type SignedHead struct {
 
 func (x *SignedHead) Reset() {
 	*x = SignedHead{}
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8934,7 +8829,7 @@ func (x *SignedHead) String() string {
 func (*SignedHead) ProtoMessage() {}
 
 func (x *SignedHead) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[94]
+	mi := &file_demes_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8947,7 +8842,7 @@ func (x *SignedHead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignedHead.ProtoReflect.Descriptor instead.
 func (*SignedHead) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{94}
+	return file_demes_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *SignedHead) GetBody() []byte {
@@ -8993,7 +8888,7 @@ type HeadBody struct {
 
 func (x *HeadBody) Reset() {
 	*x = HeadBody{}
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9005,7 +8900,7 @@ func (x *HeadBody) String() string {
 func (*HeadBody) ProtoMessage() {}
 
 func (x *HeadBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[95]
+	mi := &file_demes_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9018,7 +8913,7 @@ func (x *HeadBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeadBody.ProtoReflect.Descriptor instead.
 func (*HeadBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{95}
+	return file_demes_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *HeadBody) GetChat() []byte {
@@ -9075,7 +8970,7 @@ type ProofLetter struct {
 
 func (x *ProofLetter) Reset() {
 	*x = ProofLetter{}
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9087,7 +8982,7 @@ func (x *ProofLetter) String() string {
 func (*ProofLetter) ProtoMessage() {}
 
 func (x *ProofLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[96]
+	mi := &file_demes_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9100,7 +8995,7 @@ func (x *ProofLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProofLetter.ProtoReflect.Descriptor instead.
 func (*ProofLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{96}
+	return file_demes_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ProofLetter) GetAcks() []*SignedHead {
@@ -9134,7 +9029,7 @@ type ContinueAsk struct {
 
 func (x *ContinueAsk) Reset() {
 	*x = ContinueAsk{}
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9146,7 +9041,7 @@ func (x *ContinueAsk) String() string {
 func (*ContinueAsk) ProtoMessage() {}
 
 func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[97]
+	mi := &file_demes_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9159,7 +9054,7 @@ func (x *ContinueAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContinueAsk.ProtoReflect.Descriptor instead.
 func (*ContinueAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{97}
+	return file_demes_proto_rawDescGZIP(), []int{95}
 }
 
 // KeysAsk asks for the GroupInfo that an external commit needs.
@@ -9172,7 +9067,7 @@ type KeysAsk struct {
 
 func (x *KeysAsk) Reset() {
 	*x = KeysAsk{}
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9184,7 +9079,7 @@ func (x *KeysAsk) String() string {
 func (*KeysAsk) ProtoMessage() {}
 
 func (x *KeysAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[98]
+	mi := &file_demes_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9197,7 +9092,7 @@ func (x *KeysAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysAsk.ProtoReflect.Descriptor instead.
 func (*KeysAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{98}
+	return file_demes_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *KeysAsk) GetEpoch() uint64 {
@@ -9217,7 +9112,7 @@ type KeysInfo struct {
 
 func (x *KeysInfo) Reset() {
 	*x = KeysInfo{}
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9229,7 +9124,7 @@ func (x *KeysInfo) String() string {
 func (*KeysInfo) ProtoMessage() {}
 
 func (x *KeysInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[99]
+	mi := &file_demes_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9242,7 +9137,7 @@ func (x *KeysInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeysInfo.ProtoReflect.Descriptor instead.
 func (*KeysInfo) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{99}
+	return file_demes_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *KeysInfo) GetEpoch() uint64 {
@@ -9270,7 +9165,7 @@ type Rejoin struct {
 
 func (x *Rejoin) Reset() {
 	*x = Rejoin{}
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9282,7 +9177,7 @@ func (x *Rejoin) String() string {
 func (*Rejoin) ProtoMessage() {}
 
 func (x *Rejoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[100]
+	mi := &file_demes_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9295,7 +9190,7 @@ func (x *Rejoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rejoin.ProtoReflect.Descriptor instead.
 func (*Rejoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{100}
+	return file_demes_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Rejoin) GetEpoch() uint64 {
@@ -9323,7 +9218,7 @@ type Judge struct {
 
 func (x *Judge) Reset() {
 	*x = Judge{}
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9335,7 +9230,7 @@ func (x *Judge) String() string {
 func (*Judge) ProtoMessage() {}
 
 func (x *Judge) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[101]
+	mi := &file_demes_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9348,7 +9243,7 @@ func (x *Judge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Judge.ProtoReflect.Descriptor instead.
 func (*Judge) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{101}
+	return file_demes_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Judge) GetEvent() []byte {
@@ -9378,7 +9273,7 @@ type RevealAsk struct {
 
 func (x *RevealAsk) Reset() {
 	*x = RevealAsk{}
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9390,7 +9285,7 @@ func (x *RevealAsk) String() string {
 func (*RevealAsk) ProtoMessage() {}
 
 func (x *RevealAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[102]
+	mi := &file_demes_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9403,7 +9298,7 @@ func (x *RevealAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevealAsk.ProtoReflect.Descriptor instead.
 func (*RevealAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{102}
+	return file_demes_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *RevealAsk) GetFrom() uint64 {
@@ -9447,7 +9342,7 @@ type Revealed struct {
 
 func (x *Revealed) Reset() {
 	*x = Revealed{}
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9459,7 +9354,7 @@ func (x *Revealed) String() string {
 func (*Revealed) ProtoMessage() {}
 
 func (x *Revealed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[103]
+	mi := &file_demes_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9472,7 +9367,7 @@ func (x *Revealed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revealed.ProtoReflect.Descriptor instead.
 func (*Revealed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{103}
+	return file_demes_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Revealed) GetFrom() uint64 {
@@ -9522,7 +9417,7 @@ type Content struct {
 
 func (x *Content) Reset() {
 	*x = Content{}
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9534,7 +9429,7 @@ func (x *Content) String() string {
 func (*Content) ProtoMessage() {}
 
 func (x *Content) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[104]
+	mi := &file_demes_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9547,7 +9442,7 @@ func (x *Content) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Content.ProtoReflect.Descriptor instead.
 func (*Content) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{104}
+	return file_demes_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Content) GetDevice() []byte {
@@ -9583,7 +9478,7 @@ type Raft struct {
 
 func (x *Raft) Reset() {
 	*x = Raft{}
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9595,7 +9490,7 @@ func (x *Raft) String() string {
 func (*Raft) ProtoMessage() {}
 
 func (x *Raft) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[105]
+	mi := &file_demes_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9608,7 +9503,7 @@ func (x *Raft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Raft.ProtoReflect.Descriptor instead.
 func (*Raft) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{105}
+	return file_demes_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Raft) GetMessage() []byte {
@@ -9634,7 +9529,7 @@ type Events struct {
 
 func (x *Events) Reset() {
 	*x = Events{}
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9646,7 +9541,7 @@ func (x *Events) String() string {
 func (*Events) ProtoMessage() {}
 
 func (x *Events) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[106]
+	mi := &file_demes_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9659,7 +9554,7 @@ func (x *Events) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Events.ProtoReflect.Descriptor instead.
 func (*Events) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{106}
+	return file_demes_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Events) GetEvents() []*Event {
@@ -9681,7 +9576,7 @@ type Appended struct {
 
 func (x *Appended) Reset() {
 	*x = Appended{}
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9693,7 +9588,7 @@ func (x *Appended) String() string {
 func (*Appended) ProtoMessage() {}
 
 func (x *Appended) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[107]
+	mi := &file_demes_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9706,7 +9601,7 @@ func (x *Appended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Appended.ProtoReflect.Descriptor instead.
 func (*Appended) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{107}
+	return file_demes_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Appended) GetMarks() []*Mark {
@@ -9736,7 +9631,7 @@ type DirectReceipts struct {
 
 func (x *DirectReceipts) Reset() {
 	*x = DirectReceipts{}
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9748,7 +9643,7 @@ func (x *DirectReceipts) String() string {
 func (*DirectReceipts) ProtoMessage() {}
 
 func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[108]
+	mi := &file_demes_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9761,7 +9656,7 @@ func (x *DirectReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DirectReceipts.ProtoReflect.Descriptor instead.
 func (*DirectReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{108}
+	return file_demes_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *DirectReceipts) GetHeld() uint64 {
@@ -9805,7 +9700,7 @@ type EarlyReceipt struct {
 
 func (x *EarlyReceipt) Reset() {
 	*x = EarlyReceipt{}
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9817,7 +9712,7 @@ func (x *EarlyReceipt) String() string {
 func (*EarlyReceipt) ProtoMessage() {}
 
 func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[109]
+	mi := &file_demes_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9830,7 +9725,7 @@ func (x *EarlyReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlyReceipt.ProtoReflect.Descriptor instead.
 func (*EarlyReceipt) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{109}
+	return file_demes_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *EarlyReceipt) GetAuthor() []byte {
@@ -9871,7 +9766,7 @@ type KnownEarlyReceipts struct {
 
 func (x *KnownEarlyReceipts) Reset() {
 	*x = KnownEarlyReceipts{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9883,7 +9778,7 @@ func (x *KnownEarlyReceipts) String() string {
 func (*KnownEarlyReceipts) ProtoMessage() {}
 
 func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9896,7 +9791,7 @@ func (x *KnownEarlyReceipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownEarlyReceipts.ProtoReflect.Descriptor instead.
 func (*KnownEarlyReceipts) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *KnownEarlyReceipts) GetReceipts() []*EarlyReceipt {
@@ -9923,7 +9818,7 @@ type Settled struct {
 
 func (x *Settled) Reset() {
 	*x = Settled{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9935,7 +9830,7 @@ func (x *Settled) String() string {
 func (*Settled) ProtoMessage() {}
 
 func (x *Settled) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9948,7 +9843,7 @@ func (x *Settled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settled.ProtoReflect.Descriptor instead.
 func (*Settled) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Settled) GetTerm() uint64 {
@@ -10026,7 +9921,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10038,7 +9933,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10051,7 +9946,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10159,7 +10054,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10171,7 +10066,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10184,7 +10079,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10285,7 +10180,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10297,7 +10192,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10310,7 +10205,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10358,7 +10253,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10370,7 +10265,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10383,7 +10278,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10405,7 +10300,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10417,7 +10312,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10430,7 +10325,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10464,7 +10359,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10476,7 +10371,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10489,7 +10384,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10510,7 +10405,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10522,7 +10417,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10535,7 +10430,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10570,7 +10465,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10582,7 +10477,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10595,7 +10490,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10624,7 +10519,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10636,7 +10531,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10649,7 +10544,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10684,7 +10579,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10696,7 +10591,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10709,7 +10604,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10734,7 +10629,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10746,7 +10641,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10759,7 +10654,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10827,7 +10722,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10839,7 +10734,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10852,7 +10747,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10918,7 +10813,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10930,7 +10825,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10943,7 +10838,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -10986,7 +10881,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10998,7 +10893,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11011,7 +10906,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -11048,7 +10943,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11060,7 +10955,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11073,7 +10968,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11115,7 +11010,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11127,7 +11022,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11140,7 +11035,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11171,7 +11066,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11183,7 +11078,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11196,7 +11091,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11245,7 +11140,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11257,7 +11152,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11270,7 +11165,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11298,7 +11193,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11310,7 +11205,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11323,7 +11218,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11360,7 +11255,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11372,7 +11267,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11385,7 +11280,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11470,7 +11365,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11482,7 +11377,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11495,7 +11390,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11528,7 +11423,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11540,7 +11435,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11553,7 +11448,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11568,7 +11463,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11580,7 +11475,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11593,7 +11488,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11630,7 +11525,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11642,7 +11537,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11655,7 +11550,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11701,7 +11596,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11713,7 +11608,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11726,7 +11621,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11740,7 +11635,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11752,7 +11647,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11765,7 +11660,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11793,7 +11688,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11805,7 +11700,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11818,7 +11713,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11845,7 +11740,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11857,7 +11752,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11870,7 +11765,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11897,7 +11792,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11909,7 +11804,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11922,7 +11817,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -11993,7 +11888,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12005,7 +11900,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12018,7 +11913,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -12080,7 +11975,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12092,7 +11987,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12105,7 +12000,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12329,7 +12224,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12341,7 +12236,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12354,7 +12249,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12391,7 +12286,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12403,7 +12298,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12416,7 +12311,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12547,7 +12442,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12559,7 +12454,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12572,7 +12467,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12616,7 +12511,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12628,7 +12523,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12641,7 +12536,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12686,7 +12581,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12698,7 +12593,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12711,7 +12606,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12763,7 +12658,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12775,7 +12670,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12788,7 +12683,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12840,7 +12735,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12852,7 +12747,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12865,7 +12760,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -12956,7 +12851,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12968,7 +12863,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12981,7 +12876,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -13008,7 +12903,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13020,7 +12915,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13033,7 +12928,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -13054,7 +12949,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13066,7 +12961,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13079,7 +12974,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13107,7 +13002,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13119,7 +13014,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13132,7 +13027,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -13166,7 +13061,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13178,7 +13073,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13191,7 +13086,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13263,7 +13158,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13275,7 +13170,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13288,7 +13183,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13322,11 +13217,10 @@ func (x *FilePart) GetSealed() []byte {
 // EnclosureAsk asks for what only its sender may read.
 type EnclosureAsk struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`            // X-Wing
-	Contents      []*EventRef            `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"`  // that the sender has no keys for
-	History       uint64                 `protobuf:"varint,3,opt,name=history,proto3" json:"history,omitempty"`   // the index up to which it needs the log from before it joined; 0: it does not
-	Prologue      bool                   `protobuf:"varint,4,opt,name=prologue,proto3" json:"prologue,omitempty"` // it needs the prologue
-	Cursor        *HistoryCursor         `protobuf:"bytes,5,opt,name=cursor,proto3" json:"cursor,omitempty"`      // where to go on; absent: the sender takes only a whole history
+	Key           []byte                 `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`           // X-Wing
+	Contents      []*EventRef            `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"` // that the sender has no keys for
+	History       uint64                 `protobuf:"varint,3,opt,name=history,proto3" json:"history,omitempty"`  // the index up to which it needs the log from before it joined; 0: it does not
+	Cursor        *HistoryCursor         `protobuf:"bytes,5,opt,name=cursor,proto3" json:"cursor,omitempty"`     // where to go on
 	Deletions     *DeletionsAsk          `protobuf:"bytes,6,opt,name=deletions,proto3" json:"deletions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -13334,7 +13228,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13346,7 +13240,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13359,7 +13253,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13381,13 +13275,6 @@ func (x *EnclosureAsk) GetHistory() uint64 {
 		return x.History
 	}
 	return 0
-}
-
-func (x *EnclosureAsk) GetPrologue() bool {
-	if x != nil {
-		return x.Prologue
-	}
-	return false
 }
 
 func (x *EnclosureAsk) GetCursor() *HistoryCursor {
@@ -13415,7 +13302,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13427,7 +13314,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13440,7 +13327,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13471,7 +13358,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13483,7 +13370,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13496,7 +13383,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13538,16 +13425,15 @@ type Enclosed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	History       []*SettledEntry        `protobuf:"bytes,1,rep,name=history,proto3" json:"history,omitempty"` // from index 1 on, or from the cursor
 	Contents      []*Content             `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"`
-	Prologue      *Prologue              `protobuf:"bytes,3,opt,name=prologue,proto3" json:"prologue,omitempty"`
 	Deletions     *Deletions             `protobuf:"bytes,4,opt,name=deletions,proto3" json:"deletions,omitempty"`
-	Newest        []*PrologueEvent       `protobuf:"bytes,5,rep,name=newest,proto3" json:"newest,omitempty"` // with the first of several parts: the last messages, and their last edits
+	Newest        []*EarlierEvent        `protobuf:"bytes,5,rep,name=newest,proto3" json:"newest,omitempty"` // with the first of several parts: the last messages, and their last edits
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13559,7 +13445,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13572,7 +13458,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13589,13 +13475,6 @@ func (x *Enclosed) GetContents() []*Content {
 	return nil
 }
 
-func (x *Enclosed) GetPrologue() *Prologue {
-	if x != nil {
-		return x.Prologue
-	}
-	return nil
-}
-
 func (x *Enclosed) GetDeletions() *Deletions {
 	if x != nil {
 		return x.Deletions
@@ -13603,7 +13482,7 @@ func (x *Enclosed) GetDeletions() *Deletions {
 	return nil
 }
 
-func (x *Enclosed) GetNewest() []*PrologueEvent {
+func (x *Enclosed) GetNewest() []*EarlierEvent {
 	if x != nil {
 		return x.Newest
 	}
@@ -13626,7 +13505,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13638,7 +13517,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13651,7 +13530,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13710,7 +13589,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13722,7 +13601,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13735,7 +13614,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13803,7 +13682,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13815,7 +13694,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13828,7 +13707,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13946,7 +13825,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13958,7 +13837,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13971,7 +13850,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Card) GetChat() []byte {
@@ -14084,7 +13963,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14096,7 +13975,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14109,7 +13988,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14147,7 +14026,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14159,7 +14038,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14172,7 +14051,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14230,7 +14109,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14242,7 +14121,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14255,7 +14134,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14310,7 +14189,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14322,7 +14201,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14335,7 +14214,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14492,7 +14371,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14504,7 +14383,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14517,7 +14396,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14572,7 +14451,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14584,7 +14463,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14597,7 +14476,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14680,7 +14559,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14692,7 +14571,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14705,7 +14584,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14789,7 +14668,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14801,7 +14680,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14814,7 +14693,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14896,7 +14775,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14908,7 +14787,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14921,7 +14800,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -15033,7 +14912,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15045,7 +14924,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15058,7 +14937,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15135,7 +15014,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15147,7 +15026,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15160,7 +15039,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15187,7 +15066,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15199,7 +15078,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15212,7 +15091,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15239,7 +15118,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15251,7 +15130,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15264,7 +15143,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15287,7 +15166,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15299,7 +15178,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15312,7 +15191,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15354,7 +15233,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15366,7 +15245,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15379,7 +15258,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15408,7 +15287,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15420,7 +15299,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15433,7 +15312,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15469,7 +15348,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15481,7 +15360,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15494,7 +15373,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15533,7 +15412,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15545,7 +15424,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15558,7 +15437,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15622,7 +15501,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15634,7 +15513,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15647,7 +15526,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15677,7 +15556,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15689,7 +15568,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15702,7 +15581,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15751,7 +15630,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15763,7 +15642,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15776,7 +15655,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15811,7 +15690,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15823,7 +15702,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15836,7 +15715,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15864,7 +15743,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15876,7 +15755,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15889,7 +15768,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15909,7 +15788,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15921,7 +15800,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15934,7 +15813,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -15962,7 +15841,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15974,7 +15853,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15987,7 +15866,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -16017,7 +15896,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16029,7 +15908,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16042,7 +15921,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -16097,7 +15976,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16109,7 +15988,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16122,7 +16001,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{190}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16195,7 +16074,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16207,7 +16086,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16220,7 +16099,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{191}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16268,7 +16147,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16280,7 +16159,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[192]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16320,7 +16199,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16332,7 +16211,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[193]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16345,7 +16224,7 @@ func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Previews_Reader.ProtoReflect.Descriptor instead.
 func (*Previews_Reader) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{79, 0}
+	return file_demes_proto_rawDescGZIP(), []int{77, 0}
 }
 
 func (x *Previews_Reader) GetDevice() []byte {
@@ -16496,16 +16375,23 @@ const file_demes_proto_rawDesc = "" +
 	"\x04kind\"C\n" +
 	"\vKeeperPlace\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\fR\x06device\x12\x1c\n" +
-	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xac\x01\n" +
+	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xf5\x01\n" +
 	"\x06Invite\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x12\n" +
 	"\x04uses\x18\x02 \x01(\rR\x04uses\x12 \n" +
 	"\fnot_after_ms\x18\x03 \x01(\x03R\n" +
 	"notAfterMs\x12\x18\n" +
-	"\ahistory\x18\x04 \x01(\bR\ahistory\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\x12\x1b\n" +
-	"\bprologue\x18\x84\a \x01(\bR\bprologue\"A\n" +
+	"\ahistory\x18\x04 \x01(\bR\ahistory\x12\x1d\n" +
+	"\n" +
+	"by_setting\x18\x05 \x01(\bR\tbySetting\x12\x14\n" +
+	"\x05guest\x18\x06 \x01(\fR\x05guest\x12\x1d\n" +
+	"\n" +
+	"shown_from\x18\a \x01(\x04R\tshownFrom\x12\x16\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeperJ\x06\b\x84\a\x10\x85\aR\bprologue\"<\n" +
+	"\rHistoryChoice\x12\x0e\n" +
+	"\x02on\x18\x01 \x01(\bR\x02on\x12\x1b\n" +
+	"\tchosen_at\x18\x02 \x01(\x04R\bchosenAt\"A\n" +
 	"\x06Revoke\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x18\n" +
@@ -16724,7 +16610,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x01n\x18\x03 \x01(\x04R\x01n\"V\n" +
 	"\x05Lines\x12$\n" +
 	"\rcontinuations\x18\x01 \x03(\fR\rcontinuations\x12'\n" +
-	"\x06stands\x18\x02 \x03(\v2\x0f.demes.v1.StandR\x06stands\"\xf1\x05\n" +
+	"\x06stands\x18\x02 \x03(\v2\x0f.demes.v1.StandR\x06stands\"\xa4\x06\n" +
 	"\x05State\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\rR\x06format\x12\x14\n" +
@@ -16752,7 +16638,8 @@ const file_demes_proto_rawDesc = "" +
 	"\bsettings\x18\x17 \x01(\v2\x12.demes.v1.SettingsR\bsettings\x12/\n" +
 	"\trefreshed\x18\x18 \x01(\v2\x11.demes.v1.InstantR\trefreshed\x12/\n" +
 	"\akeepers\x18\x1c \x03(\v2\x15.demes.v1.KeeperStateR\akeepers\x12\x14\n" +
-	"\x05rules\x18\x1d \x01(\rR\x05rules\"/\n" +
+	"\x05rules\x18\x1d \x01(\rR\x05rules\x121\n" +
+	"\ahistory\x18\x1e \x01(\v2\x17.demes.v1.HistoryChoiceR\ahistory\"/\n" +
 	"\aInstant\x12\x0e\n" +
 	"\x02ms\x18\x01 \x01(\x03R\x02ms\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\"\xac\x03\n" +
@@ -16790,7 +16677,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12\x14\n" +
 	"\x05index\x18\x05 \x01(\x04R\x05index\x12\x18\n" +
 	"\arevoked\x18\x06 \x01(\bR\arevoked\x12\x16\n" +
-	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xb5\x01\n" +
+	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xa5\x02\n" +
 	"\vInviteState\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x16\n" +
@@ -16798,7 +16685,13 @@ const file_demes_proto_rawDesc = "" +
 	"\tuses_left\x18\x03 \x01(\rR\busesLeft\x12 \n" +
 	"\fnot_after_ms\x18\x04 \x01(\x03R\n" +
 	"notAfterMs\x12\x18\n" +
-	"\ahistory\x18\x05 \x01(\bR\ahistory\x12\x16\n" +
+	"\ahistory\x18\x05 \x01(\bR\ahistory\x12\x1d\n" +
+	"\n" +
+	"by_setting\x18\x06 \x01(\bR\tbySetting\x12\x14\n" +
+	"\x05guest\x18\a \x01(\fR\x05guest\x12\x1d\n" +
+	"\n" +
+	"shown_from\x18\b \x01(\x04R\tshownFrom\x12\x1a\n" +
+	"\bposition\x18\t \x01(\x04R\bposition\x12\x16\n" +
 	"\x06keeper\x18\x14 \x01(\bR\x06keeper\"\xe3\x01\n" +
 	"\vKnownDevice\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
@@ -16813,7 +16706,7 @@ const file_demes_proto_rawDesc = "" +
 	"HistoryEnd\x12\"\n" +
 	"\x04head\x18\x01 \x01(\v2\x0e.demes.v1.HeadR\x04head\x12\x1d\n" +
 	"\n" +
-	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xec\x03\n" +
+	"state_hash\x18\x02 \x01(\fR\tstateHash\"\xc7\x03\n" +
 	"\x04Base\x12%\n" +
 	"\x05state\x18\x01 \x01(\v2\x0f.demes.v1.StateR\x05state\x12%\n" +
 	"\x05lines\x18\x02 \x01(\v2\x0f.demes.v1.LinesR\x05lines\x12%\n" +
@@ -16825,30 +16718,14 @@ const file_demes_proto_rawDesc = "" +
 	"\tadmission\x18\b \x01(\v2\x13.demes.v1.AdmissionR\tadmission\x12-\n" +
 	"\bremovals\x18\t \x03(\v2\x11.demes.v1.RemovalR\bremovals\x12)\n" +
 	"\x05board\x18\xf4\x03 \x03(\v2\x12.demes.v1.RetitledR\x05board\x120\n" +
-	"\tmailboxes\x18\xf5\x03 \x03(\v2\x11.demes.v1.MailboxR\tmailboxes\x125\n" +
-	"\bprologue\x18\x84\a \x01(\v2\x18.demes.v1.PrologueGrantsR\bprologueJ\x04\b\n" +
-	"\x10\vR\asigners\"X\n" +
-	"\x0ePrologueGrants\x12\x18\n" +
-	"\ainvites\x18\x01 \x03(\fR\ainvites\x12\x1a\n" +
-	"\baccounts\x18\x02 \x03(\fR\baccounts\x12\x10\n" +
-	"\x03ask\x18\x03 \x01(\bR\x03ask\"\xed\x01\n" +
-	"\bPrologue\x12/\n" +
-	"\x06events\x18\x01 \x03(\v2\x17.demes.v1.PrologueEventR\x06events\x12\x1a\n" +
-	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12/\n" +
-	"\x06states\x18\x03 \x03(\v2\x17.demes.v1.PrologueStateR\x06states\x12\x14\n" +
-	"\x05below\x18\x04 \x01(\x04R\x05below\x12!\n" +
-	"\fknows_states\x18\x05 \x01(\bR\vknowsStates\x12*\n" +
-	"\x05certs\x18\x06 \x03(\v2\x14.demes.v1.DeviceCertR\x05certs\"n\n" +
-	"\rPrologueState\x12,\n" +
-	"\amessage\x18\x01 \x01(\v2\x12.demes.v1.EventRefR\amessage\x12/\n" +
-	"\x06amends\x18\x02 \x03(\v2\x17.demes.v1.PrologueEventR\x06amends\"\x9f\x01\n" +
-	"\rPrologueEvent\x12%\n" +
+	"\tmailboxes\x18\xf5\x03 \x03(\v2\x11.demes.v1.MailboxR\tmailboxesJ\x04\b\n" +
+	"\x10\vJ\x06\b\x84\a\x10\x85\aR\asignersR\bprologue\"\x91\x01\n" +
+	"\fEarlierEvent\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x1d\n" +
 	"\n" +
 	"expires_ms\x18\x03 \x01(\x03R\texpiresMs\x12\x14\n" +
-	"\x05index\x18\x04 \x01(\x04R\x05index\x12\x1c\n" +
-	"\tdeparture\x18\x05 \x01(\x04R\tdeparture\"]\n" +
+	"\x05index\x18\x04 \x01(\x04R\x05indexJ\x04\b\x05\x10\x06R\tdeparture\"]\n" +
 	"\bRetitled\x12%\n" +
 	"\x05event\x18\x01 \x01(\v2\x0f.demes.v1.EventR\x05event\x12\x14\n" +
 	"\x05plain\x18\x02 \x01(\fR\x05plain\x12\x14\n" +
@@ -17429,14 +17306,13 @@ const file_demes_proto_rawDesc = "" +
 	"\x04list\x18\x01 \x01(\fR\x04list\x12\x12\n" +
 	"\x04size\x18\x02 \x01(\rR\x04size\x12\x14\n" +
 	"\x05index\x18\x03 \x01(\rR\x05index\x12\x16\n" +
-	"\x06sealed\x18\x04 \x01(\fR\x06sealed\"\xed\x01\n" +
+	"\x06sealed\x18\x04 \x01(\fR\x06sealed\"\xe1\x01\n" +
 	"\fEnclosureAsk\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12.\n" +
 	"\bcontents\x18\x02 \x03(\v2\x12.demes.v1.EventRefR\bcontents\x12\x18\n" +
-	"\ahistory\x18\x03 \x01(\x04R\ahistory\x12\x1a\n" +
-	"\bprologue\x18\x04 \x01(\bR\bprologue\x12/\n" +
+	"\ahistory\x18\x03 \x01(\x04R\ahistory\x12/\n" +
 	"\x06cursor\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x06cursor\x124\n" +
-	"\tdeletions\x18\x06 \x01(\v2\x16.demes.v1.DeletionsAskR\tdeletions\"?\n" +
+	"\tdeletions\x18\x06 \x01(\v2\x16.demes.v1.DeletionsAskR\tdeletionsJ\x04\b\x04\x10\x05R\bprologue\"?\n" +
 	"\rHistoryCursor\x12\x14\n" +
 	"\x05entry\x18\x01 \x01(\x04R\x05entry\x12\x18\n" +
 	"\acontent\x18\x02 \x01(\x04R\acontent\"\xac\x01\n" +
@@ -17445,13 +17321,12 @@ const file_demes_proto_rawDesc = "" +
 	"\x06sealed\x18\x02 \x01(\fR\x06sealed\x12\x12\n" +
 	"\x04seed\x18\x03 \x01(\fR\x04seed\x12+\n" +
 	"\x04from\x18\x04 \x01(\v2\x17.demes.v1.HistoryCursorR\x04from\x12+\n" +
-	"\x04rest\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x04rest\"\xff\x01\n" +
+	"\x04rest\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x04rest\"\xde\x01\n" +
 	"\bEnclosed\x120\n" +
 	"\ahistory\x18\x01 \x03(\v2\x16.demes.v1.SettledEntryR\ahistory\x12-\n" +
-	"\bcontents\x18\x02 \x03(\v2\x11.demes.v1.ContentR\bcontents\x12.\n" +
-	"\bprologue\x18\x03 \x01(\v2\x12.demes.v1.PrologueR\bprologue\x121\n" +
-	"\tdeletions\x18\x04 \x01(\v2\x13.demes.v1.DeletionsR\tdeletions\x12/\n" +
-	"\x06newest\x18\x05 \x03(\v2\x17.demes.v1.PrologueEventR\x06newest\"\xc7\x01\n" +
+	"\bcontents\x18\x02 \x03(\v2\x11.demes.v1.ContentR\bcontents\x121\n" +
+	"\tdeletions\x18\x04 \x01(\v2\x13.demes.v1.DeletionsR\tdeletions\x12.\n" +
+	"\x06newest\x18\x05 \x03(\v2\x16.demes.v1.EarlierEventR\x06newestJ\x04\b\x03\x10\x04R\bprologue\"\xc7\x01\n" +
 	"\x04Beat\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x1f\n" +
 	"\vinterval_ms\x18\x02 \x01(\rR\n" +
@@ -17732,7 +17607,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 194)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 192)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -17772,176 +17647,174 @@ var file_demes_proto_goTypes = []any{
 	(*KeeperChange)(nil),       // 35: demes.v1.KeeperChange
 	(*KeeperPlace)(nil),        // 36: demes.v1.KeeperPlace
 	(*Invite)(nil),             // 37: demes.v1.Invite
-	(*Revoke)(nil),             // 38: demes.v1.Revoke
-	(*Exclusions)(nil),         // 39: demes.v1.Exclusions
-	(*Removal)(nil),            // 40: demes.v1.Removal
-	(*RemovalNote)(nil),        // 41: demes.v1.RemovalNote
-	(*RemovalBody)(nil),        // 42: demes.v1.RemovalBody
-	(*CancelledInvite)(nil),    // 43: demes.v1.CancelledInvite
-	(*Profile)(nil),            // 44: demes.v1.Profile
-	(*Role)(nil),               // 45: demes.v1.Role
-	(*Settings)(nil),           // 46: demes.v1.Settings
-	(*Credential)(nil),         // 47: demes.v1.Credential
-	(*Voucher)(nil),            // 48: demes.v1.Voucher
-	(*JoinRequest)(nil),        // 49: demes.v1.JoinRequest
-	(*JoinBody)(nil),           // 50: demes.v1.JoinBody
-	(*Message)(nil),            // 51: demes.v1.Message
-	(*MessageContent)(nil),     // 52: demes.v1.MessageContent
-	(*LinkPreview)(nil),        // 53: demes.v1.LinkPreview
-	(*Activity)(nil),           // 54: demes.v1.Activity
-	(*Call)(nil),               // 55: demes.v1.Call
-	(*CallStep)(nil),           // 56: demes.v1.CallStep
-	(*App)(nil),                // 57: demes.v1.App
-	(*Poll)(nil),               // 58: demes.v1.Poll
-	(*Action)(nil),             // 59: demes.v1.Action
-	(*AppUpdate)(nil),          // 60: demes.v1.AppUpdate
-	(*AppPart)(nil),            // 61: demes.v1.AppPart
-	(*AppNotice)(nil),          // 62: demes.v1.AppNotice
-	(*Choice)(nil),             // 63: demes.v1.Choice
-	(*File)(nil),               // 64: demes.v1.File
-	(*Amend)(nil),              // 65: demes.v1.Amend
-	(*BoardChange)(nil),        // 66: demes.v1.BoardChange
-	(*Anew)(nil),               // 67: demes.v1.Anew
-	(*Portrait)(nil),           // 68: demes.v1.Portrait
-	(*EventRef)(nil),           // 69: demes.v1.EventRef
-	(*Entry)(nil),              // 70: demes.v1.Entry
-	(*Continuation)(nil),       // 71: demes.v1.Continuation
-	(*Stand)(nil),              // 72: demes.v1.Stand
-	(*StandBody)(nil),          // 73: demes.v1.StandBody
-	(*Lines)(nil),              // 74: demes.v1.Lines
-	(*State)(nil),              // 75: demes.v1.State
-	(*Instant)(nil),            // 76: demes.v1.Instant
-	(*MemberState)(nil),        // 77: demes.v1.MemberState
-	(*KeeperState)(nil),        // 78: demes.v1.KeeperState
-	(*GoneState)(nil),          // 79: demes.v1.GoneState
-	(*InviteState)(nil),        // 80: demes.v1.InviteState
-	(*KnownDevice)(nil),        // 81: demes.v1.KnownDevice
-	(*HistoryEnd)(nil),         // 82: demes.v1.HistoryEnd
-	(*Base)(nil),               // 83: demes.v1.Base
-	(*PrologueGrants)(nil),     // 84: demes.v1.PrologueGrants
-	(*Prologue)(nil),           // 85: demes.v1.Prologue
-	(*PrologueState)(nil),      // 86: demes.v1.PrologueState
-	(*PrologueEvent)(nil),      // 87: demes.v1.PrologueEvent
-	(*Retitled)(nil),           // 88: demes.v1.Retitled
-	(*Frame)(nil),              // 89: demes.v1.Frame
-	(*ServerOffer)(nil),        // 90: demes.v1.ServerOffer
-	(*PushResult)(nil),         // 91: demes.v1.PushResult
-	(*PreviewKey)(nil),         // 92: demes.v1.PreviewKey
-	(*Previews)(nil),           // 93: demes.v1.Previews
-	(*PushNote)(nil),           // 94: demes.v1.PushNote
-	(*ServeAsk)(nil),           // 95: demes.v1.ServeAsk
-	(*AccountFileAsk)(nil),     // 96: demes.v1.AccountFileAsk
-	(*SetupLink)(nil),          // 97: demes.v1.SetupLink
-	(*CallPresence)(nil),       // 98: demes.v1.CallPresence
-	(*CallSignal)(nil),         // 99: demes.v1.CallSignal
-	(*CallRelay)(nil),          // 100: demes.v1.CallRelay
-	(*CallBeat)(nil),           // 101: demes.v1.CallBeat
-	(*CallFeedback)(nil),       // 102: demes.v1.CallFeedback
-	(*Desk)(nil),               // 103: demes.v1.Desk
-	(*DeletionsAsk)(nil),       // 104: demes.v1.DeletionsAsk
-	(*Deletions)(nil),          // 105: demes.v1.Deletions
-	(*Deletion)(nil),           // 106: demes.v1.Deletion
-	(*Knock)(nil),              // 107: demes.v1.Knock
-	(*SignedHead)(nil),         // 108: demes.v1.SignedHead
-	(*HeadBody)(nil),           // 109: demes.v1.HeadBody
-	(*ProofLetter)(nil),        // 110: demes.v1.ProofLetter
-	(*ContinueAsk)(nil),        // 111: demes.v1.ContinueAsk
-	(*KeysAsk)(nil),            // 112: demes.v1.KeysAsk
-	(*KeysInfo)(nil),           // 113: demes.v1.KeysInfo
-	(*Rejoin)(nil),             // 114: demes.v1.Rejoin
-	(*Judge)(nil),              // 115: demes.v1.Judge
-	(*RevealAsk)(nil),          // 116: demes.v1.RevealAsk
-	(*Revealed)(nil),           // 117: demes.v1.Revealed
-	(*Content)(nil),            // 118: demes.v1.Content
-	(*Raft)(nil),               // 119: demes.v1.Raft
-	(*Events)(nil),             // 120: demes.v1.Events
-	(*Appended)(nil),           // 121: demes.v1.Appended
-	(*DirectReceipts)(nil),     // 122: demes.v1.DirectReceipts
-	(*EarlyReceipt)(nil),       // 123: demes.v1.EarlyReceipt
-	(*KnownEarlyReceipts)(nil), // 124: demes.v1.KnownEarlyReceipts
-	(*Settled)(nil),            // 125: demes.v1.Settled
-	(*SettledEntry)(nil),       // 126: demes.v1.SettledEntry
-	(*Have)(nil),               // 127: demes.v1.Have
-	(*Power)(nil),              // 128: demes.v1.Power
-	(*PowerHeard)(nil),         // 129: demes.v1.PowerHeard
-	(*Version)(nil),            // 130: demes.v1.Version
-	(*Versions)(nil),           // 131: demes.v1.Versions
-	(*VersionKnown)(nil),       // 132: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 133: demes.v1.Fetch
-	(*Suspicion)(nil),          // 134: demes.v1.Suspicion
-	(*Latency)(nil),            // 135: demes.v1.Latency
-	(*Report)(nil),             // 136: demes.v1.Report
-	(*Status)(nil),             // 137: demes.v1.Status
-	(*StatusDelta)(nil),        // 138: demes.v1.StatusDelta
-	(*Cells)(nil),              // 139: demes.v1.Cells
-	(*Forward)(nil),            // 140: demes.v1.Forward
-	(*Forwarded)(nil),          // 141: demes.v1.Forwarded
-	(*Held)(nil),               // 142: demes.v1.Held
-	(*KnownMarks)(nil),         // 143: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 144: demes.v1.Delivered
-	(*Marks)(nil),              // 145: demes.v1.Marks
-	(*Positions)(nil),          // 146: demes.v1.Positions
-	(*Goodbye)(nil),            // 147: demes.v1.Goodbye
-	(*Handover)(nil),           // 148: demes.v1.Handover
-	(*HandoverBody)(nil),       // 149: demes.v1.HandoverBody
-	(*Typing)(nil),             // 150: demes.v1.Typing
-	(*Hint)(nil),               // 151: demes.v1.Hint
-	(*Realtime)(nil),           // 152: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 153: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 154: demes.v1.Mailbox
-	(*Letter)(nil),             // 155: demes.v1.Letter
-	(*LetterBody)(nil),         // 156: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 157: demes.v1.Acceptance
-	(*Slip)(nil),               // 158: demes.v1.Slip
-	(*Expulsion)(nil),          // 159: demes.v1.Expulsion
-	(*Subscription)(nil),       // 160: demes.v1.Subscription
-	(*Side)(nil),               // 161: demes.v1.Side
-	(*CouncilLetter)(nil),      // 162: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 163: demes.v1.VoterState
-	(*Dispatch)(nil),           // 164: demes.v1.Dispatch
-	(*Prepared)(nil),           // 165: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 166: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 167: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 168: demes.v1.FileLetter
-	(*FilePart)(nil),           // 169: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 170: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 171: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 172: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 173: demes.v1.Enclosed
-	(*Beat)(nil),               // 174: demes.v1.Beat
-	(*Hosting)(nil),            // 175: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 176: demes.v1.JoinAsk
-	(*Card)(nil),               // 177: demes.v1.Card
-	(*Admission)(nil),          // 178: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 179: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 180: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 181: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 182: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 183: demes.v1.AddedChat
-	(*Contact)(nil),            // 184: demes.v1.Contact
-	(*Ways)(nil),               // 185: demes.v1.Ways
-	(*Sleep)(nil),              // 186: demes.v1.Sleep
-	(*FileAsk)(nil),            // 187: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 188: demes.v1.ListChanges
-	(*ListRow)(nil),            // 189: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 190: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 191: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 192: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 193: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 194: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 195: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 196: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 197: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 198: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 199: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 200: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 201: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 202: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 203: demes.v1.FileKnown
-	(*Link)(nil),               // 204: demes.v1.Link
-	(*DeviceLink)(nil),         // 205: demes.v1.DeviceLink
-	(*MoveAsk_Chat)(nil),       // 206: demes.v1.MoveAsk.Chat
-	(*Previews_Reader)(nil),    // 207: demes.v1.Previews.Reader
+	(*HistoryChoice)(nil),      // 38: demes.v1.HistoryChoice
+	(*Revoke)(nil),             // 39: demes.v1.Revoke
+	(*Exclusions)(nil),         // 40: demes.v1.Exclusions
+	(*Removal)(nil),            // 41: demes.v1.Removal
+	(*RemovalNote)(nil),        // 42: demes.v1.RemovalNote
+	(*RemovalBody)(nil),        // 43: demes.v1.RemovalBody
+	(*CancelledInvite)(nil),    // 44: demes.v1.CancelledInvite
+	(*Profile)(nil),            // 45: demes.v1.Profile
+	(*Role)(nil),               // 46: demes.v1.Role
+	(*Settings)(nil),           // 47: demes.v1.Settings
+	(*Credential)(nil),         // 48: demes.v1.Credential
+	(*Voucher)(nil),            // 49: demes.v1.Voucher
+	(*JoinRequest)(nil),        // 50: demes.v1.JoinRequest
+	(*JoinBody)(nil),           // 51: demes.v1.JoinBody
+	(*Message)(nil),            // 52: demes.v1.Message
+	(*MessageContent)(nil),     // 53: demes.v1.MessageContent
+	(*LinkPreview)(nil),        // 54: demes.v1.LinkPreview
+	(*Activity)(nil),           // 55: demes.v1.Activity
+	(*Call)(nil),               // 56: demes.v1.Call
+	(*CallStep)(nil),           // 57: demes.v1.CallStep
+	(*App)(nil),                // 58: demes.v1.App
+	(*Poll)(nil),               // 59: demes.v1.Poll
+	(*Action)(nil),             // 60: demes.v1.Action
+	(*AppUpdate)(nil),          // 61: demes.v1.AppUpdate
+	(*AppPart)(nil),            // 62: demes.v1.AppPart
+	(*AppNotice)(nil),          // 63: demes.v1.AppNotice
+	(*Choice)(nil),             // 64: demes.v1.Choice
+	(*File)(nil),               // 65: demes.v1.File
+	(*Amend)(nil),              // 66: demes.v1.Amend
+	(*BoardChange)(nil),        // 67: demes.v1.BoardChange
+	(*Anew)(nil),               // 68: demes.v1.Anew
+	(*Portrait)(nil),           // 69: demes.v1.Portrait
+	(*EventRef)(nil),           // 70: demes.v1.EventRef
+	(*Entry)(nil),              // 71: demes.v1.Entry
+	(*Continuation)(nil),       // 72: demes.v1.Continuation
+	(*Stand)(nil),              // 73: demes.v1.Stand
+	(*StandBody)(nil),          // 74: demes.v1.StandBody
+	(*Lines)(nil),              // 75: demes.v1.Lines
+	(*State)(nil),              // 76: demes.v1.State
+	(*Instant)(nil),            // 77: demes.v1.Instant
+	(*MemberState)(nil),        // 78: demes.v1.MemberState
+	(*KeeperState)(nil),        // 79: demes.v1.KeeperState
+	(*GoneState)(nil),          // 80: demes.v1.GoneState
+	(*InviteState)(nil),        // 81: demes.v1.InviteState
+	(*KnownDevice)(nil),        // 82: demes.v1.KnownDevice
+	(*HistoryEnd)(nil),         // 83: demes.v1.HistoryEnd
+	(*Base)(nil),               // 84: demes.v1.Base
+	(*EarlierEvent)(nil),       // 85: demes.v1.EarlierEvent
+	(*Retitled)(nil),           // 86: demes.v1.Retitled
+	(*Frame)(nil),              // 87: demes.v1.Frame
+	(*ServerOffer)(nil),        // 88: demes.v1.ServerOffer
+	(*PushResult)(nil),         // 89: demes.v1.PushResult
+	(*PreviewKey)(nil),         // 90: demes.v1.PreviewKey
+	(*Previews)(nil),           // 91: demes.v1.Previews
+	(*PushNote)(nil),           // 92: demes.v1.PushNote
+	(*ServeAsk)(nil),           // 93: demes.v1.ServeAsk
+	(*AccountFileAsk)(nil),     // 94: demes.v1.AccountFileAsk
+	(*SetupLink)(nil),          // 95: demes.v1.SetupLink
+	(*CallPresence)(nil),       // 96: demes.v1.CallPresence
+	(*CallSignal)(nil),         // 97: demes.v1.CallSignal
+	(*CallRelay)(nil),          // 98: demes.v1.CallRelay
+	(*CallBeat)(nil),           // 99: demes.v1.CallBeat
+	(*CallFeedback)(nil),       // 100: demes.v1.CallFeedback
+	(*Desk)(nil),               // 101: demes.v1.Desk
+	(*DeletionsAsk)(nil),       // 102: demes.v1.DeletionsAsk
+	(*Deletions)(nil),          // 103: demes.v1.Deletions
+	(*Deletion)(nil),           // 104: demes.v1.Deletion
+	(*Knock)(nil),              // 105: demes.v1.Knock
+	(*SignedHead)(nil),         // 106: demes.v1.SignedHead
+	(*HeadBody)(nil),           // 107: demes.v1.HeadBody
+	(*ProofLetter)(nil),        // 108: demes.v1.ProofLetter
+	(*ContinueAsk)(nil),        // 109: demes.v1.ContinueAsk
+	(*KeysAsk)(nil),            // 110: demes.v1.KeysAsk
+	(*KeysInfo)(nil),           // 111: demes.v1.KeysInfo
+	(*Rejoin)(nil),             // 112: demes.v1.Rejoin
+	(*Judge)(nil),              // 113: demes.v1.Judge
+	(*RevealAsk)(nil),          // 114: demes.v1.RevealAsk
+	(*Revealed)(nil),           // 115: demes.v1.Revealed
+	(*Content)(nil),            // 116: demes.v1.Content
+	(*Raft)(nil),               // 117: demes.v1.Raft
+	(*Events)(nil),             // 118: demes.v1.Events
+	(*Appended)(nil),           // 119: demes.v1.Appended
+	(*DirectReceipts)(nil),     // 120: demes.v1.DirectReceipts
+	(*EarlyReceipt)(nil),       // 121: demes.v1.EarlyReceipt
+	(*KnownEarlyReceipts)(nil), // 122: demes.v1.KnownEarlyReceipts
+	(*Settled)(nil),            // 123: demes.v1.Settled
+	(*SettledEntry)(nil),       // 124: demes.v1.SettledEntry
+	(*Have)(nil),               // 125: demes.v1.Have
+	(*Power)(nil),              // 126: demes.v1.Power
+	(*PowerHeard)(nil),         // 127: demes.v1.PowerHeard
+	(*Version)(nil),            // 128: demes.v1.Version
+	(*Versions)(nil),           // 129: demes.v1.Versions
+	(*VersionKnown)(nil),       // 130: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 131: demes.v1.Fetch
+	(*Suspicion)(nil),          // 132: demes.v1.Suspicion
+	(*Latency)(nil),            // 133: demes.v1.Latency
+	(*Report)(nil),             // 134: demes.v1.Report
+	(*Status)(nil),             // 135: demes.v1.Status
+	(*StatusDelta)(nil),        // 136: demes.v1.StatusDelta
+	(*Cells)(nil),              // 137: demes.v1.Cells
+	(*Forward)(nil),            // 138: demes.v1.Forward
+	(*Forwarded)(nil),          // 139: demes.v1.Forwarded
+	(*Held)(nil),               // 140: demes.v1.Held
+	(*KnownMarks)(nil),         // 141: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 142: demes.v1.Delivered
+	(*Marks)(nil),              // 143: demes.v1.Marks
+	(*Positions)(nil),          // 144: demes.v1.Positions
+	(*Goodbye)(nil),            // 145: demes.v1.Goodbye
+	(*Handover)(nil),           // 146: demes.v1.Handover
+	(*HandoverBody)(nil),       // 147: demes.v1.HandoverBody
+	(*Typing)(nil),             // 148: demes.v1.Typing
+	(*Hint)(nil),               // 149: demes.v1.Hint
+	(*Realtime)(nil),           // 150: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 151: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 152: demes.v1.Mailbox
+	(*Letter)(nil),             // 153: demes.v1.Letter
+	(*LetterBody)(nil),         // 154: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 155: demes.v1.Acceptance
+	(*Slip)(nil),               // 156: demes.v1.Slip
+	(*Expulsion)(nil),          // 157: demes.v1.Expulsion
+	(*Subscription)(nil),       // 158: demes.v1.Subscription
+	(*Side)(nil),               // 159: demes.v1.Side
+	(*CouncilLetter)(nil),      // 160: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 161: demes.v1.VoterState
+	(*Dispatch)(nil),           // 162: demes.v1.Dispatch
+	(*Prepared)(nil),           // 163: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 164: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 165: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 166: demes.v1.FileLetter
+	(*FilePart)(nil),           // 167: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 168: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 169: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 170: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 171: demes.v1.Enclosed
+	(*Beat)(nil),               // 172: demes.v1.Beat
+	(*Hosting)(nil),            // 173: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 174: demes.v1.JoinAsk
+	(*Card)(nil),               // 175: demes.v1.Card
+	(*Admission)(nil),          // 176: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 177: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 178: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 179: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 180: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 181: demes.v1.AddedChat
+	(*Contact)(nil),            // 182: demes.v1.Contact
+	(*Ways)(nil),               // 183: demes.v1.Ways
+	(*Sleep)(nil),              // 184: demes.v1.Sleep
+	(*FileAsk)(nil),            // 185: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 186: demes.v1.ListChanges
+	(*ListRow)(nil),            // 187: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 188: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 189: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 190: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 191: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 192: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 193: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 194: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 195: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 196: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 197: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 198: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 199: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 200: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 201: demes.v1.FileKnown
+	(*Link)(nil),               // 202: demes.v1.Link
+	(*DeviceLink)(nil),         // 203: demes.v1.DeviceLink
+	(*MoveAsk_Chat)(nil),       // 204: demes.v1.MoveAsk.Chat
+	(*Previews_Reader)(nil),    // 205: demes.v1.Previews.Reader
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -17953,7 +17826,7 @@ var file_demes_proto_depIdxs = []int32{
 	23,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
 	21,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
 	22,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
-	206, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	204, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
 	18,  // 10: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
 	26,  // 11: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
 	27,  // 12: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
@@ -17962,277 +17835,271 @@ var file_demes_proto_depIdxs = []int32{
 	29,  // 15: demes.v1.PlanRecord.ranks:type_name -> demes.v1.Rank
 	18,  // 16: demes.v1.Found.cert:type_name -> demes.v1.DeviceCert
 	33,  // 17: demes.v1.Commit.changes:type_name -> demes.v1.Change
-	41,  // 18: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
-	49,  // 19: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
-	49,  // 20: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
+	42,  // 18: demes.v1.Commit.notes:type_name -> demes.v1.RemovalNote
+	50,  // 19: demes.v1.Change.add:type_name -> demes.v1.JoinRequest
+	50,  // 20: demes.v1.KeeperChange.add:type_name -> demes.v1.JoinRequest
 	36,  // 21: demes.v1.KeeperChange.moved:type_name -> demes.v1.KeeperPlace
-	40,  // 22: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
-	43,  // 23: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
-	41,  // 24: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
+	41,  // 22: demes.v1.Exclusions.removals:type_name -> demes.v1.Removal
+	44,  // 23: demes.v1.Exclusions.invites:type_name -> demes.v1.CancelledInvite
+	42,  // 24: demes.v1.Removal.note:type_name -> demes.v1.RemovalNote
 	18,  // 25: demes.v1.Credential.cert:type_name -> demes.v1.DeviceCert
 	18,  // 26: demes.v1.JoinBody.cert:type_name -> demes.v1.DeviceCert
-	69,  // 27: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
-	65,  // 28: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
-	64,  // 29: demes.v1.MessageContent.file:type_name -> demes.v1.File
-	54,  // 30: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
-	64,  // 31: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
-	53,  // 32: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
-	58,  // 33: demes.v1.Activity.poll:type_name -> demes.v1.Poll
-	57,  // 34: demes.v1.Activity.app:type_name -> demes.v1.App
-	55,  // 35: demes.v1.Activity.call:type_name -> demes.v1.Call
+	70,  // 27: demes.v1.MessageContent.reply_to:type_name -> demes.v1.EventRef
+	66,  // 28: demes.v1.MessageContent.amend:type_name -> demes.v1.Amend
+	65,  // 29: demes.v1.MessageContent.file:type_name -> demes.v1.File
+	55,  // 30: demes.v1.MessageContent.activity:type_name -> demes.v1.Activity
+	65,  // 31: demes.v1.MessageContent.more_files:type_name -> demes.v1.File
+	54,  // 32: demes.v1.MessageContent.link_preview:type_name -> demes.v1.LinkPreview
+	59,  // 33: demes.v1.Activity.poll:type_name -> demes.v1.Poll
+	58,  // 34: demes.v1.Activity.app:type_name -> demes.v1.App
+	56,  // 35: demes.v1.Activity.call:type_name -> demes.v1.Call
 	1,   // 36: demes.v1.CallStep.kind:type_name -> demes.v1.CallStep.Kind
 	18,  // 37: demes.v1.Action.cert:type_name -> demes.v1.DeviceCert
-	63,  // 38: demes.v1.Action.choice:type_name -> demes.v1.Choice
-	60,  // 39: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
-	61,  // 40: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
-	56,  // 41: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
-	62,  // 42: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
-	60,  // 43: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
-	69,  // 44: demes.v1.Amend.target:type_name -> demes.v1.EventRef
-	59,  // 45: demes.v1.Amend.action:type_name -> demes.v1.Action
-	66,  // 46: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
-	68,  // 47: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	154, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
-	67,  // 49: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
+	64,  // 38: demes.v1.Action.choice:type_name -> demes.v1.Choice
+	61,  // 39: demes.v1.Action.app_update:type_name -> demes.v1.AppUpdate
+	62,  // 40: demes.v1.Action.app_part:type_name -> demes.v1.AppPart
+	57,  // 41: demes.v1.Action.call_step:type_name -> demes.v1.CallStep
+	63,  // 42: demes.v1.AppUpdate.notices:type_name -> demes.v1.AppNotice
+	61,  // 43: demes.v1.AppPart.rest:type_name -> demes.v1.AppUpdate
+	70,  // 44: demes.v1.Amend.target:type_name -> demes.v1.EventRef
+	60,  // 45: demes.v1.Amend.action:type_name -> demes.v1.Action
+	67,  // 46: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
+	69,  // 47: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
+	152, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	68,  // 49: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
 	18,  // 50: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	14,  // 51: demes.v1.Entry.event:type_name -> demes.v1.Event
 	24,  // 52: demes.v1.Entry.record:type_name -> demes.v1.Record
 	17,  // 53: demes.v1.Continuation.base:type_name -> demes.v1.Head
 	30,  // 54: demes.v1.Continuation.heir:type_name -> demes.v1.Found
-	72,  // 55: demes.v1.Lines.stands:type_name -> demes.v1.Stand
-	77,  // 56: demes.v1.State.members:type_name -> demes.v1.MemberState
-	79,  // 57: demes.v1.State.gone:type_name -> demes.v1.GoneState
-	80,  // 58: demes.v1.State.invites:type_name -> demes.v1.InviteState
+	73,  // 55: demes.v1.Lines.stands:type_name -> demes.v1.Stand
+	78,  // 56: demes.v1.State.members:type_name -> demes.v1.MemberState
+	80,  // 57: demes.v1.State.gone:type_name -> demes.v1.GoneState
+	81,  // 58: demes.v1.State.invites:type_name -> demes.v1.InviteState
 	29,  // 59: demes.v1.State.plan:type_name -> demes.v1.Rank
-	46,  // 60: demes.v1.State.settings:type_name -> demes.v1.Settings
-	76,  // 61: demes.v1.State.refreshed:type_name -> demes.v1.Instant
-	78,  // 62: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
-	18,  // 63: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
-	76,  // 64: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
-	18,  // 65: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
-	18,  // 66: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
-	17,  // 67: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
-	75,  // 68: demes.v1.Base.state:type_name -> demes.v1.State
-	74,  // 69: demes.v1.Base.lines:type_name -> demes.v1.Lines
-	14,  // 70: demes.v1.Base.found:type_name -> demes.v1.Event
-	88,  // 71: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	178, // 72: demes.v1.Base.admission:type_name -> demes.v1.Admission
-	40,  // 73: demes.v1.Base.removals:type_name -> demes.v1.Removal
-	88,  // 74: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	154, // 75: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
-	84,  // 76: demes.v1.Base.prologue:type_name -> demes.v1.PrologueGrants
-	87,  // 77: demes.v1.Prologue.events:type_name -> demes.v1.PrologueEvent
-	86,  // 78: demes.v1.Prologue.states:type_name -> demes.v1.PrologueState
-	18,  // 79: demes.v1.Prologue.certs:type_name -> demes.v1.DeviceCert
-	69,  // 80: demes.v1.PrologueState.message:type_name -> demes.v1.EventRef
-	87,  // 81: demes.v1.PrologueState.amends:type_name -> demes.v1.PrologueEvent
-	14,  // 82: demes.v1.PrologueEvent.event:type_name -> demes.v1.Event
-	14,  // 83: demes.v1.Retitled.event:type_name -> demes.v1.Event
-	119, // 84: demes.v1.Frame.raft:type_name -> demes.v1.Raft
-	120, // 85: demes.v1.Frame.events:type_name -> demes.v1.Events
-	125, // 86: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	127, // 87: demes.v1.Frame.have:type_name -> demes.v1.Have
-	133, // 88: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	134, // 89: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
-	74,  // 90: demes.v1.Frame.lines:type_name -> demes.v1.Lines
-	111, // 91: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	135, // 92: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	137, // 93: demes.v1.Frame.status:type_name -> demes.v1.Status
-	147, // 94: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	148, // 95: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	153, // 96: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	150, // 97: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	145, // 98: demes.v1.Frame.marks:type_name -> demes.v1.Marks
-	121, // 99: demes.v1.Frame.appended:type_name -> demes.v1.Appended
-	112, // 100: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
-	113, // 101: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
-	114, // 102: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
-	115, // 103: demes.v1.Frame.judge:type_name -> demes.v1.Judge
-	116, // 104: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
-	117, // 105: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
-	108, // 106: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
-	107, // 107: demes.v1.Frame.knock:type_name -> demes.v1.Knock
-	104, // 108: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
-	105, // 109: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	152, // 110: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	128, // 111: demes.v1.Frame.power:type_name -> demes.v1.Power
-	129, // 112: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
-	103, // 113: demes.v1.Frame.desk:type_name -> demes.v1.Desk
-	98,  // 114: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	154, // 115: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	204, // 116: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	185, // 117: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	167, // 118: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	183, // 119: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
-	90,  // 120: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	165, // 121: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	166, // 122: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	140, // 123: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	141, // 124: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	151, // 125: demes.v1.Frame.hint:type_name -> demes.v1.Hint
-	20,  // 126: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
-	2,   // 127: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
-	100, // 128: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
-	92,  // 129: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
-	91,  // 130: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
-	69,  // 131: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
-	3,   // 132: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	207, // 133: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
-	16,  // 134: demes.v1.PushNote.held:type_name -> demes.v1.Mark
-	92,  // 135: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
-	93,  // 136: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	204, // 137: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	184, // 138: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
-	4,   // 139: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
-	69,  // 140: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
-	5,   // 141: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
-	6,   // 142: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
-	99,  // 143: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
-	17,  // 144: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
-	16,  // 145: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
-	106, // 146: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
-	14,  // 147: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	176, // 148: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
-	108, // 149: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
-	17,  // 150: demes.v1.HeadBody.head:type_name -> demes.v1.Head
-	108, // 151: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
-	17,  // 152: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
-	17,  // 153: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
-	69,  // 154: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
-	118, // 155: demes.v1.Revealed.contents:type_name -> demes.v1.Content
-	41,  // 156: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	148, // 157: demes.v1.Raft.note:type_name -> demes.v1.Handover
-	14,  // 158: demes.v1.Events.events:type_name -> demes.v1.Event
-	16,  // 159: demes.v1.Appended.marks:type_name -> demes.v1.Mark
-	122, // 160: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	146, // 161: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
-	123, // 162: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	146, // 163: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
-	123, // 164: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	126, // 165: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
-	17,  // 166: demes.v1.Settled.head:type_name -> demes.v1.Head
-	108, // 167: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	14,  // 168: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	24,  // 169: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 170: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 171: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 172: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 173: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	130, // 174: demes.v1.Have.version:type_name -> demes.v1.Version
-	41,  // 175: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	128, // 176: demes.v1.Have.power:type_name -> demes.v1.Power
-	132, // 177: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	130, // 178: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	136, // 179: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	142, // 180: demes.v1.Status.held:type_name -> demes.v1.Held
-	136, // 181: demes.v1.Status.reports:type_name -> demes.v1.Report
-	108, // 182: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	138, // 183: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	139, // 184: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 185: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	146, // 186: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	142, // 187: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	144, // 188: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	146, // 189: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 190: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 191: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	146, // 192: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	146, // 193: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 194: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	69,  // 195: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	69,  // 196: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	127, // 197: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 198: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	125, // 199: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	170, // 200: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	172, // 201: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	176, // 202: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	162, // 203: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	161, // 204: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	89,  // 205: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	146, // 206: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 207: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	157, // 208: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	158, // 209: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	110, // 210: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	123, // 211: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 212: demes.v1.Slip.head:type_name -> demes.v1.Head
-	172, // 213: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	154, // 214: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	159, // 215: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 216: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	172, // 217: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	41,  // 218: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	74,  // 219: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	163, // 220: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	125, // 221: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 222: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	89,  // 223: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	204, // 224: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	183, // 225: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	169, // 226: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	69,  // 227: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	171, // 228: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	104, // 229: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	171, // 230: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	171, // 231: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	126, // 232: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	118, // 233: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	85,  // 234: demes.v1.Enclosed.prologue:type_name -> demes.v1.Prologue
-	105, // 235: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	87,  // 236: demes.v1.Enclosed.newest:type_name -> demes.v1.PrologueEvent
-	175, // 237: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 238: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	49,  // 239: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	180, // 240: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	204, // 241: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	183, // 242: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	183, // 243: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	177, // 244: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 245: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	95,  // 246: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	96,  // 247: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 248: demes.v1.Card.head:type_name -> demes.v1.Head
-	178, // 249: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	41,  // 250: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 251: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	83,  // 252: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	184, // 253: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	182, // 254: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	177, // 255: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 256: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 257: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	90,  // 258: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 259: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 260: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	183, // 261: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	184, // 262: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 263: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 264: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	192, // 265: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	200, // 266: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	193, // 267: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	196, // 268: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	188, // 269: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	188, // 270: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	189, // 271: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 272: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 273: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 274: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 275: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	69,  // 276: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	199, // 277: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 278: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	198, // 279: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	201, // 280: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	203, // 281: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	184, // 282: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	184, // 283: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	284, // [284:284] is the sub-list for method output_type
-	284, // [284:284] is the sub-list for method input_type
-	284, // [284:284] is the sub-list for extension type_name
-	284, // [284:284] is the sub-list for extension extendee
-	0,   // [0:284] is the sub-list for field type_name
+	47,  // 60: demes.v1.State.settings:type_name -> demes.v1.Settings
+	77,  // 61: demes.v1.State.refreshed:type_name -> demes.v1.Instant
+	79,  // 62: demes.v1.State.keepers:type_name -> demes.v1.KeeperState
+	38,  // 63: demes.v1.State.history:type_name -> demes.v1.HistoryChoice
+	18,  // 64: demes.v1.MemberState.cert:type_name -> demes.v1.DeviceCert
+	77,  // 65: demes.v1.MemberState.rejoined:type_name -> demes.v1.Instant
+	18,  // 66: demes.v1.KeeperState.cert:type_name -> demes.v1.DeviceCert
+	18,  // 67: demes.v1.KnownDevice.cert:type_name -> demes.v1.DeviceCert
+	17,  // 68: demes.v1.HistoryEnd.head:type_name -> demes.v1.Head
+	76,  // 69: demes.v1.Base.state:type_name -> demes.v1.State
+	75,  // 70: demes.v1.Base.lines:type_name -> demes.v1.Lines
+	14,  // 71: demes.v1.Base.found:type_name -> demes.v1.Event
+	86,  // 72: demes.v1.Base.title:type_name -> demes.v1.Retitled
+	176, // 73: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	41,  // 74: demes.v1.Base.removals:type_name -> demes.v1.Removal
+	86,  // 75: demes.v1.Base.board:type_name -> demes.v1.Retitled
+	152, // 76: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	14,  // 77: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
+	14,  // 78: demes.v1.Retitled.event:type_name -> demes.v1.Event
+	117, // 79: demes.v1.Frame.raft:type_name -> demes.v1.Raft
+	118, // 80: demes.v1.Frame.events:type_name -> demes.v1.Events
+	123, // 81: demes.v1.Frame.settled:type_name -> demes.v1.Settled
+	125, // 82: demes.v1.Frame.have:type_name -> demes.v1.Have
+	131, // 83: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	132, // 84: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	75,  // 85: demes.v1.Frame.lines:type_name -> demes.v1.Lines
+	109, // 86: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
+	133, // 87: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	135, // 88: demes.v1.Frame.status:type_name -> demes.v1.Status
+	145, // 89: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	146, // 90: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	151, // 91: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	148, // 92: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	143, // 93: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	119, // 94: demes.v1.Frame.appended:type_name -> demes.v1.Appended
+	110, // 95: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
+	111, // 96: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
+	112, // 97: demes.v1.Frame.rejoin:type_name -> demes.v1.Rejoin
+	113, // 98: demes.v1.Frame.judge:type_name -> demes.v1.Judge
+	114, // 99: demes.v1.Frame.reveal_ask:type_name -> demes.v1.RevealAsk
+	115, // 100: demes.v1.Frame.revealed:type_name -> demes.v1.Revealed
+	106, // 101: demes.v1.Frame.head:type_name -> demes.v1.SignedHead
+	105, // 102: demes.v1.Frame.knock:type_name -> demes.v1.Knock
+	102, // 103: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
+	103, // 104: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
+	150, // 105: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	126, // 106: demes.v1.Frame.power:type_name -> demes.v1.Power
+	127, // 107: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	101, // 108: demes.v1.Frame.desk:type_name -> demes.v1.Desk
+	96,  // 109: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
+	152, // 110: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	202, // 111: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	183, // 112: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	165, // 113: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	181, // 114: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	88,  // 115: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
+	163, // 116: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	164, // 117: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	138, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	139, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	149, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	20,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
+	2,   // 122: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
+	98,  // 123: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
+	90,  // 124: demes.v1.ServerOffer.preview_keys:type_name -> demes.v1.PreviewKey
+	89,  // 125: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
+	70,  // 126: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
+	3,   // 127: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
+	205, // 128: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	16,  // 129: demes.v1.PushNote.held:type_name -> demes.v1.Mark
+	90,  // 130: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
+	91,  // 131: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
+	202, // 132: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	182, // 133: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	4,   // 134: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
+	70,  // 135: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
+	5,   // 136: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
+	6,   // 137: demes.v1.CallPresence.pairing:type_name -> demes.v1.CallPresence.Pairing
+	97,  // 138: demes.v1.CallPresence.signal:type_name -> demes.v1.CallSignal
+	17,  // 139: demes.v1.DeletionsAsk.held:type_name -> demes.v1.Head
+	16,  // 140: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
+	104, // 141: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
+	14,  // 142: demes.v1.Deletion.event:type_name -> demes.v1.Event
+	174, // 143: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	106, // 144: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
+	17,  // 145: demes.v1.HeadBody.head:type_name -> demes.v1.Head
+	106, // 146: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
+	17,  // 147: demes.v1.ProofLetter.unproven:type_name -> demes.v1.Head
+	17,  // 148: demes.v1.ProofLetter.samples:type_name -> demes.v1.Head
+	70,  // 149: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
+	116, // 150: demes.v1.Revealed.contents:type_name -> demes.v1.Content
+	42,  // 151: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
+	146, // 152: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	14,  // 153: demes.v1.Events.events:type_name -> demes.v1.Event
+	16,  // 154: demes.v1.Appended.marks:type_name -> demes.v1.Mark
+	120, // 155: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
+	144, // 156: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	121, // 157: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
+	144, // 158: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	121, // 159: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
+	124, // 160: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	17,  // 161: demes.v1.Settled.head:type_name -> demes.v1.Head
+	106, // 162: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
+	14,  // 163: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	24,  // 164: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 165: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 166: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 167: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 168: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	128, // 169: demes.v1.Have.version:type_name -> demes.v1.Version
+	42,  // 170: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	126, // 171: demes.v1.Have.power:type_name -> demes.v1.Power
+	130, // 172: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	128, // 173: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	134, // 174: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	140, // 175: demes.v1.Status.held:type_name -> demes.v1.Held
+	134, // 176: demes.v1.Status.reports:type_name -> demes.v1.Report
+	106, // 177: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	136, // 178: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	137, // 179: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 180: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	144, // 181: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	140, // 182: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	142, // 183: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	144, // 184: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 185: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 186: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	144, // 187: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	144, // 188: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 189: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	70,  // 190: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	70,  // 191: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	125, // 192: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 193: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	123, // 194: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	168, // 195: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	170, // 196: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	174, // 197: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	160, // 198: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	159, // 199: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	87,  // 200: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	144, // 201: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 202: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	155, // 203: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	156, // 204: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	108, // 205: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	121, // 206: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 207: demes.v1.Slip.head:type_name -> demes.v1.Head
+	170, // 208: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	152, // 209: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	157, // 210: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 211: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	170, // 212: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	42,  // 213: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	75,  // 214: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	161, // 215: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	123, // 216: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 217: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	87,  // 218: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	202, // 219: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	181, // 220: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	167, // 221: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	70,  // 222: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	169, // 223: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	102, // 224: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	169, // 225: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	169, // 226: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	124, // 227: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	116, // 228: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	103, // 229: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	85,  // 230: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	173, // 231: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 232: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	50,  // 233: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	178, // 234: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	202, // 235: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	181, // 236: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	181, // 237: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	175, // 238: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 239: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	93,  // 240: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	94,  // 241: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 242: demes.v1.Card.head:type_name -> demes.v1.Head
+	176, // 243: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	42,  // 244: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 245: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	84,  // 246: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	182, // 247: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	180, // 248: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	175, // 249: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 250: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 251: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	88,  // 252: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 253: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 254: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	181, // 255: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	182, // 256: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 257: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 258: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	190, // 259: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	198, // 260: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	191, // 261: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	194, // 262: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	186, // 263: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	186, // 264: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	187, // 265: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 266: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 267: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 268: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 269: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	70,  // 270: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	197, // 271: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 272: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	196, // 273: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	199, // 274: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	201, // 275: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	182, // 276: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	182, // 277: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	278, // [278:278] is the sub-list for method output_type
+	278, // [278:278] is the sub-list for method input_type
+	278, // [278:278] is the sub-list for extension type_name
+	278, // [278:278] is the sub-list for extension extendee
+	0,   // [0:278] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18254,19 +18121,19 @@ func file_demes_proto_init() {
 		(*KeeperChange_Remove)(nil),
 		(*KeeperChange_Moved)(nil),
 	}
-	file_demes_proto_msgTypes[38].OneofWrappers = []any{}
-	file_demes_proto_msgTypes[40].OneofWrappers = []any{
+	file_demes_proto_msgTypes[39].OneofWrappers = []any{}
+	file_demes_proto_msgTypes[41].OneofWrappers = []any{
 		(*Activity_Poll)(nil),
 		(*Activity_App)(nil),
 		(*Activity_Call)(nil),
 	}
-	file_demes_proto_msgTypes[45].OneofWrappers = []any{
+	file_demes_proto_msgTypes[46].OneofWrappers = []any{
 		(*Action_Choice)(nil),
 		(*Action_AppUpdate)(nil),
 		(*Action_AppPart)(nil),
 		(*Action_CallStep)(nil),
 	}
-	file_demes_proto_msgTypes[51].OneofWrappers = []any{
+	file_demes_proto_msgTypes[52].OneofWrappers = []any{
 		(*Amend_Edit)(nil),
 		(*Amend_Delete)(nil),
 		(*Amend_React)(nil),
@@ -18274,7 +18141,7 @@ func file_demes_proto_init() {
 		(*Amend_Title)(nil),
 		(*Amend_Action)(nil),
 	}
-	file_demes_proto_msgTypes[52].OneofWrappers = []any{
+	file_demes_proto_msgTypes[53].OneofWrappers = []any{
 		(*BoardChange_Description)(nil),
 		(*BoardChange_Picture)(nil),
 		(*BoardChange_Portrait)(nil),
@@ -18286,11 +18153,11 @@ func file_demes_proto_init() {
 		(*BoardChange_TimerS)(nil),
 		(*BoardChange_Anew)(nil),
 	}
-	file_demes_proto_msgTypes[56].OneofWrappers = []any{
+	file_demes_proto_msgTypes[57].OneofWrappers = []any{
 		(*Entry_Event)(nil),
 		(*Entry_Record)(nil),
 	}
-	file_demes_proto_msgTypes[75].OneofWrappers = []any{
+	file_demes_proto_msgTypes[73].OneofWrappers = []any{
 		(*Frame_Raft)(nil),
 		(*Frame_Events)(nil),
 		(*Frame_Settled)(nil),
@@ -18334,12 +18201,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[112].OneofWrappers = []any{
+	file_demes_proto_msgTypes[110].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[144].OneofWrappers = []any{
+	file_demes_proto_msgTypes[142].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -18353,7 +18220,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   194,
+			NumMessages:   192,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -11,7 +11,7 @@ const (
 	// Release counts the releases of DeMes. Members tell it each other, to show who is ahead.
 	Release = 9
 	// Rules are the newest rules of the log that this program knows.
-	Rules = LargeRules
+	Rules = HistoryRules
 	// oldestPeer is the first release that speaks this program's protocol. It rises with the protocol ids.
 	oldestPeer = 9
 )
@@ -21,6 +21,9 @@ const (
 	BaseRules = 2
 	// LargeRules allow more devices in a chat, and the larger commits that these need.
 	LargeRules = 3
+	// HistoryRules judge a join by the history setting and by the inviter's right. Every program of this protocol knows
+	// them, so a host switches them on before it orders anything.
+	HistoryRules = 4
 )
 
 // ErrNewer means that something is genuine, and of a kind that only a newer release knows.
@@ -38,6 +41,10 @@ func IsOutdated(v *Version) bool { return v.GetRelease() < oldestPeer }
 
 // RulesOr returns the rules that a field names: the base rules if it is absent.
 func RulesOr(field uint32) uint32 { return max(field, BaseRules) }
+
+// KnownRules returns the newest rules that a device knows, given those that it has named. A stored report or request may
+// name fewer, but its device takes part only after its update.
+func KnownRules(field uint32) uint32 { return max(field, HistoryRules) }
 
 // RulesIn returns the rules that a record switches on; 0 if it is of another kind. It checks nothing.
 func RulesIn(r *Record) uint32 {

@@ -2834,8 +2834,6 @@ export interface components {
             /** @enum {string} */
             mode: "settled" | "provisional";
             next: components["schemas"]["Peer"] | null;
-            /** @description The next person to join gets all earlier messages, whatever the invite says: the chat is a lobby, or has never had a guest. */
-            next_sees_all?: boolean;
             /** @description The chat holds the user's notes to self. Only their own devices are in it, and nobody can be invited. */
             notes?: boolean;
             /** @description A change has waited three days for silent voters. Ask the user whether to continue without those in can_continue. */
@@ -3251,7 +3249,7 @@ export interface components {
             members: number;
         };
         FoundInputBody: {
-            /** @description The chat's setting: by default, an invite shares all earlier messages (true) or none (false). Without it, an invite shares the imports and what the founder wrote alone. The people in with get everything. */
+            /** @description The chat's setting: whoever joins later sees all earlier messages. Default: false. */
             history?: boolean;
             /** @description Wait in a lobby until the founder starts the chat. Without it, the founder can write at once. */
             lobby?: boolean;
@@ -3603,8 +3601,6 @@ export interface components {
              * @description Seconds until it stops working. Default: 7 days.
              */
             expires_in_s?: number;
-            /** @description People who join with it can see earlier messages. Default: the chat's setting. */
-            history?: boolean;
             /** @description Only one keeper can join with it, within 7 days. The other fields have no effect then. */
             keeper?: boolean;
             /**
@@ -3612,8 +3608,6 @@ export interface components {
              * @description How many people can join with it. Default: 10.
              */
             uses?: number;
-            /** @description People who join with it get neither the shared imports nor what the founder wrote alone. Refused with history, and until a first guest has joined, who always gets everything. */
-            without_past?: boolean;
         };
         InvitesOutput: {
             /** @description Those that expire first come first. */
@@ -4211,13 +4205,11 @@ export interface components {
             expires_at: string;
             /** @description The person whom this device has invited by name with it. */
             for?: string;
-            /** @description People who join with it can see earlier messages. */
+            /** @description People who join with it now can see earlier messages, as the chat's setting decides. */
             history: boolean;
             id: string;
             /** @description Only a keeper can join with it. */
             keeper: boolean;
-            /** @description People who join with it get the shared imports, and what the founder wrote alone. */
-            past?: boolean;
             /**
              * Format: int64
              * @description How many more can join with it.
@@ -4318,8 +4310,6 @@ export interface components {
         PeopleInputBody: {
             /** @description People who share another chat with this user. */
             accounts: string[];
-            /** @description They can see earlier messages. Default: the chat's setting. */
-            history?: boolean;
         };
         Person: {
             account: string;
@@ -4930,10 +4920,8 @@ export interface components {
             copies: number;
             /** Format: int64 */
             disappear_after_s: number;
-            /** @description By default, a new invite shares all earlier messages. */
+            /** @description Whoever joins sees all earlier messages. */
             history?: boolean;
-            /** @description By default, a new invite shares no earlier message. With neither this nor history, nobody has chosen: it shares the imports, and what the founder wrote alone. */
-            without_past?: boolean;
         };
         SetupLinkOutput: {
             /** Format: date-time */

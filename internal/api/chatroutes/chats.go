@@ -103,7 +103,7 @@ type foundInput struct {
 		Lobby   bool     `json:"lobby,omitempty" doc:"Wait in a lobby until the founder starts the chat. Without it, the founder can write at once."`
 		With    []string `json:"with,omitempty" maxItems:"64" doc:"The accounts of people who share another chat with this user. They join by themselves when they are online. Without a title, one person whose own chat is still in offered gives wrong-phase: wait for that join, or cancel it."`
 		Notes   bool     `json:"notes,omitempty" doc:"Open the user's notes to self, a chat of their own devices alone. It is created if there is none. Not with other fields."`
-		History *bool    `json:"history,omitempty" doc:"The chat's setting: by default, an invite shares all earlier messages (true) or none (false). Without it, an invite shares the imports and what the founder wrote alone. The people in with get everything."`
+		History *bool    `json:"history,omitempty" doc:"The chat's setting: whoever joins later sees all earlier messages. Default: false."`
 
 		NoServer bool `json:"no_server,omitempty" doc:"Do not add the server to which the user has agreed for new chats."`
 	}
@@ -244,11 +244,9 @@ func setPrefs(ctx context.Context, n *node.Node, in *deskInput) (*route.Answer[d
 type inviteInput struct {
 	route.ChatPath
 	Body *struct {
-		Uses        int   `json:"uses,omitempty" minimum:"1" maximum:"10000" doc:"How many people can join with it. Default: 10."`
-		ExpiresIn   int   `json:"expires_in_s,omitempty" minimum:"1" maximum:"31536000" doc:"Seconds until it stops working. Default: 7 days."`
-		History     *bool `json:"history,omitempty" doc:"People who join with it can see earlier messages. Default: the chat's setting."`
-		WithoutPast bool  `json:"without_past,omitempty" doc:"People who join with it get neither the shared imports nor what the founder wrote alone. Refused with history, and until a first guest has joined, who always gets everything."`
-		Keeper      bool  `json:"keeper,omitempty" doc:"Only one keeper can join with it, within 7 days. The other fields have no effect then."`
+		Uses      int  `json:"uses,omitempty" minimum:"1" maximum:"10000" doc:"How many people can join with it. Default: 10."`
+		ExpiresIn int  `json:"expires_in_s,omitempty" minimum:"1" maximum:"31536000" doc:"Seconds until it stops working. Default: 7 days."`
+		Keeper    bool `json:"keeper,omitempty" doc:"Only one keeper can join with it, within 7 days. The other fields have no effect then."`
 	}
 }
 
@@ -258,22 +256,10 @@ func makeInvite(ctx context.Context, n *node.Node, in *inviteInput) (*route.Answ
 		return route.Answered(chatInviteView(n, link, "", expires), err)
 	}
 	var uses, seconds int
-	var chosen *bool
 	if in.Body != nil {
-		uses, seconds, chosen = in.Body.Uses, in.Body.ExpiresIn, in.Body.History
+		uses, seconds = in.Body.Uses, in.Body.ExpiresIn
 	}
-	if in.Body != nil && in.Body.WithoutPast {
-		if chosen != nil && *chosen {
-			return nil, problem.BadField("body.without_past", "cannot be combined with history")
-		}
-		link, expires, err := n.InviteWithoutPast(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second)
-		return answerInvite(ctx, n, in.ChatID(), link, expires, err)
-	}
-	history, err := n.SharesHistory(ctx, in.ChatID(), chosen)
-	if err != nil {
-		return nil, err
-	}
-	link, expires, err := n.Invite(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second, history)
+	link, expires, err := n.Invite(ctx, in.ChatID(), uses, time.Duration(seconds)*time.Second)
 	return answerInvite(ctx, n, in.ChatID(), link, expires, err)
 }
 
@@ -281,7 +267,6 @@ type peopleInput struct {
 	route.ChatPath
 	Body struct {
 		Accounts []string `json:"accounts" minItems:"1" maxItems:"64" doc:"People who share another chat with this user."`
-		History  *bool    `json:"history,omitempty" doc:"They can see earlier messages. Default: the chat's setting."`
 	}
 }
 
@@ -290,11 +275,7 @@ func addPeople(ctx context.Context, n *node.Node, in *peopleInput) (*route.Empty
 	if err != nil {
 		return nil, err
 	}
-	history, err := n.SharesHistory(ctx, in.ChatID(), in.Body.History)
-	if err != nil {
-		return nil, err
-	}
-	return route.Done(n.AddPeople(ctx, in.ChatID(), people, history))
+	return route.Done(n.AddPeople(ctx, in.ChatID(), people))
 }
 
 func accountIDs(texts []string) (out []demes.AccountID, err error) {

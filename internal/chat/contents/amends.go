@@ -91,7 +91,7 @@ func (c *Contents) isAuthorized(about amend, target demes.EventID) bool {
 	// An unsettled change counts as it would in the next entry: after a rollback, its author's role may be unsettled too.
 	index := cmp.Or(about.Index, c.facts.State().Head.Index+1)
 	// A guest does not know the roles from before it joined, so the sender of a prologue has checked those.
-	hasRight := c.roster.MayAmend(about.Event.ID.Device, target.Device, about.Says, index) || c.prologue.indexOf(about.Event) != 0
+	hasRight := c.roster.MayAmend(about.Event.ID.Device, target.Device, about.Says, index) || c.prologueIndexOf(about.Event) != 0
 	return hasRight && c.standingAt(about.Event, about.Index).Allows(c.effectOf(about.Event, about.Says))
 }
 

@@ -414,7 +414,7 @@ func (as *Aside) orderAmends(amends []journal.Entry) []journal.Entry {
 			// A rolled-back change sorts before everything committed after the rollback.
 			after[id] = as.events.at[id].index
 			// A mini app update needs a unique Index, which only a prologue gives it.
-			amends[i].Index = as.contents.prologue.indexOf(entry.Event)
+			amends[i].Index = as.contents.prologueIndexOf(entry.Event)
 			if said, _ := wire.OpenContent(entry.Event, entry.Event.Plain); !wire.IsOfApp(said.GetAmend().GetAction()) {
 				amends[i].Index = after[id]
 			}

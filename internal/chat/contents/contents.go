@@ -43,7 +43,7 @@ type Contents struct {
 	index    *amends.Index
 	aside    *Aside
 	fetcher  *Fetcher
-	prologue *Prologue
+	prologue prologue
 	timers   *Timers
 	views    *Views
 
@@ -72,7 +72,6 @@ func New(
 	c.metadata.SetProvisional(func() metadata.View { return c.Views().Provisional().View })
 	c.aside = &Aside{facts: facts, roster: roster, out: out, index: c.index, contents: c}
 	c.fetcher = &Fetcher{facts: facts, roster: roster, peers: peers, out: out, keys: keys, contents: c}
-	c.prologue = &Prologue{facts: facts, roster: roster, peers: peers, out: out, contents: c, stored: prologueState{States: &receivedStates{}}}
 	c.timers = &Timers{facts: facts, peers: peers, out: out, outbox: own, contents: c}
 	c.views = &Views{
 		facts: facts, roster: roster, peers: peers, reads: reads,

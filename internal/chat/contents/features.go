@@ -76,7 +76,7 @@ func (r reader) ActionsOf(message demes.EventID) []feature.Change {
 func (r reader) Stored(id demes.EventID) (journal.Entry, bool) {
 	entry, known, err := r.c.facts.Store().Event(r.ChatID(), id)
 	if known && entry.Index == 0 {
-		entry.Index = r.c.prologue.indexOf(entry.Event)
+		entry.Index = r.c.prologueIndexOf(entry.Event)
 	}
 	return entry, known && err == nil
 }

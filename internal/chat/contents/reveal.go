@@ -203,10 +203,6 @@ func (fr *Fetcher) StepRevealAsk(from demes.DeviceID, m *wire.RevealAsk) error {
 	if m.GetFrom() == pendingIndex {
 		return fr.revealPending(from, m.GetPending())
 	}
-	if m.GetFrom() == prologueIndex {
-		fr.contents.prologue.queueRequest(from)
-		return nil
-	}
 	since := fr.facts.State().MayReadFrom(from)
 	if m.GetFrom() == 0 || m.GetTo() < m.GetFrom() {
 		return fmt.Errorf("contents %d to %d: %w", m.GetFrom(), m.GetTo(), wire.ErrInvalid)
@@ -258,9 +254,6 @@ func (fr *Fetcher) WithholdFromRemoved() {
 func (fr *Fetcher) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 	if m.GetFrom() == pendingIndex {
 		return fr.handleRevealedPending(from, m)
-	}
-	if m.GetFrom() == prologueIndex {
-		return fr.contents.prologue.handleRevealed(from, m)
 	}
 	isAwaited := fr.awaited == from && !fr.noKeys.Empty()
 	coversFirstMissing := m.GetFrom() <= fr.noKeys.From && fr.noKeys.From <= m.GetTo()

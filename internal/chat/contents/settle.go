@@ -18,9 +18,6 @@ func (c *Contents) OpenSettled(entry *journal.Entry) {
 	if e.Kind == demes.KindCommit {
 		c.metadata.PrunePortraits()
 	}
-	if entry.Void == "" && !c.facts.IsKeeper() {
-		c.prologue.recordSettled(e)
-	}
 	if held := c.facts.Pending().Get(e.ID); entry.Void != "" && held != nil && held.Hash == e.Hash {
 		c.timers.expire(held, c.timers.unsettledExpiry(held))
 	}
@@ -68,8 +65,6 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 	if e.Kind == demes.KindAmend {
 		c.applyAmend(e, entry.Index)
 		c.changes.Opened(entry)
-	} else {
-		c.prologue.recordImport(e)
 	}
 }
 

@@ -129,13 +129,16 @@ func (vs *Views) awaitsContentAfter(index uint64) bool {
 // lacksState reports whether a message may have amends in a part of the log that this device does not have. index is
 // the message's log index, or 0.
 func (vs *Views) lacksState(id demes.EventID, index uint64) bool {
+	if vs.facts.Config().Planted.Has(planted.Stateless) {
+		return false
+	}
 	first := vs.facts.Log().First()
 	isBeforeGap := index != 0 && index+1 < first
 	if at, isAside := vs.aside.events.at[id]; isAside && index == 0 {
 		// Entering again moves all anchors to the end of the log, also those of a prologue.
 		isBeforeGap = at.index < first || vs.contents.prologue.has(id)
 	}
-	return (isBeforeGap || vs.mayNotReadAfter(index)) && !vs.contents.prologue.hasState(id)
+	return (isBeforeGap || vs.mayNotReadAfter(index)) && !vs.contents.hasPrologueState(id)
 }
 
 // mayNotReadAfter reports whether the log has contents after index that settled between two memberships of the user,

@@ -129,6 +129,9 @@ func (h *Hosting) openTerm() bool {
 	if !h.proposeCouncil(h.voters.atTakeover()) {
 		return false
 	}
+	if h.facts.State().Rules() < wire.HistoryRules && !h.sequencer.proposeRecord(RulesRecord(wire.HistoryRules)) {
+		return false
+	}
 	h.successor, h.lastHost = demes.DeviceID{}, h.facts.State().Host
 	h.term, h.dirty, h.statusSent, h.urgent = term, true, false, !h.hosts.Raft().Group().HandedOver()
 	h.survey, h.yielding = survey{requests: h.survey.requests}, yielding{}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -21,32 +20,30 @@ const (
 // that have been absent for RulesMaxDelay are ignored (spec/wire.md#rules).
 func (h *Hosting) upgradeRules() {
 	rules := h.facts.Config().Rules
-	if !h.isWorthUpgrading(rules) || !h.facts.State().IsMember(h.facts.Self()) {
+	if rules <= wire.KnownRules(h.facts.RequiredRules()) || !h.facts.State().IsMember(h.facts.Self()) {
 		return
 	}
 	for _, d := range slices.Concat(h.facts.State().Succession(), demes.SortedDevices(h.facts.State().Keepers)) {
 		v, _ := h.peers.VersionOf(d)
-		known := wire.RulesOr(v.Rules)
+		known := wire.KnownRules(v.Rules)
 		outdated := d != h.facts.Self() && known < rules
 		if outdated && !h.isLongAway(d) && !h.facts.Config().Planted.Has(planted.Impatient) {
 			rules = known
 		}
 	}
-	if !h.isWorthUpgrading(rules) {
+	if rules <= wire.KnownRules(h.facts.RequiredRules()) {
 		return
 	}
 	h.hosts.ScheduleDuties(DutyInterval)
 	if h.rulesAt == 0 || h.facts.Now().Mono-h.rulesAt >= DutyInterval {
 		h.rulesAt = h.facts.Now().Mono
-		h.sequencer.proposeRecord(&wire.RecordBody{Kind: &wire.RecordBody_Rules{Rules: &wire.RulesRecord{Rules: rules}}})
+		h.sequencer.proposeRecord(RulesRecord(rules))
 	}
 }
 
-// isWorthUpgrading reports whether the chat should upgrade to the protocol version given by rules.
-func (h *Hosting) isWorthUpgrading(rules uint32) bool {
-	// An upgrade locks out older releases, so the version for large chats is adopted only once the chat has reached
-	// its member limit.
-	return (rules != wire.LargeRules || len(h.facts.State().Members) >= ledger.BaseMembers) && rules > h.facts.RequiredRules()
+// RulesRecord returns the body of the record that switches rules on.
+func RulesRecord(rules uint32) *wire.RecordBody {
+	return &wire.RecordBody{Kind: &wire.RecordBody_Rules{Rules: &wire.RulesRecord{Rules: rules}}}
 }
 
 // isLongAway reports whether a device has shown no activity for RulesMaxDelay. An active member renews its keys

@@ -36,7 +36,7 @@ func (m *Mailbox) welcomed(guest demes.DeviceID, request *wire.EnclosureAsk, ind
 		return
 	}
 	r := m.readers.recipient(guest)
-	ask := &wire.EnclosureAsk{Key: request.GetKey(), History: index, Prologue: m.contents.Prologue().IsOwedTo(guest)}
+	ask := &wire.EnclosureAsk{Key: request.GetKey(), History: index}
 	ask.Contents = m.writtenUnawareOf(index)
 	ask.Cursor = &wire.HistoryCursor{Entry: 1, Content: index}
 	r.Welcomed, r.NamesBox = true, true

@@ -25,11 +25,7 @@ func (m *Mailbox) LookUpFiles(files []parts.File, askers []demes.DeviceID) *part
 type originFinder struct {
 	mailbox *Mailbox
 
-	// These are read when they are first needed.
-	people      receipts.Audience // of this account's messages
-	hasPrologue bool
-	guests      []demes.DeviceID
-	prologue    []demes.EventID
+	people receipts.Audience // of this account's messages; read when it is first needed
 }
 
 func (of *originFinder) find(f parts.File) parts.Origin {
@@ -50,7 +46,7 @@ func (of *originFinder) find(f parts.File) parts.Origin {
 	o.IsHistory = self == nil || o.SentAt < timing.Wall(self.SinceMs)
 	o.IsOut = f.Message.Device != facts.Self() || facts.Mail().Has(f.Message.Seq) || v.HeldBy > 1
 	if v.Mine {
-		o.Audience = of.readersOf(f.Message, cmp.Or(entry.Index, facts.State().Head.Index))
+		o.Audience = of.readersOf(cmp.Or(entry.Index, facts.State().Head.Index))
 		of.markAddressees(o.Audience, v.Position)
 	}
 	if f.Message.Device == facts.Self() {
@@ -78,8 +74,8 @@ func originIn(v demes.MessageView, id demes.Hash) parts.Origin {
 	return o
 }
 
-// readersOf returns the members who may read the message at a log index, also in the history or the prologue.
-func (of *originFinder) readersOf(message demes.EventID, index uint64) map[demes.DeviceID]parts.Reader {
+// readersOf returns the members who may read the message at a log index, also in the history.
+func (of *originFinder) readersOf(index uint64) map[demes.DeviceID]parts.Reader {
 	state, readers := of.mailbox.facts.State(), map[demes.DeviceID]parts.Reader{}
 	for d, member := range state.Members {
 		reader := parts.Reader{ReadsMail: of.mailbox.IsReadBy(d)}
@@ -87,7 +83,7 @@ func (of *originFinder) readersOf(message demes.EventID, index uint64) map[demes
 		case member.Leaving:
 		case member.SinceIndex <= index:
 			readers[d] = reader
-		case state.MayReadFrom(d) <= index || of.isInPrologueOf(d, message):
+		case state.MayReadFrom(d) <= index:
 			reader.Joined = timing.Wall(member.SinceMs)
 			readers[d] = reader
 		}
@@ -111,12 +107,4 @@ func (of *originFinder) markAddressees(readers map[demes.DeviceID]parts.Reader, 
 			}
 		}
 	}
-}
-
-func (of *originFinder) isInPrologueOf(d demes.DeviceID, message demes.EventID) bool {
-	if !of.hasPrologue {
-		of.guests, of.prologue = of.mailbox.contents.Prologue().Audience()
-		of.hasPrologue = true
-	}
-	return slices.Contains(of.guests, d) && slices.Contains(of.prologue, message)
 }

@@ -81,9 +81,8 @@ func (rq *requester) applyEnclosure() {
 	rq.contents.Fetcher().StoreSupplied(r.from, r.GetContents())
 	rq.contents.Fetcher().StoreDeletions(r.from, r.GetDeletions())
 	if rq.history.MissingUpTo() != 0 {
-		rq.contents.Prologue().StoreNewest(r.GetNewest())
+		rq.contents.Newest().Store(r.GetNewest())
 	}
-	rq.contents.Prologue().Receive(r.GetPrologue())
 	switch {
 	case !r.needsLog() || r.rest.GetContent() >= k.ContentsUpTo:
 	case r.at.GetContent() >= k.ContentsUpTo:
@@ -128,10 +127,10 @@ func (rq *requester) missingContents() (*wire.EnclosureAsk, []byte) {
 	if rq.facts.FatalError() != nil || rq.isApplying() {
 		return nil, nil
 	}
-	ask := &wire.EnclosureAsk{Contents: rq.contents.Fetcher().MissingRefs(), History: history.MissingUpTo(), Prologue: rq.contents.Prologue().IsWanted()}
+	ask := &wire.EnclosureAsk{Contents: rq.contents.Fetcher().MissingRefs(), History: history.MissingUpTo()}
 	ask.Contents = append(ask.Contents, rq.contents.Fetcher().AwaitingKeys(maxRequested-len(ask.Contents))...)
 	ask.Cursor, ask.Deletions = rq.ownCursor(), rq.contents.Fetcher().DeletionsRequest()
-	lacksMessages := len(ask.Contents) > 0 || ask.History != 0 || ask.Prologue
+	lacksMessages := len(ask.Contents) > 0 || ask.History != 0
 	if !lacksMessages && ask.Deletions == nil {
 		return nil, nil
 	}

@@ -28,9 +28,6 @@ func (rp *responder) answer(to demes.DeviceID, request []byte) *wire.Enclosure {
 	if rp.roster.IsOut(to) || wire.Unmarshal(request, ask) != nil {
 		return nil
 	}
-	if ask.GetPrologue() {
-		out.Prologue = rp.contents.Prologue().ForMail(to)
-	}
 	if ask.GetDeletions() != nil {
 		out.Deletions = rp.contents.Fetcher().SupplyDeletions(to, ask.GetDeletions())
 	}
@@ -39,7 +36,7 @@ func (rp *responder) answer(to demes.DeviceID, request []byte) *wire.Enclosure {
 	if rp.canServePart(to, ask) {
 		at, rest = ask.GetCursor(), rp.addPart(out, to, ask)
 		if at.GetEntry() == 1 && rest.GetEntry() != 0 {
-			out.Newest = rp.contents.Prologue().Newest(to, ask.GetHistory(), rp.partBytes()/2)
+			out.Newest = rp.contents.Newest().For(to, ask.GetHistory(), rp.partBytes()/2)
 		}
 		refs = slices.DeleteFunc(refs, func(ref *wire.EventRef) bool { return rp.hasSettledBy(wire.GetRef(ref), at.GetContent()) })
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/hosting"
 	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -164,6 +165,9 @@ func (r *Raft) nextEntries(room int) [][]byte {
 		return nil
 	}
 	r.textsAt = r.facts.Now().Mono + TextInterval
+	if r.facts.State().Rules() < wire.HistoryRules {
+		entries = slices.Insert(entries, 0, r.hosting.Sequencer().RecordEntry(hosting.RulesRecord(wire.HistoryRules)))
+	}
 	return entries
 }
 

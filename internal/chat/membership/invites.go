@@ -87,7 +87,7 @@ func (m *Membership) knownInvites() (out []Invite) {
 		i := &wire.Invite{}
 		_ = wire.Unmarshal(payload, i) // this device encoded it
 		if key, ok := wire.Bytes32(i.GetInviteKey()); ok && m.facts.State().Invites[key] == nil {
-			out = append(out, Invite{key, ledger.Invite{Author: m.facts.Self(), UsesLeft: i.GetUses(), NotAfter: i.GetNotAfterMs(), History: i.GetHistory(), Keeper: i.GetKeeper()}})
+			out = append(out, Invite{key, *m.facts.State().InviteOf(m.facts.Self(), i)})
 		}
 	}
 	slices.SortFunc(out, byExpiry)

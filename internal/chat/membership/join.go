@@ -121,7 +121,7 @@ func (js *JoinServer) isOut(account demes.AccountID) bool {
 // handleVerified returns the response to a join request whose signatures and chat ID are verified. A device that
 // is already a member gets its join snapshot. Any other is queued for adding, refused, or told to wait.
 func (js *JoinServer) handleVerified(device demes.DeviceID, address string, body *wire.JoinBody, ask *wire.JoinAsk) *wire.JoinAnswer {
-	if wire.RulesOr(body.GetRules()) < js.facts.RequiredRules() {
+	if wire.KnownRules(body.GetRules()) < js.facts.RequiredRules() {
 		return refuse(demes.CodeNeedsUpdate)
 	}
 	if body.GetKeeper() {
@@ -152,8 +152,6 @@ func (js *JoinServer) handleVerified(device demes.DeviceID, address string, body
 		return refuse(demes.CodeRefused)
 	case reentersUninvited && js.roster.IsRemovedInLog(accountOf(body)):
 		return refuse(demes.CodeRefused) // the card in this response makes it ask again, with a key for an invite
-	case reason == ledger.VoidFull && js.mayGrowSoon():
-		return &wire.JoinAnswer{State: wire.JoinAnswer_WAITING}
 	case reason == ledger.VoidFull:
 		return refuse(demes.CodeChatFull)
 	case reason == "" && address != MailAddress && js.isHeldOpen(body): // the mailbox knows who was in time
@@ -172,19 +170,6 @@ func (js *JoinServer) handleVerified(device demes.DeviceID, address string, body
 		return js.inviteNotReadyResponse()
 	}
 	return refuse(demes.CodeRefused)
-}
-
-// rulesUpgradeTimeout is how long a host may need to upgrade to rules that allow more devices, in ms.
-const rulesUpgradeTimeout = 60_000
-
-// mayGrowSoon reports whether the chat has just become full and its member limit may soon be raised. The Raft
-// leader raises the limit by upgrading the chat to a protocol version for larger chats.
-func (js *JoinServer) mayGrowSoon() bool {
-	state, newest := js.facts.State(), int64(0)
-	for _, m := range state.Members {
-		newest = max(newest, m.SinceMs)
-	}
-	return len(state.Members) == ledger.BaseMembers && state.Rules() < wire.LargeRules && js.facts.Now().Wall < newest+rulesUpgradeTimeout
 }
 
 // handleRemoved responds to a join request from a person whose removal or departure from the chat is still in

@@ -65,7 +65,7 @@ func (m *Membership) invitesIn(log []*demes.Event, evenAfterCommit bool) map[[32
 				continue
 			}
 			if key, ok := wire.Bytes32(i.GetInviteKey()); ok {
-				out[key] = &ledger.Invite{Author: e.ID.Device, UsesLeft: i.GetUses(), NotAfter: i.GetNotAfterMs(), History: i.GetHistory(), Keeper: i.GetKeeper()}
+				out[key] = m.facts.State().InviteOf(e.ID.Device, i)
 			}
 		}
 	}

@@ -1,54 +1,80 @@
 package metadata
 
 import (
+	"slices"
+
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature"
+	"github.com/demes-chat/demes/internal/journal"
+	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// The history setting is the default of new invites: they share all earlier messages, or none. It grants nothing
-// itself, so an invite keeps what it had when it was made (spec/members.md#history).
+// The history setting is a part of the ledger's state, which judges each join by it. Stored logs have it on the board,
+// where the ledger cannot read it (spec/members.md#history).
 
-// lobbyHistoryValue is the storage key of a choice that waits for the chat's start: a lobby takes no amends.
+// lobbyHistoryValue is the storage key of a choice that an earlier release has stored in a lobby.
 var lobbyHistoryValue = storekey.NewChat("lobby-history", storekey.InBackup, storekey.KeptOnRejoin)
 
 // SetHistory changes the history setting. Only the founder and admins can do this.
 func (md *Metadata) SetHistory(on bool) error {
-	change := &wire.BoardChange{Kind: &wire.BoardChange_History{History: on}}
-	if md.facts.State().Live {
-		return md.changeBoard(change)
-	}
 	if !md.roster.HasAdminRights(md.facts.Self(), 0) {
 		return feature.AdminsOnly()
 	}
-	md.lobbyHistory = change
-	md.out.Put(lobbyHistoryValue, wire.Marshal(change))
-	md.out.Notify(session.Notice{Kind: session.NoticeMembers})
-	return nil
+	return md.submitHistory(&wire.HistoryChoice{On: on})
 }
 
-// SubmitLobbyChoice queues the history setting that the user chose in the lobby, once the chat has started.
-func (md *Metadata) SubmitLobbyChoice() {
-	if md.lobbyHistory == nil || !md.facts.State().Live {
+func (md *Metadata) submitHistory(choice *wire.HistoryChoice) error {
+	_, err := md.outbox.Submit(demes.KindHistory, wire.Marshal(choice), "")
+	return err
+}
+
+// History returns the history setting in a state, or the stored one that has yet to reach it.
+func (md *Metadata) History(state *ledger.State) bool {
+	if state.History.Index != 0 {
+		return state.History.On
+	}
+	return md.board[partHistory].change.GetHistory() || md.lobbyHistory.GetHistory()
+}
+
+// MigrateHistory submits a stored history setting to the ledger, if it makes a difference there.
+func (md *Metadata) MigrateHistory() {
+	if md.lobbyHistory != nil {
+		_ = md.SetHistory(md.lobbyHistory.GetHistory()) // if the user has lost the right, the history stays off
+		md.lobbyHistory = nil
+		md.out.Put(lobbyHistoryValue, nil)
+	}
+	state, posted := md.facts.State(), md.board[partHistory]
+	if posted.proof.GetIndex() <= state.History.Index || posted.event == md.migrated {
 		return
 	}
-	_ = md.changeBoard(md.lobbyHistory) // if the user has lost the right, the UI reverts to the valid setting
-	md.lobbyHistory = nil
-	md.out.Put(lobbyHistoryValue, nil)
+	choice := &wire.HistoryChoice{On: posted.change.GetHistory(), ChosenAt: posted.proof.GetIndex()}
+	closesLinks := !choice.On && state.History.Index == 0 && hasSharingLink(state)
+	isAdminsDuty := choice.On != state.History.On && md.roster.HasAdminRights(md.facts.Self(), 0)
+	if (closesLinks || isAdminsDuty) && !md.isChoosingHistory() && md.submitHistory(choice) == nil {
+		md.migrated = posted.event
+	}
 }
 
-// restoreLobbyChoice loads the history setting that waits for the chat's start.
+func hasSharingLink(state *ledger.State) bool {
+	for _, invite := range state.Invites {
+		if invite.History {
+			return true
+		}
+	}
+	return false
+}
+
+// isChoosingHistory reports whether this device has a history event that has not settled.
+func (md *Metadata) isChoosingHistory() bool {
+	isPending := slices.ContainsFunc(md.facts.Pending().Logs[md.facts.Self()], func(e *demes.Event) bool { return e.Kind == demes.KindHistory })
+	return isPending || slices.ContainsFunc(md.outbox.Unsigned(), func(item journal.OutboxItem) bool { return item.Kind == demes.KindHistory })
+}
+
+// restoreLobbyChoice loads the history setting that an earlier release has stored in a lobby.
 func (md *Metadata) restoreLobbyChoice(value []byte) {
 	if change := (&wire.BoardChange{}); len(value) > 0 && wire.Unmarshal(value, change) == nil {
 		md.lobbyHistory = change
 	}
-}
-
-// showHistory copies the history setting into a view of the chat's settings.
-func (mv View) showHistory(v *demes.SettingsView) {
-	posted, isChosen := mv.board[partHistory]
-	v.History = posted.change.GetHistory()
-	v.WithoutPast = isChosen && !v.History
 }

@@ -37,9 +37,10 @@ type Metadata struct {
 	title        Title             // if it was changed
 	board        map[part]posting  // the current change of each field
 	adminsPost   session.Schedule  // 1 where only admins post
-	lobbyHistory *wire.BoardChange // the history setting, until the chat starts
+	lobbyHistory *wire.BoardChange // see MigrateHistory
 	lobbyWebApp  *wire.BoardChange // the address of the browser app, until the chat starts
 	provisional  func() View
+	migrated     demes.EventID // the board change that MigrateHistory has submitted in this run
 	granted      demes.EventID // the timer request that this device has last granted; not persisted
 }
 

@@ -19,9 +19,6 @@ type View struct {
 // that their authors were authorized.
 func (md *Metadata) With(unsettled []feature.Change) View {
 	v := View{Title: md.title.Text, board: maps.Clone(md.board)}
-	if md.lobbyHistory != nil {
-		v.board[partHistory] = posting{part: partHistory, change: md.lobbyHistory}
-	}
 	if md.lobbyWebApp != nil {
 		v.board[partWebApp] = posting{part: partWebApp, change: md.lobbyWebApp}
 	}
@@ -35,12 +32,11 @@ func (md *Metadata) With(unsettled []feature.Change) View {
 	return v
 }
 
-// Show copies the description, the pictures, the browser app's address, the replaced chat and the history setting into the chat's UI form v.
+// Show copies the description, the pictures, the browser app's address and the replaced chat into the chat's UI form v.
 func (mv View) Show(v *demes.ChatView) {
 	v.Description, v.Picture = mv.board[partDescription].change.GetDescription(), mv.board[partPicture].picture
 	v.WebApp, _ = mv.WebApp()
 	v.Anew = mv.anew()
-	mv.showHistory(&v.Settings)
 	for i, m := range v.Members {
 		if !m.Keeper && len(mv.board) > 0 {
 			v.Members[i].Picture = mv.board[part(portraitPrefix+m.Account)].picture

@@ -133,16 +133,14 @@ const (
 )
 
 // Invite queues an event that creates an invite to the chat, and returns the invite's expiry in Unix ms by the
-// log's clock. key is the invite's public key; the caller retains the private key. If history is true, members who
-// join with the invite can see earlier messages.
-func (o *Outbox) Invite(key ed25519.PublicKey, uses uint32, validForMs int64, history bool) (notAfter int64, err error) {
-	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, History: history}, validForMs)
+// log's clock. key is the invite's public key; the caller retains the private key.
+func (o *Outbox) Invite(key ed25519.PublicKey, uses uint32, validForMs int64) (notAfter int64, err error) {
+	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, BySetting: true}, validForMs)
 }
 
-// InviteWithPrologue queues an invite whose guests get the chat's prologue, but no other earlier messages
-// (spec/members.md#the-prologue). It returns the invite's expiry in Unix ms.
-func (o *Outbox) InviteWithPrologue(key ed25519.PublicKey, uses uint32, validForMs int64) (notAfter int64, err error) {
-	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, Prologue: true}, validForMs)
+// InviteByName is Invite for one person, who reads from the index at which they were added. 0 means now.
+func (o *Outbox) InviteByName(key ed25519.PublicKey, uses uint32, validForMs int64, guest demes.AccountID, addedAt uint64) (notAfter int64, err error) {
+	return o.invite(&wire.Invite{InviteKey: key, Uses: uses, BySetting: true, Guest: guest[:], ShownFrom: addedAt}, validForMs)
 }
 
 // InviteKeeper queues a single-use invite for a keeper (storage-only peer), and returns its expiry in Unix ms.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/journal"
-	"github.com/demes-chat/demes/internal/ledger"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -53,7 +52,7 @@ func (ps *Peers) RecordVersion(d demes.DeviceID, m *wire.Version) (changed bool)
 }
 
 func readVersion(m *wire.Version, seenMs int64) Version {
-	return Version{Release: m.GetRelease(), Rules: wire.RulesOr(m.GetRules()), Needs: wire.RulesOr(m.GetNeeds()), SeenMs: seenMs}
+	return Version{Release: m.GetRelease(), Rules: wire.KnownRules(m.GetRules()), Needs: wire.RulesOr(m.GetNeeds()), SeenMs: seenMs}
 }
 
 // RequiredRules returns the log protocol version that a device must support to participate in the chat. That is
@@ -106,8 +105,8 @@ func (ps *Peers) maySend(d demes.DeviceID) bool {
 	if _, known := ps.versions.of[d]; known {
 		return !ps.IsIncompatible(d)
 	}
-	// The version matters once the chat has upgraded its rules.
-	if ps.facts.RequiredRules() == wire.BaseRules || !ps.facts.Knows(d) {
+	// The version matters once the chat has rules that a program of this protocol may lack.
+	if ps.facts.RequiredRules() <= wire.HistoryRules || !ps.facts.Knows(d) {
 		return true
 	}
 	ps.SendHave(d, false) // its own Have may have been lost
@@ -130,12 +129,11 @@ func (ps *Peers) PeopleAhead() int {
 func (ps *Peers) saveVersions() {
 	maps.DeleteFunc(ps.versions.of, func(d demes.DeviceID, _ Version) bool { return !ps.facts.Knows(d) })
 	all := &wire.Versions{}
-	staysSmall := ps.facts.config.Rules == wire.LargeRules && len(ps.facts.state.Members) <= ledger.BaseMembers/2
 	for _, d := range demes.SortedDevices(ps.versions.of) {
 		v := ps.versions.of[d]
 		// Omit peers that run this release, unless an upgrade of the log protocol is expected.
 		isSameRelease := v.Release == wire.Release && v.Rules == ps.facts.config.Rules
-		noSwitchAhead := v.Needs == v.Rules || staysSmall && v.Needs < v.Rules
+		noSwitchAhead := wire.KnownRules(v.Needs) == v.Rules
 		if isSameRelease && noSwitchAhead {
 			continue
 		}

@@ -28,9 +28,8 @@ func New(p *task.Program) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "new [TITLE]",
 		Short: "Create a chat",
-		Long: `Create a chat, and print its id. You can write at once: the first person who
-joins also gets the messages from before. With --history, so does everybody whom
-you invite later.
+		Long: `Create a chat, and print its id. You can write at once. People who join by a link
+see those messages only with --history.
 
 People whom you share a chat with need no invite link: demes new --with Ben opens
 your chat with Ben. He joins by himself when he is online, or through the mailbox
@@ -48,7 +47,7 @@ With --lobby, people gather first, and the chat begins when you start it.`,
 		},
 	}
 	command.Flags().BoolVar(&lobby, "lobby", false, "wait in a lobby until you start the chat with demes chat start")
-	command.Flags().BoolVar(&history, "history", false, "let new members see earlier messages; --history=false lets only the first guest")
+	command.Flags().BoolVar(&history, "history", false, "let new members see earlier messages")
 	command.Flags().BoolVar(&notes, "notes", false, "open your notes to self, and create them if there are none")
 	command.Flags().BoolVar(&noServer, "no-server", false, "do not add the server that your new chats get")
 	command.Flags().StringSliceVar(&with, "with", nil, "add the person with this `NAME`, whom you know from another chat; can be repeated")

@@ -3,7 +3,6 @@ package chatcmd
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -47,8 +46,8 @@ func Settings(p *task.Program) *cobra.Command {
 		Long: `Show the settings of a chat and its encryption. With a flag, change a setting.
 Only the founder and admins can do that.
 
---history is the default for new invite links: they share all earlier messages,
-or none. Links that exist keep what they share; see demes chat invites.
+--history decides whether new members see all earlier messages, or none. It counts
+when somebody joins, also for the links that exist.
 
 With --web-app, every member's invite links begin with this address, where a guest
 can join in a browser. Whoever controls the address can take the keys of those
@@ -107,9 +106,6 @@ phone.`,
 		if change.DisappearAfterS != nil {
 			warnOfTimerRequest(ctx, t)
 		}
-		if history != nil && !*history {
-			warnOfSharingLinks(ctx, t)
-		}
 		return nil
 	})
 }
@@ -124,27 +120,12 @@ func warnOfTimerRequest(ctx context.Context, t *task.Task) {
 	}
 }
 
-// warnOfSharingLinks says if an open invite link shares earlier messages.
-func warnOfSharingLinks(ctx context.Context, t *task.Task) {
-	open, _ := client.Get[struct{ Invites []demes.OpenInviteView }](ctx, t.Node, t.InChat("invites")) // the setting is changed already
-	if slices.ContainsFunc(open.Invites, func(link demes.OpenInviteView) bool { return link.Past }) {
-		t.Warn("An open invite link still shares earlier messages", "To see and cancel it: demes chat invites")
-	}
-}
-
-// historyText says what a new member gets by default.
-func historyText(chat demes.ChatView) string {
-	text := "new members see only the imports, and what the founder wrote alone"
-	switch {
-	case chat.Settings.History:
+// historyText says what a new member gets.
+func historyText(s demes.SettingsView) string {
+	if s.History {
 		return "new members see earlier messages"
-	case chat.Settings.WithoutPast:
-		text = "new members see no earlier messages"
 	}
-	if chat.NextSeesAll {
-		text += "; the first guest sees all"
-	}
-	return text
+	return "new members see no earlier messages"
 }
 
 // settingText words a setting, followed by the value that waits, if that is another.
@@ -180,7 +161,7 @@ func showSettings(t *task.Task) {
 	if t.Chat.Keys.State == demes.KeysLost {
 		keys = "lost; this device gets new ones when a member is online"
 	}
-	rows := [][]string{{"title", t.Chat.Title}, {"invites", invites}, {"history", historyText(t.Chat)}, {"messages", messages}, {"copies", copies}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.Chat.Epoch)}}
+	rows := [][]string{{"title", t.Chat.Title}, {"invites", invites}, {"history", settingText(t.Chat, historyText)}, {"messages", messages}, {"copies", copies}, {"encryption", encryption}, {"keys", keys}, {"epoch", fmt.Sprint(t.Chat.Epoch)}}
 	if posts != byWhom(false) {
 		rows = append(rows, []string{"posts", posts})
 	}

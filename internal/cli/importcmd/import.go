@@ -120,6 +120,9 @@ func (f *flags) run(ctx context.Context, t *task.Task) error {
 	}
 	reportWithheld(t, found)
 	warnOfFilesBeside(t, export, found)
+	if f.share && !f.dryRun {
+		return askAboutLaterGuests(ctx, t)
+	}
 	return nil
 }
 

@@ -106,7 +106,10 @@ func share(ctx context.Context, t *task.Task, one demes.ImportView) error {
 	}
 	shared, err := client.Post[demes.ImportView](ctx, t.Node, t.InChat("imports", one.ID, "share"), nil)
 	reportWithheld(t, shared)
-	return err
+	if err != nil {
+		return err
+	}
+	return askAboutLaterGuests(ctx, t)
 }
 
 // claimName sets what the user is called in the imports. An empty name takes that back.

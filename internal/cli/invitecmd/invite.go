@@ -27,11 +27,10 @@ const (
 
 // inviteFlags are the flags of demes invite.
 type inviteFlags struct {
-	uses                                      int
-	again                                     string
-	expires                                   humanparse.Span
-	history, withoutPast, keeper, message, qr bool
-	namesHistory                              bool // --history was given, perhaps as false
+	uses                int
+	again               string
+	expires             humanparse.Span
+	keeper, message, qr bool
 }
 
 // Invite makes "demes invite".
@@ -54,10 +53,8 @@ demes chat mailbox.
 On a terminal, the link comes in a message to send, which says where to get
 DeMes. A pipe or a file gets only the link, unless you add --message.
 
-What guests see of earlier messages depends on demes chat settings --history: all,
-or none. Until an admin has chosen, they see the shared imports, and what the
-founder wrote alone. For this link, --history shares all, and --without-past none.
-The first guest of a chat always sees all.
+Guests see no earlier messages, unless the chat's history is on when they join:
+see demes chat settings --history.
 
 With --keeper, the link is for one device that runs "demes serve". Nobody
 can use it to read the chat.`,
@@ -68,7 +65,6 @@ can use it to read the chat.`,
 		if !command.Flags().Changed("message") {
 			f.message = console.IsTerminal(t.Stdout) && !f.keeper
 		}
-		f.namesHistory = command.Flags().Changed("history")
 		return f.run(ctx, t)
 	})
 }
@@ -76,16 +72,13 @@ can use it to read the chat.`,
 func (f *inviteFlags) addTo(command *cobra.Command) {
 	command.Flags().IntVar(&f.uses, "uses", 0, "let this `NUMBER` of people join")
 	cmdline.SpanFlag(command, &f.expires, "expires", "stop working after this `TIME`, such as 24h or 7d")
-	command.Flags().BoolVar(&f.history, "history", false, "share everybody's earlier messages too")
-	command.Flags().BoolVar(&f.withoutPast, "without-past", false, "share neither imports nor what the founder wrote alone (not for the first guest)")
-	command.MarkFlagsMutuallyExclusive("history", "without-past")
 	command.Flags().BoolVar(&f.keeper, "keeper", false, "let one server join, which stores encrypted messages")
 	command.Flags().BoolVar(&f.message, "message", false, "print the whole invitation, also into a pipe or a file")
 	command.Flags().StringVar(&f.again, "again", "", "print this open `LINK` again, with today's members; - reads it from standard input")
-	for _, other := range []string{"uses", "expires", "history", "without-past", "keeper"} {
+	for _, other := range []string{"uses", "expires", "keeper"} {
 		command.MarkFlagsMutuallyExclusive("again", other)
 	}
-	for _, other := range []string{"message", "uses", "expires", "history", "without-past"} {
+	for _, other := range []string{"message", "uses", "expires"} {
 		command.MarkFlagsMutuallyExclusive("keeper", other)
 	}
 	cmdline.AddQRFlag(command, &f.qr)
@@ -112,12 +105,6 @@ func (f *inviteFlags) request() map[string]any {
 	}
 	if now := time.Now(); f.expires.Length() != 0 {
 		body["expires_in_s"] = int(min(f.expires.After(now).Sub(now), maxInviteLifetime).Seconds()) // a leap year is longer
-	}
-	if f.namesHistory {
-		body["history"] = f.history
-	}
-	if f.withoutPast {
-		body["without_past"] = true
 	}
 	return body
 }
@@ -155,34 +142,14 @@ func (f *inviteFlags) run(ctx context.Context, t *task.Task) error {
 	if isWebInvite(made) {
 		warnOfBrowserGuests(t, byMail)
 	}
-	if t.Chat.Settings.WithoutPast && t.Chat.NextSeesAll && !f.keeper {
-		t.Warn("The first guest of a chat always sees all of it", "Delete what they should not see.")
-	}
-	if !f.keeper {
-		warnOfHistory(ctx, t, made, f.history)
+	if t.Chat.Settings.History && !f.keeper {
+		_, imported := t.CountImported(ctx)
+		t.Warn("Guests see this chat's earlier messages", strings.TrimSpace(t.Extent(imported)+" To change that: demes chat settings --history off"))
 	}
 	if made.OnlyHere && !f.keeper && !byMail {
 		t.Warn("This link names only this device", "While it is offline, guests wait, unless they find another member in their local network. Once others have joined, demes invite --again LINK adds them.")
 	}
 	return nil
-}
-
-// warnOfHistory says how many messages a link hands over. Unless isAsked, it also reminds of a choice that was made
-// earlier, with the link or in the chat's settings.
-func warnOfHistory(ctx context.Context, t *task.Task, link demes.InviteView, isAsked bool) {
-	const advice = "For one that does not, run: demes invite --without-past"
-	_, imported := t.CountImported(ctx)
-	extent := t.Extent(imported)
-	open, _ := client.Get[inviteList](ctx, t.Node, t.InChat("invites")) // the link is printed already
-	for _, one := range open.Invites {
-		switch {
-		case one.ID != link.ID:
-		case one.History && (!isAsked || extent != ""):
-			t.Warn("This link shares everybody's earlier messages", strings.TrimSpace(extent+" "+advice))
-		case one.Past && imported > 0:
-			t.Warn(fmt.Sprintf("This link shares %d imported messages", imported), advice)
-		}
-	}
 }
 
 // makeInvite makes a new invite, unless again is the link of an open one.
@@ -274,7 +241,7 @@ use demes chat invites cancel.`,
 		}
 		rows := [][]string{{"ID", "BY", "UNTIL", "FOR", "EARLIER MESSAGES"}}
 		for _, i := range open.Invites {
-			rows = append(rows, []string{wording.Short(i.ID), i.By.Name, wording.Minute(i.ExpiresAt), invitees(i), sharedBy(i, t.Chat)})
+			rows = append(rows, []string{wording.Short(i.ID), i.By.Name, wording.Minute(i.ExpiresAt), invitees(i), sharedBy(i)})
 		}
 		t.PrintResultTable(open, rows)
 		return nil
@@ -284,20 +251,11 @@ use demes chat invites cancel.`,
 }
 
 // sharedBy says which earlier messages the next guest of an invite gets.
-func sharedBy(i demes.OpenInviteView, chat demes.ChatView) string {
-	text := "not shared"
-	switch {
-	case i.History:
+func sharedBy(i demes.OpenInviteView) string {
+	if i.History {
 		return "shared"
-	case i.Keeper:
-		return text
-	case !i.Past:
-		text += ", nor imports"
 	}
-	if chat.NextSeesAll {
-		text += "; the first guest sees all"
-	}
-	return text
+	return "not shared"
 }
 
 // invitees says who can still join with an invite.

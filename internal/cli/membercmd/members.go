@@ -72,16 +72,14 @@ func describeServers(t *task.Task) {
 
 // Add makes "demes member add".
 func Add(p *task.Program) *cobra.Command {
-	var history bool
 	command := &cobra.Command{
 		Use:   "add NAME...",
 		Short: "Add people you know to a chat",
 		Long: `Add people whom you share another chat with. They need no invite link, and join by
-themselves when they are online. The command does not wait for that. Whether they
-see earlier messages depends on demes chat settings, unless you add --history.`,
+themselves when they are online. The command does not wait for that. They read what is
+written from now on, and earlier messages only if the chat's history is on.`,
 		Args: cmdline.NeedsAtLeast("a name"),
 	}
-	command.Flags().BoolVar(&history, "history", false, "let them read everybody's earlier messages")
 	p.AddYesFlag(command)
 	return p.ChatCommand(command, func(ctx context.Context, t *task.Task) error {
 		people, err := t.FindPeople(ctx, t.Args)
@@ -89,12 +87,7 @@ see earlier messages depends on demes chat settings, unless you add --history.`,
 			return err
 		}
 		body := map[string]any{"accounts": people}
-		if command.Flags().Changed("history") {
-			body["history"] = history
-		} else {
-			history = t.Chat.Settings.History
-		}
-		if sure, err := confirmEarlierMessages(ctx, t, history); err != nil || !sure {
+		if sure, err := confirmEarlierMessages(ctx, t); err != nil || !sure {
 			return err
 		}
 		return t.Node.Call(ctx, "POST", t.InChat("members"), body, nil)
@@ -102,16 +95,16 @@ see earlier messages depends on demes chat settings, unless you add --history.`,
 }
 
 // confirmEarlierMessages names how many messages people get when they are added, if those are many or imported.
-func confirmEarlierMessages(ctx context.Context, t *task.Task, withHistory bool) (bool, error) {
+func confirmEarlierMessages(ctx context.Context, t *task.Task) (bool, error) {
+	if !t.Chat.Settings.History {
+		return true, nil
+	}
 	_, imported := t.CountImported(ctx)
-	seesAll := withHistory || t.Chat.NextSeesAll
 	switch extent := t.Extent(imported); {
-	case seesAll && imported > 0:
+	case imported > 0:
 		return t.ConfirmHandOver(ctx, "They get the chat's earlier messages."+extent)
-	case seesAll && extent != "":
+	case extent != "":
 		t.Announce("They get the chat's earlier messages." + extent)
-	case imported > 0 && !t.Chat.Settings.WithoutPast:
-		return t.ConfirmHandOver(ctx, fmt.Sprintf("They get %d imported messages.", imported))
 	}
 	return true, nil
 }

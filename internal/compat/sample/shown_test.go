@@ -99,6 +99,7 @@ func (p *person) shows(old *sample.Profile) {
 	chats := decode[[]map[string]any](t, old.Chats)
 	for _, chat := range chats {
 		delete(chat, "mail")                                                      // the state of the connection to the relays
+		delete(chat, "next_sees_all")                                             // nobody does
 		if keys, _ := chat["keys"].(map[string]any); keys["state"] == "waiting" { // for a commit to be final; today it counts at once
 			chat["keys"] = map[string]any{"state": demes.KeysGood}
 			delete(chat, "epoch_code")

@@ -255,7 +255,8 @@ func (p *person) join(link string) *person {
 
 // invite makes an invite that shares the history.
 func (p *person) invite(id demes.ChatID) string {
-	link, _, err := p.Invite(p.w.t.Context(), id, 0, 0, true)
+	_ = p.SetSettings(p.w.t.Context(), id, demes.SettingsChange{History: new(true)}) // only an admin can
+	link, _, err := p.Invite(p.w.t.Context(), id, 0, 0)
 	return must(link, err)(p.w.t)
 }
 

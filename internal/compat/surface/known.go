@@ -45,6 +45,15 @@ var known = []deliberate{
 	{GoFile, "`NewFile.RemovePlace`", []string{"demes.NewFile.RemovePlace"}},
 	{RoutesFile, "unless it gets `remove_place=false`", []string{"POST /chats/{chat}/files query remove_place", "POST /uploads query remove_place"}},
 	{RoutesFile, "no longer lists `application/json`", []string{"GET /chats/{chat}/export 200 application/json"}},
+	{CommandsFile, "Links have no history of their own", []string{
+		"demes invite --history", "demes invite --without-past", "demes chat invite --history", "demes chat invite --without-past",
+		"demes member add --history",
+	}},
+	{RoutesFile, "`next_sees_all`", []string{
+		"answer Chat.next_sees_all", "answer OpenInvite.past", "answer Settings.without_past",
+		"request InviteInputBody.history", "request InviteInputBody.without_past", "request PeopleInputBody.history",
+	}},
+	{GoFile, "`NextSeesAll`", []string{"demes.ChatView.NextSeesAll", "demes.SettingsView.WithoutPast", "demes.OpenInviteView.Past"}},
 }
 
 // commands returns the full names of top-level commands.

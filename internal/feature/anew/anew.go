@@ -115,16 +115,13 @@ func firstText(leftOut []string) string {
 
 // Settings returns the change that gives a new chat the settings of an old one. It names only those that differ.
 func Settings(old, fresh demes.SettingsView) demes.SettingsChange {
-	change := demes.SettingsChange{
+	return demes.SettingsChange{
 		AdminsInvite:    ifOther(old.AdminsInvite, fresh.AdminsInvite),
 		DisappearAfterS: ifOther(old.DisappearAfterS, fresh.DisappearAfterS),
 		Copies:          ifOther(old.Copies, fresh.Copies),
 		AdminsPost:      ifOther(old.AdminsPost, fresh.AdminsPost),
+		History:         ifOther(old.History, fresh.History),
 	}
-	if old.History || old.WithoutPast {
-		change.History = &old.History
-	}
-	return change
 }
 
 func ifOther[T comparable](wanted, present T) *T {

@@ -39,6 +39,7 @@ func (w *importWorld) wantArchive(t *testing.T, p *nodetest.Person, part transcr
 
 func TestAnExportHasAllThatTheChatShows(t *testing.T) {
 	alone(t, func(w *importWorld) {
+		w.setsHistory(true)
 		w.ann.Say(w.chat, "Welcome")
 		w.imports(w.ann, export("quack"), demes.NewImport{Share: true})
 		link := w.ann.Link(w.chat)
@@ -60,7 +61,7 @@ func TestAnExportHasAllThatTheChatShows(t *testing.T) {
 		w.bo.Kill()
 		w.must(cy.EditMessage(ctx, w.chat, typo, "Hello"))
 		cy.Share(w.chat, demes.NewFile{Name: "notes.txt", Type: "text/plain", Caption: "Anybody?"}, []byte("notes"))
-		w.wantArchive(t, cy, transcript.Part{}, transcript.NotProven{Imported: past.Total, Aside: 1, Unsettled: 1, Changed: 1, Files: 3},
+		w.wantArchive(t, cy, transcript.Part{}, transcript.NotProven{Imported: past.Total, Unsettled: 1, Changed: 1, Files: 3},
 			"quack", "Welcome", "pond.png", "Hello", "Anybody?")
 	})
 }

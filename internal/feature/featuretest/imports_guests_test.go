@@ -52,14 +52,13 @@ func (w *importWorld) sees(p *nodetest.Person, want ...string) {
 	}
 }
 
-func TestEveryGuestGetsTheImportsAndWhatTheFounderWroteAlone(t *testing.T) {
+func TestAGuestGetsTheImportsOnlyWithTheHistory(t *testing.T) {
 	longtest.OrRace(t)
 	alone(t, func(w *importWorld) {
 		welcome, regret := w.ann.Say(w.chat, "Welcom"), w.ann.Say(w.chat, "Regret")
 		w.imports(w.ann, export("quack"), demes.NewImport{Share: true})
 		link := w.ann.Link(w.chat)
 		w.bo.Enter(link)
-		w.ann.Say(w.chat, "Only for Bo")
 		w.must(errors.Join(w.ann.EditMessage(ctx, w.chat, welcome, "Welcome"), w.ann.DeleteMessage(ctx, w.chat, regret)))
 		time.Sleep(5 * time.Second)
 		otherDay := "[14.01.24, 09:00:00] Mum: honk\n[14.01.24, 09:01:00] Dad: <attached: 00000001-PHOTO.png>\n"
@@ -68,13 +67,17 @@ func TestEveryGuestGetsTheImportsAndWhatTheFounderWroteAlone(t *testing.T) {
 		w.must(w.ann.SetSettings(ctx, w.chat, demes.SettingsChange{AdminsPost: new(true)}))
 		time.Sleep(5 * time.Second)
 
+		di := w.guest("Di", link)
+		w.sees(di)
+		w.has(di, 0, 0)
+		w.setsHistory(true)
 		cy := w.guest("Cy", link)
 		w.ann.Say(w.chat, "Hello Cy")
 		w.sees(cy, "Ann: Welcome", "Ann: import", "Bo: import", "Ann: Hello Cy")
 		for _, one := range w.has(cy, 2, 0) {
 			w.reads(cy, one.ID, map[string]string{"Ann": "quack", "Bo": "honk"}[one.By.Name])
 		}
-		for word, want := range map[string]int{"welcome": 1, "regret": 0, "only": 0} {
+		for word, want := range map[string]int{"welcome": 1, "regret": 0} {
 			if hits, err := cy.Search(ctx, demes.SearchQuery{Text: word, Limit: 10}); err != nil || len(hits) != want {
 				t.Errorf("Cy finds %q %d times, want %d: %v", word, len(hits), want, err)
 			}
@@ -88,6 +91,7 @@ func TestEveryGuestGetsTheImportsAndWhatTheFounderWroteAlone(t *testing.T) {
 func TestALaterGuestPassesThePastOn(t *testing.T) {
 	longtest.OrRace(t)
 	alone(t, func(w *importWorld) {
+		w.setsHistory(true)
 		w.ann.Say(w.chat, "Welcome")
 		link := w.ann.Link(w.chat)
 		w.bo.Enter(link)
@@ -103,34 +107,10 @@ func TestALaterGuestPassesThePastOn(t *testing.T) {
 	})
 }
 
-func TestAnInviterCanKeepThePastFromGuests(t *testing.T) {
-	longtest.OrRace(t)
-	alone(t, func(w *importWorld) {
-		w.ann.Say(w.chat, "Welcome")
-		if _, _, err := w.ann.InviteWithoutPast(ctx, w.chat, 0, 0); !errors.Is(err, &demes.Error{Code: demes.CodeWrongPhase}) {
-			t.Errorf("a link that cannot keep its word: %v", err)
-		}
-		w.bo.Enter(w.ann.Link(w.chat))
-		w.imports(w.ann, export("quack"), demes.NewImport{Share: true})
-		link, _, err := w.ann.InviteWithoutPast(ctx, w.chat, 0, 0)
-		w.must(err)
-		open, err := w.ann.Invites(ctx, w.chat)
-		w.must(err)
-		for _, one := range open {
-			if one.Past == (one.ID == w.ann.InviteID(link)) {
-				t.Errorf("a link is listed as %+v", one)
-			}
-		}
-		cy := w.guest("Cy", link)
-		w.sees(cy)
-		w.sees(w.guest("Di", cy.Link(w.chat)), "Ann: Welcome", "Ann: import")
-		w.sees(cy)
-	})
-}
-
 func TestAGuestsCopyOfThePastExpiresWithTheOthers(t *testing.T) {
 	longtest.OrRace(t)
 	alone(t, func(w *importWorld) {
+		w.setsHistory(true)
 		w.must(w.ann.SetSettings(ctx, w.chat, demes.SettingsChange{DisappearAfterS: new(int64(60))}))
 		time.Sleep(time.Second)
 		w.ann.Say(w.chat, "Welcome")
@@ -176,6 +156,7 @@ func TestARefusedShareIsNotListedAndCanBeRepeated(t *testing.T) {
 		if listed := w.has(w.bo, 1, 1)[0]; listed.Message != "" {
 			t.Errorf("it is listed as shared: %+v", listed)
 		}
+		w.setsHistory(true)
 		w.sees(w.guest("Di", w.ann.Link(w.chat)))
 
 		w.must(w.ann.SetSettings(ctx, w.chat, demes.SettingsChange{AdminsPost: new(false)}))
@@ -188,6 +169,7 @@ func TestARefusedShareIsNotListedAndCanBeRepeated(t *testing.T) {
 
 func TestALaterGuestsGalleryHasWhatTheFounderSentAlone(t *testing.T) {
 	alone(t, func(w *importWorld) {
+		w.setsHistory(true)
 		w.ann.Say(w.chat, "https://example.org/rules")
 		link := w.ann.Link(w.chat)
 		w.bo.Enter(link)

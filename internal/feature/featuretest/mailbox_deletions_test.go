@@ -24,7 +24,7 @@ func TestWhoWritesWhileTheirRemovalWaitsLosesWhatWasDeletedMeanwhile(t *testing.
 		w.visit(ann, w.sees(ann, "", "Bye", "Rude"), func() {
 			w.must(ann.DeleteMessage(ctx, w.chat, w.idOf(w.last(ann))))
 			var err error
-			link, _, err = ann.Invite(ctx, w.chat, 1, 0, false)
+			link, _, err = ann.Invite(ctx, w.chat, 1, 0)
 			w.must(err)
 		})
 		w.visit(cy, w.sees(cy, "Oops", "Bye", "Rude"), func() { w.join(cy, link) })

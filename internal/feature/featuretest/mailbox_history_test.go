@@ -78,7 +78,7 @@ func TestWhoReturnsWithoutHistoryGetsTheMissedDeletionsByMail(t *testing.T) {
 		w.visit(ann, func() {
 			err := ann.DeleteMessage(ctx, w.chat, w.idOf(w.last(ann)))
 			w.must(err)
-			link, _, err = ann.Invite(ctx, w.chat, 1, 0, false)
+			link, _, err = ann.Invite(ctx, w.chat, 1, 0)
 			w.must(err)
 		})
 		w.visit(cy, func() { w.join(cy, link) })
@@ -100,7 +100,7 @@ func TestWhoReturnsLosesWhatWasDeletedWhileTheirLeaveWaited(t *testing.T) {
 		var link string
 		w.visit(ann, func() {
 			var err error
-			link, _, err = ann.Invite(ctx, w.chat, 1, 0, false)
+			link, _, err = ann.Invite(ctx, w.chat, 1, 0)
 			w.must(err)
 		})
 		w.visit(cy, func() { w.join(cy, link) })

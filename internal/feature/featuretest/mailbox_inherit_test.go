@@ -18,12 +18,12 @@ func TestAddingABrowserTurnsOnTheMailboxOfANewGroup(t *testing.T) {
 		group, people := ann.Found("Birthday"), []demes.AccountID{web.AccountID}
 
 		w.agree(ann, false)
-		if err := ann.AddPeople(ctx, group, people, true); !errors.Is(err, &demes.Error{Code: demes.CodeUnreachable}) {
+		if err := ann.AddPeople(ctx, group, people); !errors.Is(err, &demes.Error{Code: demes.CodeUnreachable}) {
 			t.Errorf("without consent, adding got %v", err)
 		}
 		w.agree(ann, true)
 		time.Sleep(time.Second)
-		w.must(ann.AddPeople(ctx, group, people, true))
+		w.must(ann.AddPeople(ctx, group, people))
 		time.Sleep(time.Minute)
 		w.hasChats(web, 2)()
 	})
@@ -37,7 +37,7 @@ func TestAddingSomebodyWhoCanConnectLeavesAMailboxOffThatWasTurnedOff(t *testing
 			w.found(ann)
 			w.must(ann.DeleteMailbox(ctx, w.chat))
 			time.Sleep(time.Second)
-			w.must(ann.AddPeople(ctx, w.chat, []demes.AccountID{bo.AccountID}, true))
+			w.must(ann.AddPeople(ctx, w.chat, []demes.AccountID{bo.AccountID}))
 			time.Sleep(time.Second)
 			if ann.View(w.chat).Mailbox {
 				t.Error("the mailbox is on again")

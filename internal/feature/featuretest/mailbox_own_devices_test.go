@@ -67,7 +67,7 @@ func TestAChatOfTheOtherDeviceIsJoinedAfterAnOfferForItFails(t *testing.T) {
 			ann := w.accountOf(laptop)
 			w.chat = bo.Found("Geese")
 			w.turnOn(bo, ownRelay.URL)
-			w.must(bo.AddPeople(ctx, w.chat, []demes.AccountID{ann}, true))
+			w.must(bo.AddPeople(ctx, w.chat, []demes.AccountID{ann}))
 			bo.Say(w.chat, "Hello")
 			time.Sleep(longVisit)
 		})

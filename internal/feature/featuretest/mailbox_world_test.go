@@ -129,7 +129,10 @@ func (w *mailWorld) last(p *nodetest.Person) demes.MessageView {
 
 // invite makes a link that shares the history.
 func (w *mailWorld) invite(p *nodetest.Person, uses int) string {
-	link, _, err := p.Invite(ctx, w.chat, uses, 0, true)
+	if !p.View(w.chat).Settings.History {
+		_ = p.SetSettings(ctx, w.chat, demes.SettingsChange{History: new(true)}) // only an admin can
+	}
+	link, _, err := p.Invite(ctx, w.chat, uses, 0)
 	w.must(err)
 	return link
 }

@@ -129,7 +129,7 @@ func TestEarlyReceiptsTravelByMail(t *testing.T) {
 func TestLeavingTakesNoTickBack(t *testing.T) {
 	alone(t, func(w *importWorld) {
 		welcome := w.ann.Say(w.chat, "Welcome")
-		w.bo.Enter(w.ann.Link(w.chat))
+		w.entersWithHistory()
 		file := w.ann.Share(w.chat, demes.NewFile{Name: "oats", Type: "text/plain"}, []byte("oats"))
 		wantReceipts(t, w.ann, w.chat, file, "Bo delivered")
 		w.must(w.bo.MarkRead(ctx, w.chat, 2))

@@ -28,7 +28,7 @@ func wantReceipts(t *testing.T, p *nodetest.Person, chat demes.ChatID, message d
 func TestALaterJoinChangesNoEarlierTick(t *testing.T) {
 	alone(t, func(w *importWorld) {
 		welcome := w.ann.Say(w.chat, "Welcome")
-		w.bo.Enter(w.ann.Link(w.chat))
+		w.entersWithHistory()
 		secret := w.ann.Say(w.chat, "Surprise party")
 		wantReceipts(t, w.ann, w.chat, welcome, "Bo delivered")
 		w.must(w.bo.MarkRead(ctx, w.chat, 2))
@@ -54,7 +54,7 @@ func TestAContentThatNobodySuppliesIsNotDelivered(t *testing.T) {
 		first, lost, last := w.ann.Say(w.chat, "First"), w.ann.Say(w.chat, "Lost"), w.ann.Say(w.chat, "Last")
 		w.Settle(w.chat, last, w.ann)
 		w.must(w.ann.DeleteHere(ctx, w.chat, lost))
-		w.bo.Enter(w.ann.Link(w.chat))
+		w.entersWithHistory()
 		w.must(w.bo.MarkRead(ctx, w.chat, 3))
 		wantReceipts(t, w.ann, w.chat, first, "Bo read")
 		w.bo.Stop()
@@ -71,7 +71,7 @@ func TestAMessageBetweenTwoLostOnesIsDelivered(t *testing.T) {
 		w.Settle(w.chat, lostToo, w.ann)
 		w.must(w.ann.DeleteHere(ctx, w.chat, lost))
 		w.must(w.ann.DeleteHere(ctx, w.chat, lostToo))
-		w.bo.Enter(w.ann.Link(w.chat))
+		w.entersWithHistory()
 		wantReceipts(t, w.ann, w.chat, between, "Bo delivered")
 		wantReceipts(t, w.ann, w.chat, lost, "Bo waiting")
 		wantReceipts(t, w.ann, w.chat, lostToo, "Bo waiting")

@@ -22,7 +22,7 @@ func (l *Snapshot) Apply(entry *journal.Entry, position uint64) ([]demes.ChangeV
 	var changes []demes.ChangeView
 	if e := entry.Event; e != nil && e.Kind != demes.KindFound {
 		s := step{before, l, entry}
-		changes = slices.Concat(s.arrivals(), s.departures(), s.roles(), s.name(), s.timer(), s.start(), s.settings())
+		changes = slices.Concat(s.arrivals(), s.departures(), s.roles(), s.name(), s.timer(), s.start(), s.settings(), s.history())
 	}
 	return placed(changes, entry.Index, entry.LogMs, position), l.UndoTo(before)
 }

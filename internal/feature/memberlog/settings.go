@@ -3,6 +3,7 @@ package memberlog
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/ledger"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // settings returns the changes of who may invite, and of the number of copies. They must come last among an entry's
@@ -24,3 +25,16 @@ func IsSetting(change demes.ChangeView) bool {
 
 // fileCopies returns the number of copies in force, which is the default if none is set.
 func (r Rules) fileCopies() int { return ledger.Settings{Copies: r.Copies}.FileCopies() }
+
+// history returns a new choice of the history setting. Choosing it alone is part of founding a chat, and yields none.
+func (s step) history() []demes.ChangeView {
+	e := s.entry.Event
+	if e.Kind != demes.KindHistory || s.entry.Void != "" {
+		return nil
+	}
+	choice, by := payload(e.Payload, &wire.HistoryChoice{}), s.author()
+	if choice.GetChosenAt() != 0 || s.after.isAlone(by.Account) {
+		return nil
+	}
+	return []demes.ChangeView{{Kind: demes.ChangeHistory, By: by, On: choice.GetOn()}}
+}

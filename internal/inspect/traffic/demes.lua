@@ -687,7 +687,6 @@ schema = {
     [9] = { name = "removals", form = "message", encoding = 2, repeated = true, inner = "removal" },
     [500] = { name = "board", form = "message", encoding = 2, repeated = true, inner = "retitled" },
     [501] = { name = "mailboxes", form = "message", encoding = 2, repeated = true, inner = "mailbox" },
-    [900] = { name = "prologue", form = "message", encoding = 2, inner = "prologue_grants" },
   },
   ["beat"] = {
     [1] = { name = "seq", form = "uint", encoding = 0 },
@@ -877,7 +876,7 @@ schema = {
     [6] = { name = "seen", form = "message", encoding = 2, inner = "head" },
     [7] = { name = "lamport", form = "uint", encoding = 0 },
     [8] = { name = "sent_at_ms", form = "int", encoding = 0 },
-    [9] = { name = "kind", form = "enum", encoding = 0, names = { [1] = "found", [2] = "start", [3] = "commit", [4] = "leave", [5] = "invite", [6] = "revoke", [7] = "role", [8] = "profile", [9] = "settings", [10] = "keeper", [16] = "message", [17] = "amend", } },
+    [9] = { name = "kind", form = "enum", encoding = 0, names = { [1] = "found", [2] = "start", [3] = "commit", [4] = "leave", [5] = "invite", [6] = "revoke", [7] = "role", [8] = "profile", [9] = "settings", [10] = "keeper", [11] = "history", [16] = "message", [17] = "amend", } },
     [10] = { name = "payload_hash", form = "hash", encoding = 2 },
     [11] = { name = "content_commit", form = "size", encoding = 2 },
   },
@@ -1051,6 +1050,10 @@ schema = {
     [1] = { name = "author", form = "id", encoding = 2 },
     [2] = { name = "app", form = "message", encoding = 2, inner = "event_ref" },
   },
+  ["history_choice"] = {
+    [1] = { name = "on", form = "bool", encoding = 0 },
+    [2] = { name = "chosen_at", form = "uint", encoding = 0 },
+  },
   ["host_record"] = {
     [1] = { name = "council", form = "id", encoding = 2, repeated = true },
     [2] = { name = "cause", form = "enum", encoding = 0, names = { [0] = "UNSTATED", [1] = "LOST", [2] = "DEPARTED", [3] = "OUTRANKED", [4] = "REQUESTED", [5] = "RESTING", [6] = "CONTINUED", } },
@@ -1075,6 +1078,10 @@ schema = {
     [3] = { name = "uses_left", form = "uint", encoding = 0 },
     [4] = { name = "not_after_ms", form = "int", encoding = 0 },
     [5] = { name = "history", form = "bool", encoding = 0 },
+    [6] = { name = "by_setting", form = "bool", encoding = 0 },
+    [7] = { name = "guest", form = "size", encoding = 2 },
+    [8] = { name = "shown_from", form = "uint", encoding = 0 },
+    [9] = { name = "position", form = "uint", encoding = 0 },
     [20] = { name = "keeper", form = "bool", encoding = 0 },
   },
   ["join_answer"] = {
@@ -1283,11 +1290,6 @@ schema = {
     [2] = { name = "key", form = "size", encoding = 2 },
     [3] = { name = "not_after_ms", form = "int", encoding = 0 },
     [4] = { name = "signature", form = "size", encoding = 2 },
-  },
-  ["prologue_grants"] = {
-    [1] = { name = "invites", form = "size", encoding = 2, repeated = true },
-    [2] = { name = "accounts", form = "size", encoding = 2, repeated = true },
-    [3] = { name = "ask", form = "bool", encoding = 0 },
   },
   ["push_result"] = {
     [1] = { name = "outcome", form = "enum", encoding = 0, names = { [0] = "ACCEPTED", [1] = "REFUSED", [2] = "UNREACHABLE", } },
@@ -1520,6 +1522,7 @@ schema = {
     [24] = { name = "refreshed", form = "message", encoding = 2, inner = "instant" },
     [28] = { name = "keepers", form = "message", encoding = 2, repeated = true, inner = "keeper_state" },
     [29] = { name = "rules", form = "uint", encoding = 0 },
+    [30] = { name = "history", form = "message", encoding = 2, inner = "history_choice" },
   },
   ["status"] = {
     [1] = { name = "term", form = "uint", encoding = 0 },

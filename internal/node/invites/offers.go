@@ -46,12 +46,23 @@ type Chat struct {
 	IsOut      bool // this device has left it, was removed, or has no such chat
 	IsUntitled bool
 	People     map[demes.AccountID]Presence // the members' accounts
+	AddedAt    map[demes.AccountID]uint64   // of the guests of the settled invites by name
 
 	IsRead       bool // its mailbox is read to the end
 	AwaitsServer bool // one is about to be added, which moves the mailbox
 	HasMessage   bool
 	HasPostedAll bool // whoever is admitted finds the welcome and the messages
 }
+
+// Guest is a person who is added by name.
+type Guest struct {
+	Account demes.AccountID
+	Devices int    // how many may use the invite
+	AddedAt uint64 // the log index from which the person reads; 0: that of the invite
+}
+
+// AtFounding is the AddedAt of the people with whom a chat begins.
+const AtFounding = 1
 
 // Presence says how far a person has got into a chat.
 type Presence int
@@ -67,8 +78,8 @@ const (
 type Chats interface {
 	// State returns the current state of a chat.
 	State(ctx context.Context, id demes.ChatID) (Chat, error)
-	// Invite creates an invite link for a chat, and returns it with its expiry.
-	Invite(ctx context.Context, id demes.ChatID, uses int, validFor time.Duration, history bool) (link string, expires time.Time, err error)
+	// InviteByName creates an invite link to a chat for one person.
+	InviteByName(ctx context.Context, id demes.ChatID, guest Guest, validFor time.Duration) (link string, err error)
 	// Status returns the state of the invite with the given key, which was created for the invited account.
 	Status(ctx context.Context, id demes.ChatID, key [32]byte, invited demes.AccountID) (Status, error)
 	// InheritedStatus returns the state of the invites that the user's other devices have made for a private chat.
@@ -106,8 +117,8 @@ type offer struct {
 	Chat    string `json:"chat"`
 	Account string `json:"account"`
 	Name    string `json:"name"`
-	Link    string `json:"link"`              // empty: inherited, and another device's link is in use
-	History bool   `json:"history,omitempty"` // the link shares the history
+	Link    string `json:"link"`               // empty: inherited, and another device's link is in use
+	AddedAt uint64 `json:"added_at,omitempty"` // see Guest; 0 until the first invite has settled
 
 	IsRenewed bool `json:"renewed,omitempty"` // the link is not the first one
 
@@ -149,19 +160,19 @@ func OpenOffers(cfg Config) (*Offers, error) {
 }
 
 // Add creates an invite to a chat with a use for each of a person's devices, and queues it for delivery. Any invite
-// already queued for the same person and chat is replaced. If history is true, the invitee can read older messages.
-func (o *Offers) Add(ctx context.Context, id demes.ChatID, to demes.PersonView, devices int, history bool) error {
-	link, _, err := o.cfg.Chats.Invite(ctx, id, max(devices, 1), OfferLifetime, history)
+// already queued for the same person and chat is replaced.
+func (o *Offers) Add(ctx context.Context, id demes.ChatID, guest Guest, name string) error {
+	link, err := o.cfg.Chats.InviteByName(ctx, id, guest, OfferLifetime)
 	if err != nil {
 		return err
 	}
-	return o.put(offer{Chat: id.String(), Account: to.Account, Name: to.Name, Link: link, History: history})
+	return o.put(offer{Chat: id.String(), Account: guest.Account.String(), Name: name, Link: link, AddedAt: guest.AddedAt})
 }
 
 // AddPrepared is Add for a person who has answered for a prepared chat, with the invite link that the requests use.
 // isComplete means that all the person's devices have answered.
 func (o *Offers) AddPrepared(id demes.ChatID, to demes.PersonView, link string, requests [][]byte, isComplete bool) error {
-	return o.put(offer{Chat: id.String(), Account: to.Account, Name: to.Name, Link: link, History: true, IsPrepared: true, IsComplete: isComplete, Requests: requests})
+	return o.put(offer{Chat: id.String(), Account: to.Account, Name: to.Name, Link: link, AddedAt: AtFounding, IsPrepared: true, IsComplete: isComplete, Requests: requests})
 }
 
 func (o *Offers) put(one offer) error {
@@ -173,7 +184,7 @@ func (o *Offers) put(one offer) error {
 // Inherit records that another of the user's devices has invited a person to a private chat. This device renews that
 // invitation if it lapses. Inherit does nothing if the chat has an offer already.
 func (o *Offers) Inherit(id demes.ChatID, to demes.PersonView) error {
-	one := offer{Chat: id.String(), Account: to.Account, Name: to.Name, History: true}
+	one := offer{Chat: id.String(), Account: to.Account, Name: to.Name}
 	return o.update(func(all []offer) []offer {
 		if slices.ContainsFunc(all, func(old offer) bool { return old.Chat == one.Chat }) {
 			return all
@@ -327,6 +338,10 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer
 	if lifetime <= 0 || o.cfg.IsBlocked(account) {
 		return false
 	}
+	if at := c.AddedAt[account]; one.AddedAt == 0 && at != 0 {
+		one.AddedAt = at
+		_ = o.edit(one, func(next *offer) { next.AddedAt = at }) // the next call retries
+	}
 	status, err := o.status(ctx, id, one, account)
 	switch {
 	case err != nil || status == Valid && c.AwaitsServer:
@@ -338,7 +353,11 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer
 		wakes := c.HasMessage && (c.HasPostedAll || !one.IsPrepared)
 		return one.isInherited() || !o.sendOffer(ctx, account, one, isPrivate, wakes)
 	case status == Renewable:
-		if err := o.renew(ctx, id, one, lifetime); err != nil {
+		guest := Guest{Account: account, Devices: 1, AddedAt: one.AddedAt}
+		if isPrivate {
+			guest.AddedAt = AtFounding
+		}
+		if err := o.renew(ctx, id, one, guest, lifetime); err != nil {
 			o.cfg.Log.Warn("an offer has no new link yet", "err", err)
 		}
 		return true
@@ -390,8 +409,8 @@ func (o *Offers) status(ctx context.Context, id demes.ChatID, one offer, invited
 }
 
 // renew replaces the link in a queued invitation by a new invite link.
-func (o *Offers) renew(ctx context.Context, id demes.ChatID, one offer, lifetime time.Duration) error {
-	link, _, err := o.cfg.Chats.Invite(ctx, id, 1, lifetime, one.History)
+func (o *Offers) renew(ctx context.Context, id demes.ChatID, one offer, guest Guest, lifetime time.Duration) error {
+	link, err := o.cfg.Chats.InviteByName(ctx, id, guest, lifetime)
 	if err != nil {
 		return err
 	}

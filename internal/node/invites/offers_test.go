@@ -19,6 +19,8 @@ var (
 	bo    = demes.PersonView{Account: demes.AccountID{2}.String(), Name: "Bo"}
 )
 
+var guestBo = invites.Guest{Account: demes.AccountID{2}, Devices: 1}
+
 // inviter has one chat, and has invited Bo to it. It implements invites.Chats.
 type inviter struct {
 	t      *testing.T
@@ -33,7 +35,8 @@ type inviter struct {
 
 	inherited invites.Status // of the links that other devices have made
 
-	submitted int // how often the requests for a prepared chat were
+	guests    []invites.Guest // of the links so far
+	submitted int             // how often the requests for a prepared chat were
 
 	blocked bool             // Bo
 	answer  *wire.JoinAnswer // of Bo; nil: offline
@@ -43,7 +46,7 @@ type inviter struct {
 func newInviter(t *testing.T) *inviter {
 	i := &inviter{t: t, store: journaltest.NewMemoryStore(), status: map[[32]byte]invites.Status{}}
 	i.restart()
-	if err := i.offers.Add(t.Context(), ducks, bo, 1, false); err != nil {
+	if err := i.offers.Add(t.Context(), ducks, guestBo, bo.Name); err != nil {
 		t.Fatal(err)
 	}
 	return i
@@ -94,13 +97,14 @@ func (i *inviter) Withdraw(context.Context, demes.ChatID, demes.AccountID) {}
 func (i *inviter) CancelUnused(context.Context, demes.ChatID, string)      {}
 func (i *inviter) Show(context.Context, demes.ChatID)                      {}
 
-func (i *inviter) Invite(_ context.Context, id demes.ChatID, _ int, validFor time.Duration, _ bool) (string, time.Time, error) {
+func (i *inviter) InviteByName(_ context.Context, id demes.ChatID, guest invites.Guest, validFor time.Duration) (string, error) {
+	i.guests = append(i.guests, guest)
 	i.links++
 	link := &wire.Link{
 		Chat: id[:], Account: make([]byte, 32), Secret: append(make([]byte, 15), i.links),
 		NotAfterMs: i.now.Wall + validFor.Milliseconds(), Contacts: []*wire.Contact{{Device: make([]byte, 32)}},
 	}
-	return wire.PutLink(link), time.UnixMilli(link.NotAfterMs), nil
+	return wire.PutLink(link), nil
 }
 
 func (i *inviter) Status(_ context.Context, _ demes.ChatID, key [32]byte, _ demes.AccountID) (invites.Status, error) {
@@ -179,6 +183,21 @@ func TestARenewedOfferEndsWhenTheFirstWould(t *testing.T) {
 	}
 }
 
+func TestARenewedOfferKeepsWhereItsGuestWasAdded(t *testing.T) {
+	for isPrivate, want := range map[bool]uint64{false: 7, true: invites.AtFounding} {
+		i := newInviter(t)
+		i.chat.IsUntitled, i.chat.AddedAt = isPrivate, map[demes.AccountID]uint64{guestBo.Account: 7}
+		i.after(time.Second)
+		i.chat.AddedAt = nil
+		i.restart()
+		i.cancel(invites.Renewable)
+		i.after(time.Second)
+		if len(i.guests) != 2 || i.guests[0].AddedAt != 0 || i.guests[1].AddedAt != want {
+			t.Errorf("private: %v: the links are for %+v, want the second from %d", isPrivate, i.guests, want)
+		}
+	}
+}
+
 func TestTheOfferOfAPrivateChatIsRenewedWhenItExpires(t *testing.T) {
 	i := newInviter(t)
 	i.chat.IsUntitled = true
@@ -221,14 +240,14 @@ func TestAnOfferChangesOnlyOnceThatIsStored(t *testing.T) {
 		t.Errorf("forgetting on a full disk: %v, and %v are invited; want the error, and Bo", err, i.offers.Of(ducks))
 	}
 	i.store.Fail(nil)
-	if err := i.offers.Add(t.Context(), ducks, bo, 1, true); err != nil || len(i.offers.Of(ducks)) != 1 {
+	if err := i.offers.Add(t.Context(), ducks, guestBo, bo.Name); err != nil || len(i.offers.Of(ducks)) != 1 {
 		t.Errorf("inviting Bo again: %v, and %v are invited; want Bo once", err, i.offers.Of(ducks))
 	}
 }
 
 func TestRequestsThatAChatDoesNotAdmitLeaveAnOrdinaryOffer(t *testing.T) {
 	i := newInviter(t)
-	link, _, _ := i.Invite(t.Context(), ducks, 1, time.Hour, true)
+	link, _ := i.InviteByName(t.Context(), ducks, guestBo, time.Hour)
 	if err := i.offers.AddPrepared(ducks, bo, link, [][]byte{{1}}, true); err != nil {
 		t.Fatal(err)
 	}

@@ -229,7 +229,7 @@ func (j *join) refusalError(said answer) error {
 	switch {
 	case code == demes.CodeChatFull:
 		return demes.ProblemOf(demes.CodeChatFull, "The chat is full",
-			demes.Wordsf("A chat has at most %d devices, or %d until all its members have updated DeMes, and %d of one person.", ledger.MaxMembers, ledger.BaseMembers, ledger.MaxDevices))
+			demes.Wordsf("A chat has at most %d devices, and %d of one person.", ledger.MaxMembers, ledger.MaxDevices))
 	case code == demes.CodeNeedsUpdate:
 		return demes.Problem(code, "Update DeMes to join this chat", "Its members use a newer version. The same link works after the update.")
 	case j.returns:

@@ -169,7 +169,7 @@ func (w *denseWorld) giveLink(v *visitor, owner func() *person) {
 	if len(w.visitors) == maxDenseDevices {
 		return
 	}
-	link, _, err := v.Invite(ctx, w.chat, 1, 0, false)
+	link, _, err := v.Invite(ctx, w.chat, 1, 0)
 	if !w.did(v, "makes a link", err) {
 		return
 	}
@@ -192,7 +192,7 @@ func (w *denseWorld) replaceFailedLinks(v *visitor) {
 		if !guest.isRejected || isOwedWelcome || w.isOut(guest.owner) {
 			continue
 		}
-		link, _, err := v.Invite(ctx, w.chat, 1, 0, false)
+		link, _, err := v.Invite(ctx, w.chat, 1, 0)
 		if w.did(v, "makes a new link for "+guest.name, err) {
 			guest.link, guest.isRejected, guest.hasNewLink = link, false, true
 			w.newLinks++

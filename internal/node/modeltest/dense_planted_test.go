@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/demes-chat/demes/internal/planted"
 )
@@ -43,5 +44,28 @@ func TestPlantedBugsOfDenseWorldsAreCaught(t *testing.T) {
 			}
 			t.Errorf("none of the seeds %v has a finding that only the bug causes", seeds)
 		})
+	}
+}
+
+func TestPlantedHistoryForEveryGuestIsCaught(t *testing.T) {
+	play := func(bugs planted.Bugs) []string {
+		return playDense(t, 0, func(t *testing.T) *denseWorld {
+			w := newDenseWorld(t, 0, mailSetup{}, bugs)
+			ben, ana := w.visitors[0], w.visitors[1]
+			w.goOut(after(day, ben), w.sendText)
+			w.goOut(after(time.Hour, ana), nil)
+			w.goOut(after(time.Hour, ben), w.inviteGuest)
+			for _, v := range slices.Repeat([]*visitor{w.visitors[4], ben}, 2) {
+				w.goOut(after(time.Hour, v), nil)
+			}
+			return w
+		})
+	}
+	if findings := play(planted.Bugs{}); len(findings) > 0 {
+		t.Fatalf("without a bug: %v", findings)
+	}
+	findings := play(planted.Only(planted.Chatty))
+	if !slices.ContainsFunc(findings, func(one string) bool { return strings.HasPrefix(one, string(ruleEarlier)) }) {
+		t.Errorf("the check of C3 did not catch its bug: %v", findings)
 	}
 }

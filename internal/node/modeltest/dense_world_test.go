@@ -242,6 +242,13 @@ func (it *item) in(shown map[string]demes.MessageView) (demes.MessageView, bool)
 	return m, isShown
 }
 
+// ruleEarlier is promise C3: the history is off in these worlds.
+const ruleEarlier rule = "earlier"
+
+func (w *denseWorld) wasInvitedAfter(p *person, it *item) bool {
+	return !it.settledAt.IsZero() && !slices.ContainsFunc(w.devicesOf(p), func(v *visitor) bool { return !v.invitedAt.After(it.settledAt) })
+}
+
 func (w *denseWorld) recordShown(v *visitor, it *item, m demes.MessageView) {
 	if m.Position != nil && v.owner != it.author.owner && it.settledAt.IsZero() {
 		it.settledAt = time.Now()
@@ -250,6 +257,9 @@ func (w *denseWorld) recordShown(v *visitor, it *item, m demes.MessageView) {
 		return
 	}
 	v.gotAt[it] = time.Now()
+	if it.chat == w.chat && it.kind != kindEdit && w.wasInvitedAfter(v.owner, it) {
+		w.flag(ruleEarlier, v, "reads %s, which had settled before its person was invited", it.word)
+	}
 	if it.kind == kindFile {
 		w.judgeContent(v, it, m)
 	}

@@ -127,7 +127,7 @@ func (f *familyWorld) enters(p *phone) undertaking {
 func (f *familyWorld) makeLink(maker *phone) (link string) {
 	f.visit(maker, func() {
 		var err error
-		link, _, err = maker.Invite(ctx, f.chat, 1, 0, false)
+		link, _, err = maker.Invite(ctx, f.chat, 1, 0)
 		f.must(err)
 	})
 	f.pass(time.Minute)

@@ -111,7 +111,7 @@ func measureJoinBesideLaptop(t *testing.T) {
 		laptop := f.addDeviceByWords(ben.owner)
 		guest := f.addVisitor(f.newPerson())
 		join := func(d *device) time.Duration {
-			link, _, err := ben.Invite(ctx, f.chat, 1, 0, false)
+			link, _, err := ben.Invite(ctx, f.chat, 1, 0)
 			f.must(err)
 			began := time.Now()
 			_, err = d.Join(ctx, link, "", "")

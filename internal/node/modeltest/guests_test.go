@@ -9,7 +9,7 @@ import (
 	"github.com/demes-chat/demes/internal/longtest"
 )
 
-// writtenAlone gives a chat a prologue with every kind of state.
+// writtenAlone gives a chat earlier messages with every kind of state.
 var writtenAlone = []string{"say", "pin", "poll", "list", "app", "update app", "vote"}
 
 var guestNames = []string{"Di", "Ed", "Fay", "Gus", "Hal", "Ida", "Jo"}
@@ -17,26 +17,26 @@ var guestNames = []string{"Di", "Ed", "Fay", "Gus", "Hal", "Ida", "Jo"}
 // maxGuests is how many guests a seed draws where devices connect.
 const maxGuests = 3
 
-// linkKinds has the ways to make an invite link.
-var linkKinds = []string{"default", "history", "prologue", "without past"}
-
 func toggleHistory(w *world, d *device) {
 	w.decide(d, d.SetSettings(ctx, w.chat, demes.SettingsChange{History: new(w.oneIn(2))}))
 }
 
 func inviteGuest(w *world, d *device) {
 	if len(w.guests) < maxGuests {
-		w.addGuest(d, pick(w, linkKinds))
+		w.addGuest(d, w.IntN(4) == 1)
 	}
 }
 
-// addGuest has a member make a link, and a new person use it. It returns nil if the member cannot make one.
-func (w *world) addGuest(inviter *device, kind string) *device {
-	link, err := w.makeLink(inviter, kind)
+// addGuest has a member make a link, and a new person use it. With history, the member first tries to turn that on.
+// It returns nil if the member cannot make a link.
+func (w *world) addGuest(inviter *device, history bool) *device {
+	if history {
+		w.decide(inviter, inviter.SetSettings(ctx, w.chat, demes.SettingsChange{History: &history}))
+	}
+	link, _, err := inviter.Invite(ctx, w.chat, 0, 0)
 	if w.decide(inviter, err) == nil || err != nil {
 		return nil
 	}
-	w.tracef("    a link of the kind %q", kind)
 	return w.addGuestByLink(link)
 }
 
@@ -53,20 +53,7 @@ func (w *world) addGuestByLink(link string) *device {
 	return d
 }
 
-func (w *world) makeLink(d *device, kind string) (link string, err error) {
-	if kind == "without past" {
-		link, _, err = d.InviteWithoutPast(ctx, w.chat, 0, 0)
-		return link, err
-	}
-	history, err := d.SharesHistory(ctx, w.chat, map[string]*bool{"history": new(true), "prologue": new(false)}[kind])
-	if err != nil {
-		return "", err
-	}
-	link, _, err = d.Invite(ctx, w.chat, 0, 0, history)
-	return link, err
-}
-
-// guestScene is a scene in a chat with a prologue.
+// guestScene is a scene in a chat whose founder has written alone.
 func guestScene(t *testing.T, story func(w *world, ana, ben, cy *device)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -85,22 +72,11 @@ func TestALateGuestShowsTheSameStateAndGivesNoReceiptForWhatItLacks(t *testing.T
 		w.play(cy, "leave")
 		w.play(ana, "close poll")
 		w.must(ben.SetRole(ctx, w.chat, w.ana.account, demes.RoleMember))
-		di := w.addGuest(ben, "default")
+		di := w.addGuest(ben, true)
 		w.sync()
 		w.play(di, "vote", "update app", "react", "say", "stop")
 		w.start(di)
 		w.must(di.MarkRead(ctx, w.chat, di.view().Position))
-	})
-}
-
-func TestARestoredGuestKeepsTheStateOfThePrologue(t *testing.T) {
-	longtest.Only(t)
-	guestScene(t, func(w *world, ana, ben, _ *device) {
-		w.play(ana, "vote", "vote", "react", "update app", "say")
-		di := w.addGuest(ben, "default")
-		w.sync()
-		w.restoreNow(di)
-		w.play(ana, "vote", "update app")
 	})
 }
 
@@ -117,26 +93,13 @@ func TestARestoredDeviceGivesNoReceiptBeforeItHasTheContents(t *testing.T) {
 	})
 }
 
-func TestWhoReturnsGetsTheStateOfThePrologueFromWhileTheyWereLeaving(t *testing.T) {
-	longtest.Only(t)
-	guestScene(t, func(w *world, _, ben, cy *device) {
-		w.do(cy, "leave")
-		for range 8 {
-			w.pass(delayMs * time.Millisecond)
-			w.do(ben, "update app")
-		}
-		w.sync()
-		w.play(cy, "join")
-	})
-}
-
 // What a device takes for the whole state, it also passes on to other guests.
 func TestARestoredGuestNeverShowsAPartOfTheStateAsTheWhole(t *testing.T) {
 	longtest.Only(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 0, "poll", "vote")
 		ben := w.founder()
-		di := w.addGuest(ben, "prologue")
+		di := w.addGuest(ben, true)
 		w.sync()
 		w.play(ben, "close poll")
 		w.play(di, "backup")

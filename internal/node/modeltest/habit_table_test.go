@@ -132,7 +132,7 @@ func measureNewText(t *testing.T) string {
 		w.come(writer, reader)
 		for range 200 {
 			chat := w.foundWithMailbox(writer.device, "Geese")
-			link, _, err := writer.Invite(ctx, chat, 1, 0, false)
+			link, _, err := writer.Invite(ctx, chat, 1, 0)
 			w.must(err)
 			_, err = reader.Join(ctx, link, "", "")
 			w.must(err)

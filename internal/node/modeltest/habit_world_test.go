@@ -226,7 +226,7 @@ func (w *habitWorld) visitAndWrite(r *resident, count, size int) {
 
 // makeLink returns an invite link of a running device, or "" if it refuses.
 func (w *habitWorld) makeLink(r *resident) string {
-	link, _, err := r.Invite(ctx, w.chat, 1, 0, false)
+	link, _, err := r.Invite(ctx, w.chat, 1, 0)
 	w.accepts(r, "makes a link", err)
 	return link
 }

@@ -29,7 +29,7 @@ func (w *mailWorld) pasteNewLink(maker, guest *device) {
 	var link string
 	w.during(maker, func() {
 		var err error
-		link, _, err = maker.Invite(ctx, w.chat, 1, 0, false)
+		link, _, err = maker.Invite(ctx, w.chat, 1, 0)
 		w.must(err)
 	})
 	w.during(guest, func() {

@@ -28,7 +28,7 @@ func (w *mailWorld) answerPrivatePrompts(d *device) {
 		link, isAsked := w.privateLinks[chat]
 		switch {
 		case d.owner == w.ben && isAsked && link == "":
-			made, _, err := d.Invite(ctx, chat, 1, 0, false)
+			made, _, err := d.Invite(ctx, chat, 1, 0)
 			w.must(err)
 			w.privateLinks[chat] = made
 		case v.Apart == nil || v.Apart.Step != demes.ApartAskInvite:

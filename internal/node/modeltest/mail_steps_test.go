@@ -71,7 +71,8 @@ func (w *mailWorld) startOtherChat(guest *device) *otherChat {
 	w.arrive(ben)
 	other.id = w.foundWithMailbox(ben, "Geese")
 	other.word = w.sayIn(ben, other.id)
-	link, _, err := ben.Invite(ctx, other.id, 1, 0, true)
+	w.must(ben.SetSettings(ctx, other.id, demes.SettingsChange{History: new(true)}))
+	link, _, err := ben.Invite(ctx, other.id, 1, 0)
 	w.must(err)
 	w.depart(ben)
 	w.during(guest, func() {

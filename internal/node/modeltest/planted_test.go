@@ -70,17 +70,24 @@ var mailBugs = []struct {
 	{"M3", planted.Discreet, metOnce, revokeWhileACommitWaits},
 }
 
-// checkLateGuest returns the first broken promise after a guest has joined without the history.
+// checkLateGuest returns the first broken promise after a guest has joined, and a member has returned, without the history.
 func checkLateGuest(t *testing.T, bugs planted.Bugs) (broken error) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, 0, writtenAlone...)
-		w.play(w.founder(), "say")
+		w := newWorld(t, 0)
+		w.theme.reach = stepsPerRun
+		w.play(w.founder(), writtenAlone...)
+		w.sync()
 		w.bugs = bugs
 		for _, d := range w.devices() {
 			d.stop()
 			w.start(d)
 		}
-		w.addGuest(w.founder(), "prologue")
+		cy := w.cy.devices[0]
+		w.play(cy, "leave")
+		w.sync()
+		w.play(w.founder(), "vote", "vote", "react", "update app", "close poll")
+		w.play(cy, "join")
+		w.addGuest(w.founder(), false)
 		w.pass(time.Minute)
 		broken = w.check()
 	})

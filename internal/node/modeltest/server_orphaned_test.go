@@ -16,7 +16,7 @@ func TestGuestsOfALinkThatNamesOnlyALostDeviceAreToldToAskForANewOne(t *testing.
 		f.must(f.ben.ServerRequests().Add(ctx, group, ""))
 		f.requireUse(group, f.ben)
 		invite := func(maker *resident) string {
-			link, _, err := maker.Invite(ctx, group, 5, 0, false)
+			link, _, err := maker.Invite(ctx, group, 5, 0)
 			f.must(err)
 			return link
 		}

@@ -153,7 +153,7 @@ func TestABrowserThatIsOnlineCanBeAdded(t *testing.T) {
 	longtest.Only(t)
 	withFamily(t, func(f *family) {
 		group := f.found(f.ben)
-		f.must(f.ben.AddPeople(ctx, group, []demes.AccountID{f.cy.owner.account}, true))
+		f.must(f.ben.AddPeople(ctx, group, []demes.AccountID{f.cy.owner.account}))
 		if !f.waitUntil(time.Minute, func() bool { _, err := f.cy.Chat(ctx, group); return err == nil }) {
 			f.fatalf("Cy has not joined")
 		}

@@ -48,7 +48,7 @@ func TestOnlyAServersPeopleBringChats(t *testing.T) {
 
 		group := f.found(f.cy)
 		f.must(f.cy.ServerRequests().Add(ctx, group, ""))
-		link, _, err := f.cy.Invite(ctx, group, 1, 0, false)
+		link, _, err := f.cy.Invite(ctx, group, 1, 0)
 		f.must(err)
 		_, err = outsider.Join(ctx, link, "", "")
 		f.must(err)

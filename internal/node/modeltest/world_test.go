@@ -154,7 +154,12 @@ func (w *world) devices() (all []*device) {
 
 // renewLink has Ben make a new invite link.
 func (w *world) renewLink() error {
-	link, _, err := w.founder().Invite(ctx, w.chat, 100, 0, w.linksShareHistory)
+	if w.linksShareHistory && !w.founder().view().Settings.History {
+		if err := w.founder().SetSettings(ctx, w.chat, demes.SettingsChange{History: new(true)}); err != nil {
+			return err
+		}
+	}
+	link, _, err := w.founder().Invite(ctx, w.chat, 100, 0)
 	if err == nil {
 		w.link, w.linkWorks = link, true
 	}

@@ -84,7 +84,7 @@ func (p *Person) Lobby(title string) demes.ChatID {
 
 // Link makes an invite link with the default limits.
 func (p *Person) Link(chat demes.ChatID) string {
-	link, _, err := p.Invite(context.Background(), chat, 0, 0, false)
+	link, _, err := p.Invite(context.Background(), chat, 0, 0)
 	p.must("invite", err)
 	return link
 }

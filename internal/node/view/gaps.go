@@ -13,7 +13,7 @@ func (m Messages) gaps(c *chat.Chat) (ends []uint64, _ error) {
 		return nil, nil
 	}
 	account := c.Roster().PersonOf(facts.Self()).String()
-	inPrologue := c.Contents().Prologue().ReceivedCount()
+	inPrologue := c.Contents().PrologueCount()
 	for _, changes := range c.Changes().Between(c.Contents().ClearedIndex(), facts.Log().First()) {
 		for _, change := range changes {
 			if change.Kind != demes.ChangeJoined || change.Member.Account != account {

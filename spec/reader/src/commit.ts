@@ -2,7 +2,7 @@ import { Broken, compare, decode, need, ZERO } from "./encoding.js"
 import type { Commit, Hex, Instant, Member, State } from "./messages.js"
 import { applyCommit, encodeGroup, type PublicCommit } from "./mls.js"
 import { checkRequest, checkVoucher, eventContext, type CheckedEvent, type GoodRequest } from "./objects.js"
-import { devicesOf, find, FOUNDER, mayInvite, MEMBER, MINUTE, useInvite, without, type Chat } from "./state.js"
+import { devicesOf, find, FOUNDER, mayInvite, MEMBER, MINUTE, shownFrom, useInvite, without, type Chat } from "./state.js"
 
 export function forgetOldest(s: State) {
   s.gone = s.gone.sort((a, b) => compare(a.index, b.index) || compare(a.device, b.device)).slice(-1024)
@@ -24,7 +24,7 @@ function notTooSoon(chat: Chat, last: Instant | undefined, wait: bigint, byEntri
 function takeOut(s: State, member: Member, revoked: boolean, successor: Hex) {
   const { device, last_seq, last_hash, name } = member
   s.members = without(s.members, device)
-  s.invites = s.invites.filter((i) => i.author !== device)
+  s.invites = s.invites.filter((i) => i.author !== device && (i.guest !== member.cert.account || devicesOf(s, i.guest).length > 0))
   s.gone.push({ device, last_seq, last_hash, name, index: s.index, revoked, keeper: false })
   if (revoked && s.founder === device) s.founder = successor
 }
@@ -49,14 +49,16 @@ function add(chat: Chat, author: Member, request: GoodRequest) {
   if (request.replaces !== "") need(replaced, "it replaces no device of its account")
   else need(s.members.length < (s.rules >= 3 ? 1024 : 256) && siblings.length < 8, "too many devices")
 
-  let shared = false
-  if (request.invite_key !== "") shared = useInvite(s, request)[0].history
-  else checkWithoutInvite(chat, author, request)
+  const invite = request.invite_key === "" ? undefined : useInvite(s, request)[0]
+  if (!invite) checkWithoutInvite(chat, author, request)
 
   const founderAccount = find(s.members, s.founder)?.cert.account
   const firstGuest = s.live && !chat.firstRelease && account !== founderAccount &&
     s.gone.every((g) => g.keeper) && s.members.every((m) => m.cert.account === founderAccount)
-  const from = shared || firstGuest ? 1n : siblings.reduce((low, m) => (m.shown_from < low ? m.shown_from : low), s.index)
+  const bySetting = !invite || invite.by_setting ? s.history?.on : invite.history && (s.history?.on ?? true)
+  const shared = s.rules >= 4 ? siblings.length === 0 && bySetting : firstGuest || invite?.history
+  const from = shared ? 1n : shownFrom(s, account)
+  const wasAddedEarlier = invite && invite.guest !== "" && siblings.length === 0 && (s.position > invite.position || invite.shown_from === 1n) && invite.shown_from < from
 
   if (replaced) takeOut(s, replaced, true, device)
   s.gone = without(s.gone, device)
@@ -65,7 +67,7 @@ function add(chat: Chat, author: Member, request: GoodRequest) {
     role: siblings[0]?.role ?? MEMBER,
     since_index: s.index, since_ms: s.log_ms, since_epoch: s.epoch + 1n,
     last_seq: former?.last_seq ?? 0n, last_hash: former?.last_hash ?? ZERO, leaving: false,
-    history: from < s.index, shown_from: s.live ? from : 1n,
+    history: from < s.index, shown_from: !s.live ? 1n : wasAddedEarlier ? invite.shown_from : from,
   })
 }
 

@@ -1,8 +1,8 @@
 import { commit, forgetOldest } from "./commit.js"
-import { Broken, decode, need, size, ZERO } from "./encoding.js"
-import type { Hex, Member, State } from "./messages.js"
+import { Broken, decode, id, need, size, ZERO } from "./encoding.js"
+import type { Hex, InviteState, Member, State } from "./messages.js"
 import { checkRequest, Kind, validAddresses, validName, type CheckedEvent } from "./objects.js"
-import { ADMIN, DAY, devicesOf, find, FOUNDER, mayInvite, MEMBER, useInvite, without, type Chat } from "./state.js"
+import { ADMIN, DAY, devicesOf, find, FOUNDER, mayInvite, MEMBER, shownFrom, useInvite, without, type Chat } from "./state.js"
 
 function profile(author: Member, payload: Hex) {
   const { name, addresses } = decode("Profile", payload)
@@ -33,7 +33,25 @@ function invite(s: State, author: Member, payload: Hex) {
   need(uses >= 1 && uses <= 1000, "uses out of range")
   s.invites = s.invites.filter((i) => i.not_after_ms >= s.log_ms)
   need(s.invites.length < 256, "too many invites")
-  s.invites.push({ ...rest, author: author.device, uses_left: uses })
+  const made: InviteState = { ...rest, author: author.device, uses_left: uses, by_setting: false, guest: "", shown_from: 0n, position: 0n }
+  s.invites.push(made)
+  if (s.rules < 4) return
+  made.history = false
+  made.by_setting = rest.by_setting || rest.history
+  if (id(rest.guest) === ZERO) return
+  const authorsFrom = shownFrom(s, author.cert.account)
+  made.guest = rest.guest
+  made.shown_from = rest.shown_from === 0n ? s.index : rest.shown_from > authorsFrom ? rest.shown_from : authorsFrom
+  made.position = rest.shown_from === 0n ? s.position : 0n
+}
+
+function history(s: State, author: Member, payload: Hex) {
+  need(s.rules >= 4, "an unknown kind")
+  const { on, chosen_at } = decode("HistoryChoice", payload)
+  need(chosen_at <= s.index, "a choice from the future")
+  need(author.role > MEMBER || (!s.history && chosen_at > 0n && !on), "only admins choose")
+  const at = chosen_at || s.index
+  if (at >= (s.history?.chosen_at ?? 0n)) s.history = { on, chosen_at: at }
 }
 
 function revoke(s: State, author: Member, payload: Hex) {
@@ -91,6 +109,7 @@ export async function takeEffect(chat: Chat, author: Member, event: CheckedEvent
     case Kind.invite: return invite(s, author, event.payload)
     case Kind.revoke: return revoke(s, author, event.payload)
     case Kind.keeper: return keeper(s, author, event.payload)
+    case Kind.history: return history(s, author, event.payload)
     case Kind.commit: return commit(chat, author, event)
     default: throw new Broken("an unknown kind")
   }

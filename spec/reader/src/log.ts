@@ -13,7 +13,7 @@ export interface Result { outcome: Outcome; why?: string }
 export class Unsupported extends Error {}
 
 const LAMPORT_LEAD = 2n ** 20n
-const [BASE_RULES, NEWEST_RULES] = [2, 3]
+const [BASE_RULES, NEWEST_RULES] = [2, 4]
 
 function advance(s: State, entry: SettledEntry, hash: Hex) {
   if (entry.log_ms > s.log_ms || s.log_ms - entry.log_ms > DAY) s.log_ms = entry.log_ms

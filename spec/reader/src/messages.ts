@@ -38,12 +38,16 @@ export interface Member {
 }
 export interface Keeper { device: Hex; cert: DeviceCert; name: string; addresses: string[]; since_index: bigint; by: Hex }
 export interface Gone { device: Hex; last_seq: bigint; last_hash: Hex; name: string; index: bigint; revoked: boolean; keeper: boolean }
-export interface InviteState { invite_key: Hex; author: Hex; uses_left: number; not_after_ms: bigint; history: boolean; keeper: boolean }
+export interface InviteState {
+  invite_key: Hex; author: Hex; uses_left: number; not_after_ms: bigint; history: boolean; keeper: boolean
+  by_setting: boolean; guest: Hex; shown_from: bigint; position: bigint
+}
+export interface HistoryChoice { on: boolean; chosen_at: bigint }
 export interface State {
   chat: Hex; format: number; suite: number; title: string; founder: Hex; line: bigint; term: bigint; host: Hex
   index: bigint; position: bigint; hash: Hex; log_ms: bigint; lamport: bigint; epoch: bigint; live: boolean
   members: Member[]; gone: Gone[]; invites: InviteState[]; plan: Rank[]; council: Hex[]; slot: bigint
-  group: Hex; settings: Settings; refreshed?: Instant; keepers: Keeper[]; rules: number
+  group: Hex; settings: Settings; refreshed?: Instant; keepers: Keeper[]; rules: number; history?: HistoryChoice
 }
 
 export interface Contact { device: Hex; addresses: string[]; name: string; places: Hex; keeper: boolean; relays: string[] }
@@ -59,7 +63,8 @@ export interface Messages {
   Handover: Signed
   HandoverBody: { chat: Hex; to: Hex }
   HeadBody: { chat: Hex }
-  Invite: { invite_key: Hex; uses: number; not_after_ms: bigint; history: boolean; keeper: boolean }
+  HistoryChoice: HistoryChoice
+  Invite: { invite_key: Hex; uses: number; not_after_ms: bigint; history: boolean; keeper: boolean; by_setting: boolean; guest: Hex; shown_from: bigint }
   JoinBody: JoinBody
   JoinRequest: JoinRequest
   KeeperChange: KeeperChange

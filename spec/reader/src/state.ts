@@ -22,9 +22,14 @@ export function useInvite(s: State, request: GoodRequest): [InviteState, Member]
   need(invite && author, "no such invite")
   need(invite.not_after_ms >= s.log_ms && request.not_after_ms >= s.log_ms, "the invite or the request has expired")
   need(request.keeper || !invite.keeper, "an invite for keepers")
+  need(invite.guest === "" || invite.guest === request.cert.account, "an invite for somebody else")
+  need(s.rules < 4 || mayInvite(s, author), "its author may no longer invite")
   if (--invite.uses_left === 0) s.invites = s.invites.filter((i) => i !== invite)
   return [invite, author]
 }
+
+/** The lowest `shown_from` of an account's devices, or this entry's index. */
+export const shownFrom = (s: State, account: Hex) => devicesOf(s, account).reduce((low, m) => (m.shown_from < low ? m.shown_from : low), s.index)
 
 const byDevice = <T extends { device: Hex }>(list: T[]) => list.toSorted((a, b) => compare(a.device, b.device))
 

@@ -1,4 +1,4 @@
-// A second guest of one link sees the same list as the others, a line for what she lacks, and changes no tick.
+// A late guest sees no earlier message, but a line for what she lacks, and changes no tick.
 import assert from 'node:assert/strict'
 import { axe } from '../fixtures/axe.mjs'
 import { member, until } from '../fixtures/member.mjs'
@@ -17,13 +17,11 @@ test.use({ guests: ['bob', 'carol'], lobby: false })
 test('lateGuest', async ({ browser, nodes, watch, step }) => {
   const [alice, bob, carol] = ['alice', 'bob', 'carol'].map((name) => member(nodes.urls[name]))
   const chat = `/chats/${(await alice.call('POST', '/chats', { title: 'Trip' })).id}`
-  const list = await alice.call('POST', `${chat}/polls`, { question: 'One free seat', options: ['Front seat'], kind: 'claim', limit: 1 })
   const { link } = await alice.call('POST', `${chat}/invites`, {})
   const reads = (guest, text) => until(`${text} arrives`, async () => (await guest.call('GET', `${chat}/messages`)).messages.some((one) => one.text === text && one.state === 'settled'))
   const join = async (guest) => {
     await guest.call('POST', '/joins', { link })
     await until('the guest is in', async () => (await guest.call('GET', '/chats')).chats.length > 0)
-    await reads(guest, 'One free seat')
   }
   const open = async (name, width, colorScheme) => {
     const page = await (await browser.newContext({ viewport: { width, height: 700 }, colorScheme, locale: 'en-GB' })).newPage()
@@ -34,16 +32,16 @@ test('lateGuest', async ({ browser, nodes, watch, step }) => {
     return page
   }
   await join(bob)
-  await bob.call('POST', `${chat}/polls/${list.id}/choices`, { option: 0 })
   await alice.call('POST', `${chat}/messages`, { text: 'Surprise party' })
   await reads(bob, 'Surprise party')
-  await bob.call('POST', `${chat}/read`, { position: 2 })
+  await bob.call('POST', `${chat}/read`, { position: 1 })
   await join(carol)
+  await alice.call('POST', `${chat}/messages`, { text: 'Hello Carol' })
 
-  step('late guest: she sees who has the seat, and where messages are missing')
+  step('late guest: she sees where messages are missing')
   const guest = await open('carol', 390, 'dark')
-  await log(guest).getByRole('button', { name: /Front seat.*1 of 1.*bob/iu }).waitFor()
   await log(guest).getByText('Messages from before you joined are missing here').waitFor()
+  assert.equal(await row(guest, 'Surprise party').count(), 0)
   await look(guest, 'gap')
 
   step('late guest: the earlier tick stays')

@@ -130,7 +130,7 @@ export function ChatSettings({ chat, canEdit }: { chat: Chat; canEdit: boolean }
       </Fold>
       {(hasPostingRule(chat) || hasLargeFiles) && (
         <Fold icon="settings" title={t('Chat settings')} hint={rulesWait ? t('(waiting)') : undefined}>
-          {isGroup(chat) && <HistoryChoice chat={chat} isOn={settings.history === true} canChange={canEdit} explains onChange={(history) => void change({ history })} />}
+          {isGroup(chat) && <HistoryChoice chat={chat} canChange={canEdit} />}
           {canEdit ? <EditableRules chat={chat} settings={settings} onChange={(part) => void change(part)} /> : <ReadOnlyRules chat={chat} settings={settings} />}
           {rulesWait && <Awaited chat={chat} />}
         </Fold>

@@ -15,11 +15,6 @@ function invitees(link: OpenInvite) {
   return link.keeper ? t('For one server') : t('For {n} people', { n: link.uses_left })
 }
 
-function sharing({ history, past }: OpenInvite): string {
-  if (history) return t('Shares earlier messages')
-  return past === true ? t('Shares only imports and the first messages') : t('Doesn’t share earlier messages')
-}
-
 /** Lists the invite links that still work, and lets the user cancel them. */
 export function OpenLinks({ chat, names }: { chat: Chat; names: Map<string, string> }) {
   const session = useSession()
@@ -42,7 +37,7 @@ export function OpenLinks({ chat, names }: { chat: Chat; names: Map<string, stri
             <span className="member-words" id={`link-${link.id}`}>
               <span>{tRich('Made by {name}', { name: <Name>{displayName(names, link.by)}</Name> })}</span>
               <span className="hint">{invitees(link)} · {t('until {date}', { date: fullTime(link.expires_at) })}</span>
-              <span className="hint">{sharing(link)}</span>
+              <span className="hint">{link.history ? t('Shares earlier messages') : t('Doesn’t share earlier messages')}</span>
             </span>
             {link.can_cancel && <Button aria-describedby={`link-${link.id}`} onClick={() => void cancel(link)}>{t('Cancel link')}</Button>}
           </li>

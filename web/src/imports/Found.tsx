@@ -12,6 +12,7 @@ import { Fold } from '../ui/Fold'
 import { t } from '../words/words'
 import { messengerOf, period, wholeOf } from './describe'
 import { OverLimit, Unused } from './FilesLeftOut'
+import { LaterGuests } from './LaterGuests'
 import { TimerWarning } from './TimerWarning'
 import { useImports } from './useImports'
 
@@ -132,6 +133,7 @@ export function Found({ chat, found, onImport, onCancel }: FoundProps) {
         </label>
       )}
       {share && isAddition && <p className="hint">{t('They get the whole export: {n} messages.', { n: wholeOf(found).messages })}</p>}
+      {share && <LaterGuests chat={chat} />}
       {share && <TimerWarning chat={chat} past={found} />}
       {share && <LeftOut chat={chat.id} size={found.size ?? 0} />}
       <div className="import-part">

@@ -23,10 +23,10 @@ function useImportedCount(chat: string, onlyShared: boolean): number {
   return Math.min(sum, total)
 }
 
-/** Names how many messages are about to be erased or handed over: all on this device, the history, or only the shared imports. */
-export function MessageCount({ chat, of }: { chat: Chat; of: 'device' | 'history' | 'past' }) {
+/** Names how many messages are about to be erased or handed over: all on this device, or the history. */
+export function MessageCount({ chat, of }: { chat: Chat; of: 'device' | 'history' }) {
   const imported = useImportedCount(chat.id, of !== 'device')
-  const own = of === 'past' ? 0 : chat.position - (chat.cleared ?? 0) // with deleted ones
+  const own = chat.position - (chat.cleared ?? 0) // with deleted ones
   const parts = [own >= MANY && t('About {n} messages', { n: own }), imported > 0 && t('{n} imported messages', { n: imported })].filter((part) => part !== false)
   return parts.length === 0 ? null : <p className={of === 'device' ? undefined : 'hint'}><strong>{parts.join(' · ')}</strong></p>
 }

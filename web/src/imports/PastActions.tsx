@@ -9,6 +9,7 @@ import { ConfirmDialog } from '../ui/ConfirmDialog'
 import { t } from '../words/words'
 import { extent, placeWarning } from './describe'
 import { ThisIsMe } from './ThisIsMe'
+import { LaterGuests } from './LaterGuests'
 import { TimerWarning } from './TimerWarning'
 import { importsChanged } from './useImports'
 
@@ -36,6 +37,7 @@ export function PastActions({ chat, past }: { chat: Chat; past: Import }) {
         action={t('Share')} look="primary" onConfirm={() => attempt(share())} onClose={close}
       >
         {past.problem === undefined && <p><strong>{extent(past)}</strong></p>}
+        <LaterGuests chat={chat} />
         <TimerWarning chat={chat} past={past} />
         <LeftOut chat={chat.id} size={past.size ?? 0} />
       </ConfirmDialog>

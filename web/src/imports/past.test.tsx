@@ -91,12 +91,13 @@ it('names the number of messages before they are erased, handed over, or shared 
   const group = chat({ position: 40, settings: { ...chat().settings, disappear_after_s: 604_800 } })
   drawn.draw(<ClearDialog chat={group} open onClose={() => undefined} />)
   await screen.findByText('About 40 messages · 1,000 imported messages')
-  drawn.draw(<HistoryChoice chat={group} isOn={false} canChange onChange={() => undefined} />)
-  await screen.findByText('1,000 imported messages')
+  drawn.draw(<HistoryChoice chat={{ ...group, settings: { ...group.settings, history: true } }} />)
+  await screen.findByText('About 40 messages · 1,000 imported messages')
   const { message: _, ...unshared } = one
   drawn.draw(<PastActions chat={group} past={unshared} />)
   fireEvent.click(screen.getByRole('button', { name: 'Share' }))
   expect((await screen.findByRole('alert')).textContent).toMatch(/\(1,000\) then disappear after .*, also for you/u)
+  expect(screen.getByText('People who join later get it only if they see earlier messages.')).toBeTruthy()
 })
 
 it('names the day of a chat that lasted one day only once', () => {

@@ -1,13 +1,10 @@
 import { useEffect, useId, useState } from 'react'
 import { NetworkDetails } from '../account/NetworkPart'
 import type { Chat, Invite } from '../api/types'
-import { useSettings } from '../details/useSettings'
 import { MailboxOffer } from '../mailbox/MailboxOffer'
 import { Question } from '../mailbox/Question'
 import { useCan, useSession, useStore } from '../state/context'
-import { type GuestsRead, guestsRead } from '../state/invites'
 import { prepareInvite, turnOn, usesMailbox } from '../state/mailbox'
-import { canManage } from '../state/rights'
 import { harmlessName } from '../text/harmless'
 import { invitation } from '../text/invitation'
 import { Button } from '../ui/Button'
@@ -26,10 +23,9 @@ const ServerSteps = later(async () => (await import('../server/ServerSteps')).Se
 /** Creates a chat's invite link, after the question about mailboxes if that is open. */
 function useInviteLink(chat: Chat) {
   const session = useSession()
-  const [last, setLast] = useState<{ invite: Invite; reads: GuestsRead; webApp: string }>()
+  const [last, setLast] = useState<{ invite: Invite; webApp: string }>()
   const webApp = useStore((state) => chat.web_app ?? state.network?.web_app ?? '')
-  const reads = guestsRead(chat)
-  const invite = last?.reads === reads ? last.invite : null // another link would not share what the card says
+  const invite = last?.invite ?? null
   const [busy, setBusy] = useState(false)
   /** What the user has pressed before the question. */
   const [asking, setAsking] = useState<'link' | 'mailbox' | null>(null)
@@ -38,18 +34,18 @@ function useInviteLink(chat: Chat) {
     if (!isOutdated) return undefined
     let current = true
     const refresh = async () => {
-      const made = await session.invite(chat.id, reads).catch(() => null) // the card then offers to create one
-      if (current) setLast(made === null ? undefined : { invite: made, reads, webApp })
+      const made = await session.invite(chat.id).catch(() => null) // the card then offers to create one
+      if (current) setLast(made === null ? undefined : { invite: made, webApp })
     }
     void refresh()
     return () => {
       current = false
     }
-  }, [session, chat.id, reads, webApp, isOutdated])
+  }, [session, chat.id, webApp, isOutdated])
   const create = async () => {
     setBusy(true)
     // Both at once: the button that takes the focus must be visible.
-    await session.attempt(session.invite(chat.id, reads).then((made) => { setLast({ invite: made, reads, webApp }); setBusy(false) }))
+    await session.attempt(session.invite(chat.id).then((made) => { setLast({ invite: made, webApp }); setBusy(false) }))
     setBusy(false)
   }
   const begin = async () => {
@@ -94,9 +90,6 @@ interface InviteCardProps {
  */
 export function InviteCard({ chat, primary = true, takesFocus = false }: InviteCardProps) {
   const { invite, webApp, busy, isAsking, ask, create, begin, answered } = useInviteLink(chat)
-  const { settings, change } = useSettings(chat)
-  const sharesHistory = settings.history === true
-  const isSwitching = sharesHistory !== (chat.settings.history === true)
   const id = useId()
   const name = useStore((state) => state.node?.name ?? '')
   const byMail = useStore((state) => usesMailbox(state, chat))
@@ -109,15 +102,15 @@ export function InviteCard({ chat, primary = true, takesFocus = false }: InviteC
   const link = canConnect || byMail ? invite?.link : undefined // otherwise nobody could use it
   const text = link === undefined ? '' : invitation(harmlessName(name), harmlessName(chat.title), link, byMail)
   const look = primary ? 'primary' : 'plain'
-  const linkClass = busy || isSwitching ? 'invite invite-busy' : 'invite' // an outdated link would share the wrong messages
+  const linkClass = busy ? 'invite invite-busy' : 'invite'
   return (
     <div className="invite-card">
-      {chat.phase !== 'lobby' && <HistoryChoice chat={chat} isOn={sharesHistory} canChange={canManage(chat, chat.me)} onChange={(history) => void change({ history })} />}
+      {chat.phase !== 'lobby' && <HistoryChoice chat={chat} />}
       {chat.phase !== 'lobby' && <AddKnown chat={chat} />}
       <p id={id} role="status" className="hint">{sentence}</p>
       {needsMailbox(state) && <MailboxOffer chat={chat} onAsk={ask} onDone={() => void create()} />}
       {invite === null && (
-        <Button look={look} icon="link" autoFocus={takesFocus} aria-describedby={id} disabled={busy || isSwitching} onClick={() => void begin()}>
+        <Button look={look} icon="link" autoFocus={takesFocus} aria-describedby={id} disabled={busy} onClick={() => void begin()}>
           {busy ? t('Creating link…') : t('Create invite link')}
         </Button>
       )}

@@ -71,37 +71,15 @@ it.each<[string, Scene, string[]]>([
 const HISTORY = 'New members see earlier messages'
 const withHistory = { settings: { ...chat().settings, history: true } }
 
-it('shows only a link that shares what the setting says', async () => {
+it('keeps its link when the setting changes, which counts at the join', async () => {
   const { api, draw } = await show({ settings: AGREED })
+  expect(screen.getByRole<HTMLInputElement>('checkbox', { name: HISTORY }).checked).toBe(false)
   await press('Create invite link')
   await press(HISTORY, 'checkbox')
   expect(api.changeChat.mock.calls).toEqual([['c1', { settings: { history: true } }]])
   draw(<FirstInvite chat={chat(withHistory)} />)
-  expect(screen.queryByLabelText('Your link')).toBeNull()
-  await press('Create invite link')
-  expect(api.invite.mock.calls).toEqual([['c1', { history: false }], ['c1', { history: true }]])
-})
-
-it('shares nothing unasked, by link or by name, although the user is alone', async () => {
-  const { api } = await show({ settings: AGREED, more: { members: [member('alice', { role: 'founder' })], next_sees_all: true } })
-  await press('Create invite link')
-  await press('Add dora')
-  expect(api.invite.mock.calls).toEqual([['c1', { history: false }]])
-  expect(api.addPeople.mock.calls).toEqual([['c1', [member('dora').account]]])
-  expect(screen.getByText('First guest sees everything.')).toBeTruthy()
-})
-
-it('makes no link until the node has confirmed the switch', async () => {
-  const { api } = await show({ settings: AGREED, more: withHistory })
-  await press(HISTORY, 'checkbox')
-  await press('Create invite link')
-  expect(api.invite).not.toHaveBeenCalled()
-})
-
-it('offers to cancel the links that share more than the setting', async () => {
-  const { api } = await show({ more: { settings: { ...chat().settings, without_past: true } } })
-  await press('Cancel those links')
-  expect(api.cancelInvite.mock.calls).toEqual([['c1', 'all']])
+  expect(screen.queryByLabelText('Your link')).not.toBeNull()
+  expect(api.invite.mock.calls).toEqual([['c1']])
 })
 
 it('unchecks the box if the setting cannot be changed', async () => {

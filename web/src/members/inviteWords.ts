@@ -1,6 +1,5 @@
 /** What the invite card says: one sentence that matters most, and the rest for its details. */
 import type { Chat, Invite, Network } from '../api/types'
-import { guestsRead } from '../state/invites'
 import { isWebLink } from '../text/invitation'
 import { formatDate } from '../text/time'
 import { t } from '../words/words'
@@ -48,7 +47,6 @@ export function inviteSentences(state: InviteState): string[] {
   return [
     hasUnreachableGuest(state) && t('A guest couldn’t connect. Reinvite with a mailbox.'),
     ...(invite === null ? [before] : aboutLink(state, invite)),
-    chat.phase === 'live' && guestsRead(chat) === 'past' && t('Guests see shared imports, and what was written before anybody joined.'),
     canConnect && chat.members.filter(({ keeper }) => !keeper).length > 1 && t('While you’re offline, the other members can let people in. If too few are online, your guests wait and join later.'),
   ].filter((sentence) => sentence !== false)
 }

@@ -16,8 +16,8 @@ it('shows a link again with today’s members, and makes a new one if it is not 
     },
   } as unknown as Api
   const invites = new Invites()
-  expect((await invites.get(api, 'c', 'past')).link).toBe('link 1')
-  expect((await invites.get(api, 'c', 'past')).link).toBe('link 1 with Bo')
+  expect((await invites.get(api, 'c')).link).toBe('link 1')
+  expect((await invites.get(api, 'c')).link).toBe('link 1 with Bo')
   open = false
-  expect((await invites.get(api, 'c', 'past')).link).toBe('link 2')
+  expect((await invites.get(api, 'c')).link).toBe('link 2')
 })

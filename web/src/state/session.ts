@@ -11,7 +11,7 @@ import { Connection } from './connection'
 import { Desk } from './desk'
 import { loadDesktop } from './desktop'
 import { forgetDeleted } from './forgetDeleted'
-import { type GuestsRead, Invites } from './invites'
+import { Invites } from './invites'
 import { followJoin, joinChanged, loadJoins } from './joining'
 import { loadNetwork } from './mailbox'
 import { startChat } from './newChat'
@@ -257,8 +257,8 @@ export class Session {
   }
 
   /** Returns an invite link: a valid one from before, or a new one. */
-  async invite(chat: string, reads: GuestsRead = 'past'): Promise<Invite> {
-    const invite = await this.#invites.get(this.api, chat, reads)
+  async invite(chat: string): Promise<Invite> {
+    const invite = await this.#invites.get(this.api, chat)
     return invite
   }
 

@@ -14,7 +14,7 @@ export function StartForm({ onDone }: { onDone?: () => void }) {
   const changeTitle = useInviteCatcher(setTitle)
   const [people, setPeople] = useState<string[]>([])
   const toggle = (account: string) => setPeople(people.includes(account) ? people.filter((each) => each !== account) : [...people, account])
-  const [history, setHistory] = useState(true)
+  const [history, setHistory] = useState(false)
   const [busy, setBusy] = useState(false)
   const create = async (event: FormEvent) => {
     event.preventDefault()
@@ -33,7 +33,6 @@ export function StartForm({ onDone }: { onDone?: () => void }) {
       />
       <KnownPeople title={t('Add people you know')} label={(name) => t('Add {name}', { name })} selected={people} onChoose={toggle} />
       <HistorySwitch isOn={history} onChange={setHistory} />
-      {!history && <p className="hint">{people.length > 0 ? t('The people you add now see everything.') : t('First guest sees everything.')}</p>}
       <Button look="primary" type="submit" disabled={busy || title.trim() === ''}>{t('Create chat')}</Button>
     </form>
   )

@@ -18,7 +18,7 @@ it('creates a group with the people who are selected', async () => {
   const createChat = show(['bob', 'carol'])
   for (const name of ['Add bob', 'Add carol', 'Add bob']) press(name)
   await act(async () => press('Create chat'))
-  expect(createChat).toHaveBeenCalledWith('Hike', [member('carol').account], true)
+  expect(createChat).toHaveBeenCalledWith('Hike', [member('carol').account], false)
 })
 
 it('shows everybody who is selected while the user searches, and is not submitted from the search field', () => {

@@ -30,7 +30,6 @@ async function removal({ ana, ben, cleo, step }) {
   step('webapp alone: Cleo comes back')
   await ana.getByRole('dialog').waitFor({ state: 'detached' })
   await button(ana, 'Invite').click()
-  await ana.getByRole('checkbox', { name: 'New members see earlier messages' }).uncheck()
   const link = await createLink(ana.getByRole('dialog'))
   await closeDialog(ana)
   await cleo.evaluate((address) => { location.href = address }, link)
