@@ -18,11 +18,23 @@ import (
 type preparer struct{ *Node }
 
 func (n *Node) openPrepared() (err error) {
-	cfg := prepared.Config{Store: n.store, Chats: preparer{n}, Self: n.me.Device, IsCopy: n.cfg.Restored, IsBlocked: n.consent.IsBlocked, Now: n.now, Log: n.log}
+	cfg := prepared.Config{
+		Store: n.store, Chats: preparer{n}, Self: n.me.Device, IsCopy: n.cfg.Restored, IsBlocked: n.consent.IsBlocked,
+		Revoked: n.countRevokedOfOthers, Now: n.now, Log: n.log,
+	}
 	if n.preparedChats, err = prepared.OpenStock(cfg); err == nil {
 		n.preparedJoins, err = prepared.OpenRequests(cfg)
 	}
 	return err
+}
+
+func (s *services) countRevokedOfOthers() (count int) {
+	for who := range s.revocations.Devices() {
+		if who.Account != s.me.Account {
+			count++
+		}
+	}
+	return count
 }
 
 // Homes omits a chat with a problem, such as that this device is an old copy.

@@ -76,8 +76,10 @@ type Config struct {
 	Self      demes.DeviceID
 	IsCopy    bool // the profile is an old copy, so its secrets may have been used
 	IsBlocked func(demes.AccountID) bool
-	Now       func() demes.Now
-	Log       *slog.Logger
+	// Revoked returns how many devices of other people are known to be revoked. It never falls.
+	Revoked func() int
+	Now     func() demes.Now
+	Log     *slog.Logger
 }
 
 // stored is a list that belongs to one device key.

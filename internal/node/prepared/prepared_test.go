@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"log/slog"
+	"slices"
 	"testing"
 
 	"github.com/demes-chat/demes"
@@ -24,13 +25,16 @@ type fakeNode struct {
 	home Home
 	now  demes.Now
 	cfg  Config
+
+	revoked int
 }
 
 func newFakeNode() *fakeNode {
 	n := &fakeNode{home: Home{Others: map[demes.DeviceID]demes.AccountID{phone: ana, tablet: ana}}, now: demes.Now{Wall: 1000 * day}}
 	n.cfg = Config{
 		Store: journaltest.NewMemoryStore(), Chats: n, IsBlocked: func(demes.AccountID) bool { return false },
-		Now: func() demes.Now { return n.now }, Log: slog.New(slog.DiscardHandler),
+		Revoked: func() int { return n.revoked },
+		Now:     func() demes.Now { return n.now }, Log: slog.New(slog.DiscardHandler),
 	}
 	return n
 }
@@ -167,5 +171,26 @@ func TestRequestsAreBoundedAndNoneIsMadeForABlockedPerson(t *testing.T) {
 	requests.cfg.IsBlocked = func(demes.AccountID) bool { return true }
 	if requests.KeysFor(list(t, n, requests, 100)) != nil {
 		t.Error("a blocked person gets a key package")
+	}
+}
+
+func TestARevocationErasesThePreparedChats(t *testing.T) {
+	n := newFakeNode()
+	stock := n.answeredStock(t, phone)
+	known := stock.unansweredBy(tablet, ana).GetLinks()
+	n.revoked++
+	if take(t, stock) != nil {
+		t.Error("a chat is used whose secret the revoked device may have")
+	}
+	stock.Review(t.Context())
+	restarted, _ := n.open(t)
+	fresh := restarted.unansweredBy(tablet, ana).GetLinks()
+	if len(fresh) != len(known) {
+		t.Fatalf("%d chats are prepared anew, want %d", len(fresh), len(known))
+	}
+	for _, link := range known {
+		if slices.ContainsFunc(restarted.all, func(c *Chat) bool { return bytes.Equal(c.ID[:], link.GetChat()) }) {
+			t.Error("a chat from before the revocation is still stored")
+		}
 	}
 }

@@ -37,6 +37,7 @@ type Chat struct {
 	MadeAt   int64                     // Unix ms
 	Seed     []byte                    // of its invites' secrets
 	Requests map[demes.DeviceID][]byte // letters; an empty one is an answer too
+	Revoked  int                       `json:",omitempty"` // Config.Revoked when it was made
 }
 
 // secretFor returns the secret of a person's invite.
@@ -94,9 +95,10 @@ func (s *Stock) replace(next []*Chat) error {
 	return nil
 }
 
-// age returns how old a chat is, in ms. One from the future counts as expired.
+// age returns how old a chat is, in ms. One from the future counts as expired. So does one from before a
+// revocation, because the revoked device may have its secrets.
 func (s *Stock) age(c *Chat) int64 {
-	if age := s.cfg.Now().Wall - c.MadeAt; age > -day {
+	if age := s.cfg.Now().Wall - c.MadeAt; age > -day && c.Revoked == s.cfg.Revoked() {
 		return age
 	}
 	return lifetime
@@ -233,7 +235,7 @@ func (s *Stock) refill(isUseful bool) error {
 			}
 			seed := make([]byte, sha256.Size)
 			_, _ = rand.Read(seed) // never fails
-			next = append(next, &Chat{founding, kind.isGroup, s.cfg.Now().Wall, seed, map[demes.DeviceID][]byte{}})
+			next = append(next, &Chat{founding, kind.isGroup, s.cfg.Now().Wall, seed, map[demes.DeviceID][]byte{}, s.cfg.Revoked()})
 		}
 	}
 	if slices.Equal(next, s.all) {
