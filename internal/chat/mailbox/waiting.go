@@ -3,6 +3,7 @@ package mailbox
 import (
 	"slices"
 
+	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/proof"
 	"github.com/demes-chat/demes/internal/chat/replication"
 	"github.com/demes-chat/demes/internal/wire"
@@ -57,14 +58,18 @@ func (w *waitlist) markRequested() {
 	}
 }
 
-// parts returns the orders in the letters, and those of them that have come since the last resend request.
-func (w *waitlist) parts() (all, fresh []replication.Part) {
+// parts returns the orders in the letters, and those of them that have come since the last resend request. It
+// omits a stranger's letter unless counts holds for it.
+func (w *waitlist) parts(counts func(*letter) bool) (all, fresh []replication.Part) {
 	for _, l := range w.letters {
 		if l.Order == nil {
 			continue
 		}
 		part := replication.Part{From: l.from, Order: l.Order}
 		if !l.recorded {
+			if !counts(l) {
+				continue
+			}
 			part.From = replication.Stranger
 		}
 		all = append(all, part)
@@ -104,14 +109,36 @@ func (m *Mailbox) acceptStrangersEvents(l *letter) {
 		return
 	}
 	self := m.facts.Self()
-	isIgnored := func(raw *wire.Event) bool { return !m.lacks(raw) || wire.GuessID(raw.GetBody()).Device == self }
+	isIgnored := func(raw *wire.Event) bool {
+		author := wire.GuessID(raw.GetBody()).Device
+		return !m.lacks(raw) || author == self || !m.maySpeakFor(l.from, author)
+	}
 	fresh := slices.DeleteFunc(slices.Clone(l.Events), isIgnored)
 	_ = m.stepEvents(self, &wire.Events{Events: fresh}) // it has accepted the valid ones
 }
 
+// maySpeakFor reports whether a stranger may pass on what a device has signed. Anybody can make a key, so a revoked
+// device could pose as a stranger. Only one that has revoked it may, as the new phone after a move.
+func (m *Mailbox) maySpeakFor(stranger, signer demes.DeviceID) bool {
+	if !m.roster.IsRevoked(signer) {
+		return true
+	}
+	account := m.facts.State().AccountOf(signer)
+	by := wire.AccountDevice{Account: account, Device: stranger}
+	isByStranger := func(one *wire.Revocation) bool { return wire.Certified(one.GetBy()) == by }
+	return !m.roster.HasRevoked(by) && slices.ContainsFunc(m.revocations.of(signer), isByStranger)
+}
+
+// mayTakeOrder reports whether a stranger may pass on all the signatures that prove its letter's order.
+func (m *Mailbox) mayTakeOrder(l *letter) bool {
+	isBarred := func(ack *wire.SignedHead) bool { return !m.maySpeakFor(l.from, wire.Device(ack.GetDevice())) }
+	signed := l.Order.GetSigned()
+	return !isBarred(signed) && !slices.ContainsFunc(signed.GetAcks(), isBarred)
+}
+
 // joinParts applies the order that the waiting letters add up to.
 func (m *Mailbox) joinParts() {
-	all, fresh := m.inbox.waiting.parts()
+	all, fresh := m.inbox.waiting.parts(m.mayTakeOrder)
 	if len(fresh) < len(all) { // no outdated part may block the response to a resend request
 		m.replication.JoinParts(fresh)
 	}
