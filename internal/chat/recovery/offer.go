@@ -75,7 +75,7 @@ func (r *Recovery) reviewOffer() {
 	}
 	if r.isWaitingForVoters() && r.hasPendingChange() && r.canHearVoters() {
 		r.recordStall(&r.stall.Since)
-		isOverdue = r.isOfferDue()
+		isOverdue = r.hasRemovedNeededVoter() || r.isOfferDue()
 	}
 	if isOverdue != r.isOverdue {
 		r.isOverdue = isOverdue
@@ -142,6 +142,18 @@ func (r *Recovery) isQuiet() bool {
 	r.recordStall(&r.stall.Unanswered)
 	from := r.heardFrom()
 	return r.stall.Unanswered >= from && r.peers.Attendance().RanBetween(from-attendance.DayMs, r.stall.Unanswered-attendance.DayMs)
+}
+
+// hasRemovedNeededVoter reports whether this device has removed a voter, and those who are not out are no majority.
+// Nobody should have to wait for somebody who is out. Only the remover is asked at once, so that one line begins.
+func (r *Recovery) hasRemovedNeededVoter() bool {
+	stays := func(d demes.DeviceID) bool { return !r.roster.IsOut(d) }
+	isRemovedHere := func(d demes.DeviceID) bool {
+		return wire.Device(r.roster.RemovalOf(r.facts.State().Members[d]).GetBy()) == r.facts.Self()
+	}
+	return slices.ContainsFunc(r.hosts.Quorums(), func(voters []demes.DeviceID) bool {
+		return slices.ContainsFunc(voters, isRemovedHere) && !isMajority(voters, stays)
+	})
 }
 
 // isOfferDue reports whether it is this device's turn, and too many voters are silent. If not, it schedules a Review.

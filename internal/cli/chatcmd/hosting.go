@@ -115,7 +115,7 @@ func continueQuestion(chat demes.ChatView, gone []demes.Peer) string {
 	case wording.IsHostStalled(chat):
 		lines = append(lines, "Nothing gets through at "+console.Plain(chat.Host.Name)+"'s device. If you continue, another device takes over.")
 	case chat.OffersContinue:
-		lines = append(lines, "A change has waited for "+names+" for three days or more. If you continue, it takes effect now.",
+		lines = append(lines, "A change waits for "+names+". If you continue, it takes effect now.",
 			"One device, usually this one, then decides alone, until three people with DeMes installed are online together.")
 	default:
 		lines = append(lines, "The chat is waiting for "+names+". If they are only offline, do nothing.",

@@ -15,10 +15,10 @@ func TestTheOfferToContinueDoesNotAdviseToWait(t *testing.T) {
 		t.Errorf("before the offer, the question is %q", got)
 	}
 	chat.OffersContinue = true
-	if got, want := wording.Summary(chat), "live, a change has waited for days: to go on, run demes chat continue -c abcdefgh"; got != want {
+	if got, want := wording.Summary(chat), "live, a change waits: to go on, run demes chat continue -c abcdefgh"; got != want {
 		t.Errorf("the state is %q, want %q", got, want)
 	}
-	want := `A change has waited for Di and Eve for three days or more. If you continue, it takes effect now.
+	want := `A change waits for Di and Eve. If you continue, it takes effect now.
 One device, usually this one, then decides alone, until three people with DeMes installed are online together.
 Nobody is removed and no message is lost, but the order of messages may change.
 Continue without Di and Eve?`

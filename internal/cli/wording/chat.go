@@ -26,7 +26,7 @@ func StateOf(chat demes.ChatView) string {
 	case chat.Apart != nil:
 		state += ", " + ApartAdvice(chat)
 	case chat.OffersContinue:
-		state += ", a change has waited for days: to go on, run " + commandFor(chat, "chat continue")
+		state += ", a change waits: to go on, run " + commandFor(chat, "chat continue")
 	case IsHostStalled(chat):
 		state += fmt.Sprintf(", nothing gets through at %s's device: see %s", chat.Host.Name, commandFor(chat, "chat continue"))
 	case chat.Phase == demes.PhaseLive && chat.Mode == demes.ModeProvisional:

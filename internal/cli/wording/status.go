@@ -13,7 +13,7 @@ var statusSigns = map[demes.StatusCause]string{
 	demes.StatusAwaitsMember:  "Not sent yet. It goes out when another member has opened DeMes, and you open it again",
 	demes.StatusPosting:       "Not sent yet. Keep DeMes open",
 	demes.StatusPartlyPosted:  UnpostedSign,
-	demes.StatusOverdue:       "A change has waited for three days or more",
+	demes.StatusOverdue:       "A change waits for members who are away",
 	demes.StatusUnsent:        "Not sent yet. It goes out when another member is online",
 	demes.StatusConsent:       "This chat has a mailbox, which this device does not use",
 	demes.StatusFilesLater:    "Files go out over the next days, when DeMes is open: the mailbox has a daily limit",
