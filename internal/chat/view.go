@@ -203,12 +203,13 @@ func nextHost(c *Chat, host demes.DeviceID, known bool) *demes.Peer {
 // memberViews returns the UI representation of all members, followed by all keepers (storage-only peers).
 func memberViews(c *Chat) []demes.MemberView {
 	out := []demes.MemberView{}
-	voters := c.hosts.Deciders()
+	voters, departing := c.hosts.Deciders(), c.roster.PendingDepartures()
 	for _, d := range demes.SortedDevices(c.facts.State().Members) {
 		m := c.facts.State().Members[d]
+		hasLeft := !c.roster.IsMine(d) && departing[m.Account]
 		view := demes.MemberView{
 			Device: d.String(), Account: m.Account.String(), Name: c.roster.Name(d), Online: c.hosts.Online(d), Role: m.Role,
-			Council: slices.Contains(voters, d), Held: c.reads.HeldBy(d), Read: c.reads.ReadBy(d), Leaving: m.Leaving,
+			Council: slices.Contains(voters, d), Held: c.reads.HeldBy(d), Read: c.reads.ReadBy(d), Leaving: m.Leaving || hasLeft,
 			History: m.History, Revoked: c.roster.IsRevoked(d), Asleep: c.hosts.IsAsleep(d), Browser: m.IsBrowser(),
 			Linkable: m.IsBrowser() && c.facts.State().LinksBrowsers(),
 		}

@@ -24,7 +24,7 @@ func TestTheShellStartsAGroupAnew(t *testing.T) {
 			t.Errorf("the new group has:\n%s", list)
 		}
 		containsAll(t, s.run("chats"), "goes on in "+fresh[:8])
-		containsAll(t, s.run("send", "--chat", old, "hello"), "still read this chat")
+		containsAll(t, s.run("send", "--chat", old, "hello"), "This group has started anew", "exit 1")
 		containsAll(t, s.run("chat", "anew", "--chat", old), "had already started anew, as "+fresh[:8])
 	})
 }

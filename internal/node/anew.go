@@ -57,6 +57,11 @@ func (cs *chats) StartAnew(ctx context.Context, oldID demes.ChatID, without []de
 	return cs.Chat(ctx, id)
 }
 
+// successor implements session.Config.Successor.
+func (s *services) successor(old string, belongs func(demes.AccountID) bool) string {
+	return s.feeds.Successor(old, belongs)
+}
+
 // titleAnew returns the title of the chat that replaces a group. Without one, two people would have a private chat.
 func titleAnew(old demes.ChatView, invited int) string {
 	switch {

@@ -172,6 +172,34 @@ func TestPinsFollowTheirMessages(t *testing.T) {
 	})
 }
 
+func TestOnlyAdminsEditWhileOnlyTheyPost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, ctx := nodetest.ForTest(t), t.Context()
+		ann, bo := w.Add("Ann"), w.Add("Bo")
+		id := w.Group("Ducks", ann, bo, w.Add("Cy"))
+		remark := bo.Say(id, "a remark")
+		succeeds(t, bo.EditMessage(ctx, id, remark, "edited before"))
+		w.Settle(id, bo.Say(id, "more"), ann, bo)
+
+		bo.Cut()
+		succeeds(t, ann.SetSettings(ctx, id, demes.SettingsChange{AdminsPost: new(true)}))
+		allSee(w, id, "it is set", func(v demes.ChatView) bool { return v.Settings.AdminsPost }, ann)
+		succeeds(t, bo.EditMessage(ctx, id, remark, "unaware"))
+		bo.Say(id, "behind the edit")
+		bo.Heal()
+		allSee(w, id, "the edit has its place", func(v demes.ChatView) bool { return v.Position == 3 }, ann, bo)
+		isRefused(t, "a member's edit", bo.EditMessage(ctx, id, remark, "aware"))
+		for _, when := range []string{"at first", "after a restart"} {
+			if m, err := ann.FindMessage(ctx, id, remark); err != nil || m.Text != "edited before" {
+				t.Errorf("%s, Ann sees %q: %v", when, m.Text, err)
+			}
+			ann.Stop()
+			ann.Start()
+		}
+		succeeds(t, bo.DeleteMessage(ctx, id, remark))
+	})
+}
+
 func TestOnlyAdminsPostWhileThatIsSet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w, ctx := nodetest.ForTest(t), t.Context()

@@ -205,7 +205,7 @@ func TestTheGate(t *testing.T) {
 		{"blocked in a group", "Ben Ann Cy", block, func(name string) bool { return name != "Amend.delete, hers" }, "notifications typing rings realtime"},
 		{"not allowed to post", "Ann Ben", func(s *gateScene) {
 			s.ann.ok(s.ann.SetSettings(ctx, s.id, demes.SettingsChange{AdminsPost: new(true)}))
-		}, only("Amend.edit", "Amend.react", "Amend.unreact", "Amend.delete, his", "Action", "BoardChange.portrait", "BoardChange.mailbox", "Frame.mailbox", "Frame.realtime"), "notifications"},
+		}, only("Amend.react", "Amend.unreact", "Amend.delete, his", "Action", "BoardChange.portrait", "BoardChange.mailbox", "Frame.mailbox", "Frame.realtime"), "notifications"},
 		{"removed without a majority", "Ann Ben Cy Dee Eve", func(s *gateScene) {
 			s.ann.ok(s.ann.SetRole(ctx, s.id, s.ben.person(), demes.RoleAdmin))
 			s.ann.w.until("all vote", func() bool { return voters(s.ann.chat(s.id)) == 5 })

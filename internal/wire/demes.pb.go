@@ -2804,6 +2804,7 @@ type RemovalBody struct {
 	Device        []byte                 `protobuf:"bytes,2,opt,name=device,proto3" json:"device,omitempty"`                            // of the person who is removed
 	SinceIndex    uint64                 `protobuf:"varint,3,opt,name=since_index,json=sinceIndex,proto3" json:"since_index,omitempty"` // where its membership began
 	Invites       [][]byte               `protobuf:"bytes,4,rep,name=invites,proto3" json:"invites,omitempty"`                          // the keys of the remover's own invites that this cancels
+	LastSeq       uint64                 `protobuf:"varint,5,opt,name=last_seq,json=lastSeq,proto3" json:"last_seq,omitempty"`          // the device's last event that the remover held
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2864,6 +2865,13 @@ func (x *RemovalBody) GetInvites() [][]byte {
 		return x.Invites
 	}
 	return nil
+}
+
+func (x *RemovalBody) GetLastSeq() uint64 {
+	if x != nil {
+		return x.LastSeq
+	}
+	return 0
 }
 
 type CancelledInvite struct {
@@ -16414,13 +16422,14 @@ const file_demes_proto_rawDesc = "" +
 	"\vRemovalNote\x12\x12\n" +
 	"\x04body\x18\x01 \x01(\fR\x04body\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1c\n" +
-	"\tsignature\x18\x03 \x01(\fR\tsignature\"t\n" +
+	"\tsignature\x18\x03 \x01(\fR\tsignature\"\x8f\x01\n" +
 	"\vRemovalBody\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x16\n" +
 	"\x06device\x18\x02 \x01(\fR\x06device\x12\x1f\n" +
 	"\vsince_index\x18\x03 \x01(\x04R\n" +
 	"sinceIndex\x12\x18\n" +
-	"\ainvites\x18\x04 \x03(\fR\ainvites\"t\n" +
+	"\ainvites\x18\x04 \x03(\fR\ainvites\x12\x19\n" +
+	"\blast_seq\x18\x05 \x01(\x04R\alastSeq\"t\n" +
 	"\x0fCancelledInvite\x12\x1d\n" +
 	"\n" +
 	"invite_key\x18\x01 \x01(\fR\tinviteKey\x12\x18\n" +

@@ -2836,7 +2836,7 @@ export interface components {
             next: components["schemas"]["Peer"] | null;
             /** @description The chat holds the user's notes to self. Only their own devices are in it, and nobody can be invited. */
             notes?: boolean;
-            /** @description A change has waited three days for silent voters. Ask the user whether to continue without those in can_continue. */
+            /** @description A change has waited three days for silent voters, or the user has removed a voter without whom there is no majority. Ask the user whether to continue without those in can_continue. */
             offers_continue?: boolean;
             /** @description The mailbox is at the chat's own server. This device uses it without consent to public relays. */
             own_mailbox?: boolean;
@@ -2873,7 +2873,7 @@ export interface components {
             /** @description The one thing to tell the user about delivery. Missing while nothing waits. */
             status?: components["schemas"]["Status"];
             succession: components["schemas"]["Rank"][];
-            /** @description The id of the chat that replaces this one, once the user has accepted that. Warn the user before writing here: the left-out still read it. */
+            /** @description The id of the chat that replaces this one, once the user has accepted that. This one then takes no new contents or invites, only deletions. */
             successor?: string;
             /** @description The user is the only admin of this group. Ask them to name a second, until they do or set admin_asked in the desk. */
             suggests_admin?: boolean;

@@ -63,7 +63,7 @@ func (a *Audit) sendToVoters(e *demes.Event) {
 func (a *Audit) couldSettle(e *demes.Event) bool {
 	m := a.facts.State().Members[e.ID.Device]
 	isAuthorsNext := m != nil && !m.Leaving && e.ID.Seq == m.LastSeq+1
-	if !isAuthorsNext || !a.facts.State().DependenciesSettled(e.After) {
+	if !isAuthorsNext || !a.roster.MayOrder(e) || !a.facts.State().DependenciesSettled(e.After) {
 		return false
 	}
 	if e.Kind != demes.KindCommit {

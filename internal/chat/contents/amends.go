@@ -50,7 +50,7 @@ func (c *Contents) applyAmend(e *demes.Event, index uint64) {
 		if c.eraseIfTargetDeleted(e, target) {
 			break
 		}
-		if a.GetEdit() != "" {
+		if a.GetEdit() != "" && c.metadata.MayEdit(e.ID.Device, index) {
 			c.unindexReplacedText(target, version{e.ID, index})
 		}
 		c.features.Settled(change)

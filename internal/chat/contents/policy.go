@@ -51,14 +51,20 @@ func (c *Contents) standingAt(e *demes.Event, index uint64) policy.Standing {
 	if index == 0 {
 		index = c.aside.events.at[e.ID].index
 	}
-	standing := policy.ReadOnly.If(e.Kind == demes.KindMessage && !c.metadata.MayPost(e.ID.Device, index))
+	standing := policy.ReadOnly.If(!c.mayPost(e, index))
 	isPending := index == 0 && c.facts.Pending().Get(e.ID) != nil
 	if isPending && !c.roster.IsMine(e.ID.Device) && !c.aside.HadSettled(e) {
-		// The event and the removal are both uncommitted, so their provisional order decides.
-		commit := c.roster.PendingRemovalOf(e.ID.Device)
-		standing |= policy.Removed.If(commit != nil && commit.Before(e))
+		standing |= policy.Removed.If(c.roster.FollowsRemoval(e))
 	}
 	return standing
+}
+
+// mayPost reports whether the author of a message or an amend had the right to show new text.
+func (c *Contents) mayPost(e *demes.Event, index uint64) bool {
+	if e.Kind == demes.KindMessage {
+		return c.metadata.MayPost(e.ID.Device, index)
+	}
+	return c.metadata.MayEdit(e.ID.Device, index)
 }
 
 // Refuses reports whether another person's message must be hidden because its author was not allowed to post.

@@ -13,7 +13,7 @@ import (
 const searchBytes = 8 << 10
 
 // Undecryptable returns the plaintexts of those among the given events for which the members may have no keys. Those
-// are encrypted for nobody (spec/members.md#removals), or had not settled when their epoch ended. Of pending events,
+// are encrypted for nobody (spec/members.md#who-is-out), or had not settled when their epoch ended. Of pending events,
 // it returns only this device's.
 //
 // oldest is the lowest log index among them, or the maximum uint64 if all are pending.

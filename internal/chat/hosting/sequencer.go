@@ -145,7 +145,7 @@ func (sq *Sequencer) proposedUpTo(d demes.DeviceID) uint64 {
 // isNext reports whether an event is ready to be proposed to Raft. The author's earlier events and the event's
 // dependencies must be committed or proposed.
 func (sq *Sequencer) isNext(e *demes.Event) bool {
-	if e.ID.Seq != sq.proposedUpTo(e.ID.Device)+1 || !sq.mayPropose(e) {
+	if e.ID.Seq != sq.proposedUpTo(e.ID.Device)+1 || !sq.roster.MayOrder(e) || !sq.mayPropose(e) {
 		return false
 	}
 	for _, m := range e.After {

@@ -72,7 +72,7 @@ func (r *Raft) orderable(appended []*demes.Event) (out []*demes.Event) {
 	pending := r.facts.Pending().InOrder()
 	for _, minWeight := range r.commitWeights() {
 		for _, e := range pending {
-			if r.isNext(e, last) && r.mayAppend(e, minWeight) {
+			if r.isNext(e, last) && r.roster.MayOrder(e) && r.mayAppend(e, minWeight) {
 				out = append(out, e)
 				last[e.ID.Device] = e.ID.Seq
 			}

@@ -119,7 +119,7 @@ func (m *Membership) lastSettled() uint64 {
 }
 
 // closedInvites returns the keys of all cancelled invites. The set includes invites that pending events will
-// cancel, and invites created by removed or revoked devices.
+// cancel, and invites created by devices that are out.
 func (m *Membership) closedInvites() map[[32]byte]bool {
 	out := map[[32]byte]bool{}
 	for _, i := range m.roster.Excluded().GetInvites() {
@@ -127,7 +127,7 @@ func (m *Membership) closedInvites() map[[32]byte]bool {
 		out[key] = true
 	}
 	for key, invite := range m.facts.State().Invites {
-		out[key] = out[key] || m.roster.RemovalOf(m.facts.State().Members[invite.Author]) != nil || m.roster.IsRevoked(invite.Author)
+		out[key] = out[key] || m.facts.State().IsMember(invite.Author) && m.roster.IsOut(invite.Author)
 	}
 	for _, log := range m.facts.Pending().Logs {
 		for _, e := range log {
@@ -193,6 +193,18 @@ func (m *Membership) cancelAll(couldKnow func(Invite) bool) {
 	for _, i := range m.knownInvites() {
 		if couldKnow(i) && !m.facts.Config().Planted.Has(planted.Ajar) {
 			m.cancel(i.Key, true)
+		}
+	}
+}
+
+// cancelIfReplaced cancels this device's invites for people, once the user has accepted a chat that replaces this one.
+func (m *Membership) cancelIfReplaced() {
+	if m.roster.Successor() == "" {
+		return
+	}
+	for _, i := range m.knownInvites() {
+		if i.Author == m.facts.Self() && !i.Keeper {
+			m.cancel(i.Key, false)
 		}
 	}
 }

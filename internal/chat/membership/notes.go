@@ -23,7 +23,12 @@ func (m *Membership) signRemovalNotes(removals []*wire.Removal) {
 		}
 	}
 	for _, r := range removals {
-		r.Note = wire.SealRemoval(m.facts.Config().Key, &wire.RemovalBody{Chat: m.facts.RawChatID(), Device: r.GetDevice(), SinceIndex: r.GetSinceIndex(), Invites: own})
+		last, isRemoved := m.roster.LastBeforeRemoval(wire.Device(r.GetDevice()))
+		if !isRemoved {
+			last, _ = m.facts.Pending().End(m.facts.State(), wire.Device(r.GetDevice()))
+		}
+		body := &wire.RemovalBody{Chat: m.facts.RawChatID(), Device: r.GetDevice(), SinceIndex: r.GetSinceIndex(), Invites: own, LastSeq: last}
+		r.Note = wire.SealRemoval(m.facts.Config().Key, body)
 	}
 }
 
@@ -93,12 +98,19 @@ func (m *Membership) applyRemovalNote(note *wire.RemovalNote) bool {
 	body, err := wire.ReadRemoval(note, m.facts.ChatID())
 	by, target := m.facts.State().Members[wire.Device(note.GetDevice())], m.facts.State().Members[wire.Device(body.GetDevice())]
 	namesMember := err == nil && target != nil && target.SinceIndex == body.GetSinceIndex()
-	if !namesMember || m.roster.RemovalOf(target) != nil {
+	known := m.roster.RemovalOf(target)
+	isNew := known == nil || known.GetPerson() && known.GetNote() == nil
+	if !namesMember || !isNew {
 		return false
 	}
 	authorized := by != nil && outranks(by, target) && !m.roster.IsOut(by.Device)
 	if !authorized || !wire.IsSignedRemoval(note) {
 		return false
+	}
+	if known != nil { // by the note for another device of the person
+		known.Note = note
+		m.saveExclusions()
+		return true
 	}
 	removals := m.roster.Removals(target, true, by.Device)
 	for _, r := range removals {

@@ -200,6 +200,7 @@ func (m *Membership) excludes(body *wire.JoinBody) bool {
 // cancelled invites that are still open in the log, and queues the removal of devices that should no longer be
 // members.
 func (m *Membership) Enforce() {
+	m.cancelIfReplaced()
 	me := m.facts.State().Members[m.facts.Self()]
 	if m.enforced || me == nil {
 		return

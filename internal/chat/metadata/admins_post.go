@@ -11,11 +11,15 @@ import (
 )
 
 // A chat can be set so that only its founder and admins post. The host cannot enforce that, because the setting is
-// encrypted. So each device hides the messages of others that settled while the setting was on
+// encrypted. So each device hides the messages and edits of others that settled while the setting was on
 // (spec/contents.md#the-board).
 
 // adminsPostValue is the storage key of the history of the admins-only setting.
 var adminsPostValue = storekey.NewChat("admins-post", storekey.InBackup, storekey.KeptOnRejoin)
+
+// freeEditsValue is the storage key of the last log index whose edit counts in spite of the setting. Releases before
+// 0.1.0 allowed such edits, and an entry does not say which release wrote it.
+var freeEditsValue = storekey.NewChat("free-edits", storekey.InBackup, storekey.KeptOnRejoin)
 
 // adminsPostAt reports whether only admins may post at a log index. Index 0 stands for the end of the log.
 func (md *Metadata) adminsPostAt(index uint64) bool {
@@ -34,6 +38,23 @@ func (md *Metadata) MayPost(by demes.DeviceID, index uint64) bool {
 	}
 	wasAdmin := md.roster.HasAdminRights(by, index) && !md.changes.PromotedAfter(by, index)
 	return wasAdmin || md.facts.Config().Planted.Has(planted.Outspoken)
+}
+
+// MayEdit reports whether a device is allowed to make the edit at a log index. Use index 0 for an uncommitted edit.
+func (md *Metadata) MayEdit(by demes.DeviceID, index uint64) bool {
+	return index != 0 && index <= md.freeEditsUpTo || md.MayPost(by, index)
+}
+
+// restoreAdminsPost loads the history of the setting. If a release before 0.1.0 has stored it, the edits so far count.
+func (md *Metadata) restoreAdminsPost(values journal.Values) {
+	md.adminsPost = session.ReadSchedule(values[adminsPostValue])
+	switch stored := values[freeEditsValue]; {
+	case len(stored) > 0:
+		md.freeEditsUpTo = journal.ReadNumber(stored)
+	case len(md.adminsPost) > 0:
+		md.freeEditsUpTo = md.facts.State().Head.Index
+		md.saveAdminsPost()
+	}
 }
 
 // recordAdminsPost persists whether only admins may post, starting at the given log index.
@@ -56,7 +77,10 @@ func (md *Metadata) truncateAdminsPost(to uint64) {
 }
 
 // saveAdminsPost persists the history of the admins-only posting setting.
-func (md *Metadata) saveAdminsPost() { md.out.Put(adminsPostValue, md.adminsPost.Bytes()) }
+func (md *Metadata) saveAdminsPost() {
+	md.out.Put(adminsPostValue, md.adminsPost.Bytes())
+	md.out.Put(freeEditsValue, journal.Number(md.freeEditsUpTo))
+}
 
 // ChangesWhoPosts reports whether a write batch changes the log ranges in which only admins may post.
 func ChangesWhoPosts(b *journal.Batch) bool {

@@ -34,14 +34,15 @@ type Metadata struct {
 
 	onMailboxChange func(e *demes.Event, says *wire.Mailbox, index uint64) // nil: no callback is set
 
-	title        Title             // if it was changed
-	board        map[part]posting  // the current change of each field
-	adminsPost   session.Schedule  // 1 where only admins post
-	lobbyHistory *wire.BoardChange // see MigrateHistory
-	lobbyWebApp  *wire.BoardChange // the address of the browser app, until the chat starts
-	provisional  func() View
-	migrated     demes.EventID // the board change that MigrateHistory has submitted in this run
-	granted      demes.EventID // the timer request that this device has last granted; not persisted
+	title         Title             // if it was changed
+	board         map[part]posting  // the current change of each field
+	adminsPost    session.Schedule  // 1 where only admins post
+	freeEditsUpTo uint64            // see freeEditsValue
+	lobbyHistory  *wire.BoardChange // see MigrateHistory
+	lobbyWebApp   *wire.BoardChange // the address of the browser app, until the chat starts
+	provisional   func() View
+	migrated      demes.EventID // the board change that MigrateHistory has submitted in this run
+	granted       demes.EventID // the timer request that this device has last granted; not persisted
 }
 
 // New returns the component that holds a chat's title, description and pictures, with no changes yet. eraseContent
@@ -269,6 +270,7 @@ func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
 		}
 	}
 	if p, is := md.board[partAdminsPost]; is {
+		md.freeEditsUpTo = md.facts.State().Head.Index
 		md.recordAdminsPost(p.proof.GetIndex(), p.change.GetAdminsPost())
 	}
 	md.Unsettle(md.facts.State().Head.Index) // it may have changed after the state of the base
@@ -278,7 +280,7 @@ func (md *Metadata) LoadBoard(proofs []*wire.Retitled) {
 func (md *Metadata) Restore(values journal.Values) error {
 	md.restoreLobbyChoice(values[lobbyHistoryValue])
 	md.restoreLobbyWebApp(values[lobbyWebAppValue])
-	md.adminsPost = session.ReadSchedule(values[adminsPostValue])
+	md.restoreAdminsPost(values)
 	for key, value := range values {
 		name, isPart := boardValues.Cut(key)
 		if !isPart {

@@ -162,6 +162,9 @@ func (o *Outbox) invite(invite *wire.Invite, validForMs int64) (notAfter int64, 
 	if o.facts.State().Members[o.facts.Self()] != nil && !o.facts.State().MayInvite(o.facts.Self()) {
 		return 0, feature.AdminsOnly()
 	}
+	if err := o.CheckCurrent(); err != nil && !invite.GetKeeper() {
+		return 0, err
+	}
 	invite.NotAfterMs = max(o.facts.Now().Wall, o.facts.State().LogMs) + validForMs
 	_, err = o.Submit(demes.KindInvite, wire.Marshal(invite), "")
 	return invite.GetNotAfterMs(), err

@@ -10,10 +10,10 @@
 package outbox
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/policy"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/feature"
 	"github.com/demes-chat/demes/internal/journal"
@@ -173,12 +173,31 @@ func (o *Outbox) IsBacklogged() bool { return len(o.unsigned) > 0 && o.WindowFul
 // dependencies returns the causal dependencies (the After field) for this device's next event. To keep bursts of
 // events small, it omits dependencies that this device's recent pending events already list.
 func (o *Outbox) dependencies() []demes.Mark {
-	out := slices.DeleteFunc(o.facts.Pending().Dependencies(), func(m demes.Mark) bool { return m.Device == o.facts.Self() })
+	var out []demes.Mark
+	for _, m := range o.facts.Pending().Dependencies() {
+		if m, counts := o.beforeRemoval(m); counts && m.Device != o.facts.Self() {
+			out = append(out, m)
+		}
+	}
 	own := o.facts.Pending().Logs[o.facts.Self()]
 	for _, e := range own[max(0, len(own)-Window):] {
 		out = slices.DeleteFunc(out, func(m demes.Mark) bool { return slices.Contains(e.After, m) })
 	}
 	return out[:min(len(out), wire.MaxAfter)]
+}
+
+// beforeRemoval moves a dependency back to the last pending event from before its author's removal, so that no later
+// one has to settle. It returns false if there is none.
+func (o *Outbox) beforeRemoval(m demes.Mark) (demes.Mark, bool) {
+	last, isKnown := o.roster.LastBeforeRemoval(m.Device)
+	if !isKnown || m.Seq <= last {
+		return m, true
+	}
+	e := o.facts.Pending().Get(demes.EventID{Device: m.Device, Seq: last})
+	if e == nil {
+		return m, false
+	}
+	return demes.Mark{Device: m.Device, Seq: last, Hash: e.Hash}, true
 }
 
 // Commitment returns the hash of an outbox item's plaintext, or the zero hash if the item has no content. The
@@ -272,7 +291,29 @@ func (o *Outbox) checkPosting() error {
 }
 
 // CheckSending returns a user-facing error if the user cannot send a message now, and nil otherwise.
-func (o *Outbox) CheckSending() error { return cmp.Or(o.checkPosting(), o.checkLive()) }
+func (o *Outbox) CheckSending() error { return o.check(policy.Post) }
+
+// check returns a user-facing error if the user cannot send a content with some effect now.
+func (o *Outbox) check(effect policy.Effect) error {
+	if effect == policy.Post {
+		if err := o.checkPosting(); err != nil {
+			return err
+		}
+	}
+	if err := o.checkLive(); err != nil || policy.Moved.Allows(effect) {
+		return err
+	}
+	return o.CheckCurrent()
+}
+
+// CheckCurrent returns a user-facing error if the user has accepted a chat that replaces this one. Whoever was left out
+// of that still reads this one.
+func (o *Outbox) CheckCurrent() error {
+	if o.roster.Successor() == "" {
+		return nil
+	}
+	return demes.Problem(demes.CodeNotAllowed, "This group has started anew", "Write in the new group.")
+}
 
 // checkLive returns a user-facing error if the user cannot write in this chat, or if the founder has not started
 // the chat yet.
@@ -286,12 +327,7 @@ func (o *Outbox) checkLive() error {
 // SubmitContent queues a message, edit, deletion or reaction for sending. It is encrypted later, when it is
 // signed. key is an idempotency key, or empty.
 func (o *Outbox) SubmitContent(kind demes.Kind, content *wire.MessageContent, key string) (demes.EventID, error) {
-	if kind == demes.KindMessage {
-		if err := o.checkPosting(); err != nil {
-			return demes.EventID{}, err
-		}
-	}
-	if err := o.checkLive(); err != nil {
+	if err := o.check(policy.EffectOf(kind, content.GetAmend(), true)); err != nil {
 		return demes.EventID{}, err
 	}
 	content.DisappearAfterMs = o.timerFor(content)
@@ -308,7 +344,7 @@ func (o *Outbox) CheckCalling() error {
 	if o.roster.IsBlocked() {
 		return o.checkPosting()
 	}
-	return o.checkLive()
+	return o.check(policy.Exchange)
 }
 
 // SetPostingCheck sets the callback that reports whether the user may currently post a message.

@@ -14,8 +14,8 @@ type Effect uint8
 
 // The effects.
 const (
-	Post     Effect = 1 << iota // a message of any kind
-	Respond                     // an edit, a reaction, a vote, an update of a mini app, a portrait
+	Post     Effect = 1 << iota // a message of any kind, or an edit
+	Respond                     // a reaction, a vote, an update of a mini app, a portrait
 	Retract                     // deleting one's own message
 	Erase                       // deleting somebody else's
 	Arrange                     // title, description, picture, pins, closing a poll
@@ -37,6 +37,7 @@ const (
 	ReadOnly                        // only admins may post, and the author is not one
 	Absent                          // no longer a member, or leaving
 	Removed                         // by an admin, or revoked
+	Moved                           // the user has accepted a chat that replaces this one
 )
 
 // denies maps each restriction to the effects that it denies. Restrict is allowed even for a blocked admin,
@@ -51,6 +52,7 @@ var denies = [...]struct {
 	{ReadOnly, Post | Alert},
 	{Absent, Exchange},
 	{Removed, all},
+	{Moved, all &^ (Retract | Erase | Restrict)},
 }
 
 // Allows reports whether a person with these restrictions, such as being blocked, may perform the given kind of
@@ -81,6 +83,8 @@ func EffectOf(kind demes.Kind, a *wire.Amend, own bool) Effect {
 	_, restricts := a.GetBoard().GetKind().(*wire.BoardChange_AdminsPost)
 	_, deletes := a.GetKind().(*wire.Amend_Delete)
 	switch {
+	case a.GetEdit() != "":
+		return Post
 	case a.GetTitle() != "":
 		return Arrange
 	case restricts, a.GetBoard().GetMailbox() != nil:

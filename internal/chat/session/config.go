@@ -18,8 +18,11 @@ type Config struct {
 	Rand    func() uint64   // jitter for timeouts; need not be secret
 	Salt    func() [16]byte // secret randomness for the salt of a message
 	Consent Consent         // nil: nobody is blocked, and no chat is a request
-	Timing  Timing
-	Suite   mls.Suite // cipher suite of new chats; zero selects the post-quantum hybrid
+	// Successor returns the id of the accepted chat that replaces an old one, or "". It counts only one whose founder
+	// belongs to the old chat. It may be nil.
+	Successor func(old string, belongs func(founder demes.AccountID) bool) string
+	Timing    Timing
+	Suite     mls.Suite // cipher suite of new chats; zero selects the post-quantum hybrid
 	// Rules is the newest version of the log rules that this device supports; zero means wire.Rules. Tests set it to
 	// simulate another release.
 	Rules uint32

@@ -100,11 +100,10 @@ func (ro *Roster) HasLeftSince(account demes.AccountID, ms int64, except demes.D
 // PendingDeparture returns account's earliest uncommitted event for leaving the chat, or nil if there is none.
 func (ro *Roster) PendingDeparture(account demes.AccountID) (first *demes.Event) {
 	for d, log := range ro.facts.pending.Logs {
-		n := len(log)
-		endsWithLeave := n > 0 && log[n-1].Kind == demes.KindLeave
-		if !endsWithLeave {
+		if !ro.hasPendingLeave(d) {
 			continue
 		}
+		n := len(log)
 		actsForAccount := ro.facts.state.AccountOf(d) == account && !ro.IsRevoked(d)
 		if actsForAccount && ledger.LeavesAsPerson(log[n-1]) {
 			if first == nil || log[n-1].Lamport < first.Lamport {
@@ -113,6 +112,17 @@ func (ro *Roster) PendingDeparture(account demes.AccountID) (first *demes.Event)
 		}
 	}
 	return first
+}
+
+// PendingDepartures returns the accounts whose leave has not settled yet.
+func (ro *Roster) PendingDepartures() map[demes.AccountID]bool {
+	accounts := map[demes.AccountID]bool{}
+	for d := range ro.facts.pending.Logs {
+		if account := ro.facts.state.AccountOf(d); ro.hasPendingLeave(d) {
+			accounts[account] = ro.PendingDeparture(account) != nil
+		}
+	}
+	return accounts
 }
 
 // IsDeparting reports whether account is in the process of leaving the chat. Either its leave event is

@@ -12,18 +12,6 @@ import (
 // The ledger state lists the members of one line (log branch). A device also knows the pending removals, and
 // remembers removals made in any line (spec/members.md#removals).
 
-// IsOut reports whether d is not a member, has left, is revoked or is being removed. Such a device is sent no
-// message contents.
-func (ro *Roster) IsOut(d demes.DeviceID) bool {
-	m := ro.facts.state.Members[d]
-	hasLeft := m == nil || m.Leaving
-	if hasLeft || ro.RemovalOf(m) != nil || ro.IsRevoked(d) {
-		return true
-	}
-	return ro.IsDeparting(m.Account) ||
-		slices.ContainsFunc(ro.PendingRemovals(), func(r *wire.Removal) bool { return wire.Device(r.GetDevice()) == d })
-}
-
 // RemovalOf returns the record of member m's removal from the chat, or nil if m has not been removed since it last
 // joined. Removals on other forks of the log count too.
 func (ro *Roster) RemovalOf(m *ledger.Member) *wire.Removal {

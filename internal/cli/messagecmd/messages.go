@@ -60,7 +60,6 @@ With --voice, a sound file is a voice message. DeMes does not decode it: give
 			return err
 		}
 		about.Original = original
-		t.WarnOfSuccessor()
 		if len(files) > 0 {
 			return sendFiles(ctx, t, files, about)
 		}

@@ -26,13 +26,6 @@ func (t *Task) WarnOfWaiting() {
 	}
 }
 
-// WarnOfSuccessor says that the user has accepted a chat that replaces this one.
-func (t *Task) WarnOfSuccessor() {
-	if !t.JSON && t.Chat.Successor != "" {
-		t.Warn("This group has started anew, and those who were left out still read this chat", "To write in the new one, use --chat "+wording.Short(t.Chat.Successor))
-	}
-}
-
 // WarnOfPendingChanges names who is joining the chat or being removed, and whom that waits for.
 func (t *Task) WarnOfPendingChanges() {
 	if changes := wording.PendingChanges(t.Chat); changes != "" && !t.JSON {

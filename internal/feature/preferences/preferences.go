@@ -122,6 +122,35 @@ func (d Preferences) Stamped(earliest Stamp) Preferences {
 	return d
 }
 
+// Inheriting returns the preferences with the notification settings and the place in the list of a chat that this one
+// replaces, except where the user has chosen here. All of them then count as chosen, so that archiving the old chat
+// later does not archive this one.
+func (d Preferences) Inheriting(old Preferences) Preferences {
+	isOpen := func(at *Stamp, oldAt Stamp) bool {
+		if *at != 0 {
+			return false
+		}
+		*at = max(oldAt, 1)
+		return true
+	}
+	if isOpen(&d.At.Notify, old.At.Notify) {
+		d.Notify = old.Notify
+	}
+	if isOpen(&d.At.Muted, old.At.Muted) {
+		d.MutedUntil = old.MutedUntil
+	}
+	if isOpen(&d.At.Place, old.At.Place) {
+		d.Pinned, d.Archived = old.Pinned, old.Archived
+	}
+	if isOpen(&d.At.Folder, old.At.Folder) {
+		d.Folder = old.Folder
+	}
+	return d
+}
+
+// HasChosenAll reports whether Inheriting would change nothing.
+func (d Preferences) HasChosenAll() bool { return d.Inheriting(Preferences{}).At == d.At }
+
 // Merged merges the preferences of two devices: for each field, the last writer wins.
 func (d Preferences) Merged(other Preferences) Preferences {
 	if other.At.Draft > d.At.Draft {

@@ -156,7 +156,7 @@ func (s *Scheduler) Schedule(ctx context.Context, id demes.ChatID, text string, 
 		if replyTo != nil {
 			l.ReplyTo = replyTo.String()
 		}
-		return cmp.Or(feature.CheckText(text), s.checkTime(at), c.Outbox().CheckWritable())
+		return cmp.Or(feature.CheckText(text), s.checkTime(at), c.Outbox().CheckWritable(), c.Outbox().CheckCurrent())
 	})
 }
 

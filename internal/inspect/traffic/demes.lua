@@ -1379,6 +1379,7 @@ schema = {
     [2] = { name = "device", form = "id", encoding = 2 },
     [3] = { name = "since_index", form = "uint", encoding = 0 },
     [4] = { name = "invites", form = "size", encoding = 2, repeated = true },
+    [5] = { name = "last_seq", form = "uint", encoding = 0 },
   },
   ["removal_note"] = {
     [1] = { name = "body", form = "message", encoding = 2, inner = "removal_body" },

@@ -36,7 +36,7 @@ var drawnDeeds = []struct {
 	{1, (*denseWorld).startTimer, true},
 }
 
-// doAnything has a member do up to two drawn deeds.
+// doAnything has a member do up to two drawn deeds. One who is removed writes on for as long as it can.
 func (w *denseWorld) doAnything(v *visitor) {
 	var urn []int
 	for i, d := range drawnDeeds {
@@ -51,6 +51,9 @@ func (w *denseWorld) doAnything(v *visitor) {
 			d.do(w, v)
 		}
 	}
+	if v.isRunning() && v.isMember() && w.exits[v.owner].isRemoval {
+		w.write(v, w.chat, 20)
+	}
 }
 
 // addItem records what a device has accepted from its user.
@@ -60,7 +63,10 @@ func (w *denseWorld) addItem(v *visitor, it item) *item {
 	for _, reader := range w.visitors {
 		if reader.isListedIn(chat) {
 			it.known = append(it.known, reader)
-			it.isForNobody = it.isForNobody || it.chat == w.chat && w.exits[reader.owner].isRemoval
+			it.isForNobody = it.isForNobody || it.chat == w.chat && w.isOut(reader.owner)
+		}
+		if w.isOut(reader.owner) && reader.isOutIn(chat) {
+			it.shutOut = append(it.shutOut, reader)
 		}
 		isMember := reader.isListedIn(chat) || reader.hasJoined(it.chat)
 		if isMember && !slices.Contains(it.audience, reader.owner) {

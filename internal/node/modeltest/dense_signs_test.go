@@ -21,6 +21,7 @@ const (
 	ruleEnd     rule = "end"
 	ruleSaved   rule = "saved"
 	ruleQuiet   rule = "quiet"
+	ruleOut     rule = "out"
 )
 
 // linkLife is for how long an invite link works.
@@ -39,6 +40,7 @@ func (w *denseWorld) judgeSigns(present []*visitor, isStay bool) {
 		w.recordPromises(v)
 		w.recordKeys(v, shown[v], isStay)
 		w.judgeTicks(v, shown[v])
+		w.judgeOut(v, shown[v])
 		w.judgeRejection(v)
 		w.judgeSaved(v)
 		if !isStay {

@@ -17,6 +17,7 @@ import (
 //	dense_visit_test.go   the course of one visit
 //	dense_deeds_test.go   what a visitor does
 //	dense_owed_test.go    what is owed at which visit, and what is not owed
+//	dense_out_test.go     what those who are out can read and write
 //	dense_signs_test.go   whether the signs are true
 type denseWorld struct {
 	*mailWorld
@@ -76,10 +77,11 @@ type item struct {
 	author   *visitor
 	audience []*person  // members at the time, the author too
 	known    []*visitor // the devices that the author's listed
+	shutOut  []*visitor // the devices that the author's showed as out
 	epoch    uint64     // of the keys with which its author has last posted it
 
 	firstEpoch  uint64 // in which it was written
-	isForNobody bool   // a removal was waiting then
+	isForNobody bool   // a removal or a leave was waiting then
 
 	writtenAt   time.Time
 	promisedAt  time.Time // when its author was first told "You can close DeMes"

@@ -25,6 +25,7 @@ func (f *familyWorld) startAnew(founder *phone, choose func() *phone) *conversat
 		if f.did(founder.visitor, "starts anew without "+leftOut.name, err) {
 			c.chat = f.chatID(chat, nil)
 			c.text = f.write(founder.visitor, c.chat, 20)
+			f.requireClosed(founder)
 		}
 	})
 	staysOut := func() bool {
@@ -36,6 +37,25 @@ func (f *familyWorld) startAnew(founder *phone, choose func() *phone) *conversat
 	leftOut.onOpen = append(leftOut.onOpen, staysOut)
 	c.undertaking = f.reaches(&c.text, readers...)
 	return c
+}
+
+// requireClosed checks that a phone sends no text to the group, and makes no link for it.
+func (f *familyWorld) requireClosed(p *phone) {
+	_, ofText := p.SendMessage(ctx, f.chat, "by mistake", nil, "")
+	_, _, ofLink := p.Invite(ctx, f.chat, 1, 0)
+	if ofText == nil || ofLink == nil {
+		f.fatalf("%s has accepted the new group. In the old one, a text gives %v, and a link %v", p.name, ofText, ofLink)
+	}
+}
+
+// returnToOldGroup has whoever has started the group anew leave the new one, so that the story can go on in the old.
+func (f *familyWorld) returnToOldGroup() {
+	for _, p := range f.present() {
+		if fresh, err := demes.ParseChatID(p.lastChats[f.chat].Successor); err == nil {
+			f.visit(p, func() { f.must(p.LeaveChat(ctx, fresh)) })
+			f.followPushes()
+		}
+	}
 }
 
 func (f *familyWorld) beginAnew(founder *phone) undertaking {
@@ -78,6 +98,8 @@ func TestAGroupStartsAnewWithoutItsLostFounder(t *testing.T) {
 		}
 
 		f.visit(di, func() {
+			_, err := di.SetDesk(ctx, f.chat, demes.DeskChange{Notify: new(demes.NotifyMentions), Folder: new("Home")})
+			f.must(err)
 			fresh := di.chats()[c.chat]
 			f.requireLike(fresh, di.view())
 			namesFounder := fresh.Request != nil && fresh.Request.Account == cy.owner.account.String()
@@ -94,13 +116,20 @@ func TestAGroupStartsAnewWithoutItsLostFounder(t *testing.T) {
 			if di.view().Successor != c.chat.String() {
 				f.fatalf("Di has accepted, and her old chat does not point to the new one")
 			}
+			f.requireClosed(di)
+			if desk := di.chats()[c.chat].Desk; desk.Notify != demes.NotifyMentions || desk.Folder != "Home" {
+				f.fatalf("Di's new chat has the preferences %+v", desk)
+			}
+			_, err = di.SetDesk(ctx, c.chat, demes.DeskChange{Notify: new(demes.NotifyAll)})
+			f.must(err)
 			c.answer = f.write(di.visitor, c.chat, 20)
 		})
 		f.finish(f.reaches(&c.answer, cy))
 		f.open(di.visitor)
 		if di.view().Successor != c.chat.String() {
-			f.fatalf("Di's old chat does not warn before the new one has started")
+			f.fatalf("Di's old chat is open before the new one has started")
 		}
+		f.requireClosed(di)
 		f.visit(di, nil)
 
 		f.visit(ana, func() {

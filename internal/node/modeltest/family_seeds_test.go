@@ -44,6 +44,7 @@ func (f *familyWorld) liveByPushes() {
 		if !f.finish(begun...) {
 			return
 		}
+		f.returnToOldGroup()
 	}
 }
 

@@ -93,6 +93,7 @@ var edit = onMessage(isOwn, func(w *world, d *device, id demes.EventID, m *messa
 	made := w.decide(d, d.EditMessage(ctx, w.chat, id, word))
 	if made != nil {
 		made.isChange = true
+		made.void = made.void || w.postingMayBeClosed && d.owner != w.ben
 		m.recordEdit(word, made)
 		w.byWord[word] = m
 	}
@@ -385,6 +386,9 @@ func toggleAdminsPost(w *world, d *device) {
 	for _, m := range w.messages {
 		mayBeRefused := (!m.sent.synced || m.schedule != nil) && m.sent.by.owner != w.ben
 		m.sent.void = m.sent.void || mayBeRefused
+		for _, edit := range m.edits {
+			edit.void = edit.void || !edit.synced && edit.by.owner != w.ben
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package view
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"sync"
 	"sync/atomic"
@@ -18,7 +19,7 @@ type claims struct {
 	current atomic.Pointer[anew.Claims] // nil: there has been none
 }
 
-// valueClaims holds the claims as JSON, so that an old chat warns before its successor has started.
+// valueClaims holds the claims as JSON, so that an old chat is closed before its successor has started.
 var valueClaims = storekey.NewProfile("replaced chats", storekey.NotInBackup, storekey.DeletedOnRestore)
 
 // load reads the claims of the last run. Without them, each chat makes its own when it starts.
@@ -65,24 +66,36 @@ func (f *Feed) setClaim(claim anew.Claim) {
 // addSuccessor records the chat's own claim, and sets the chat that replaces it.
 func (f *Feed) addSuccessor(c *chat.Chat, v *demes.ChatView) {
 	if !f.Hidden() {
-		f.setClaim(anew.ClaimOf(*v))
+		claim := anew.ClaimOf(*v)
+		f.setClaim(claim)
+		if err := f.prefs.inherit(claim); err != nil {
+			f.cfg.Log.Warn("the preferences of a replaced chat are not copied", "err", err)
+		}
 	}
 	f.claimsSeen = f.all.claims.current.Load()
-	v.Successor = f.successorOf(c)
+	v.Successor = c.Roster().Successor()
 }
 
-func (f *Feed) successorOf(c *chat.Chat) string {
-	if f.claimsSeen == nil {
+// Successor returns the id of the accepted chat that replaces an old one, or "".
+func (all *Feeds) Successor(old string, belongs func(founder demes.AccountID) bool) string {
+	current := all.claims.current.Load()
+	if current == nil {
 		return ""
 	}
-	return f.claimsSeen.Successor(f.id.String(), func(founder demes.AccountID) bool {
-		for _, m := range c.Facts().State().Members {
-			if m.Account == founder {
-				return true
-			}
-		}
-		return c.Roster().HasLeftSince(founder, 0, demes.DeviceID{}) && !c.Roster().WasRemoved(founder)
-	})
+	return current.Successor(old, belongs)
+}
+
+// inherit copies the user's choices from the chat that this one replaces, once.
+func (d *chatPrefs) inherit(claim anew.Claim) error {
+	id, err := demes.ParseChatID(claim.Old)
+	if replacesOne := err == nil; !replacesOne || d.stored.HasChosenAll() {
+		return nil
+	}
+	old := chatPrefs{cfg: d.cfg, id: id}
+	if err := errors.Join(d.load(), old.load()); err != nil {
+		return err
+	}
+	return d.save(d.stored.Inheriting(old.stored))
 }
 
 // refreshSuccessor publishes the chat's view if a change in another chat has changed its successor.
@@ -92,7 +105,7 @@ func (f *Feed) refreshSuccessor(c *chat.Chat) {
 		return
 	}
 	f.claimsSeen = current
-	if f.successorOf(c) != f.Last().Successor {
+	if c.Roster().Successor() != f.Last().Successor {
 		f.ShowMembers(c)
 	}
 }

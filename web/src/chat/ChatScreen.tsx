@@ -90,7 +90,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
   const isInCall = useCalls(({ own }) => own !== null)
   useChatKeys({ 'Alt+M': panel.toggle, 'Alt+I': () => live && isGroup(chat) && setInviting(true) })
   const content = <Panel chat={chat} names={names} me={me} />
-  const foot = chat.blocked === true ? <BlockedBar chat={chat} /> : live && !canPost(chat, me) && target.editing === null ? <AdminsPostBar /> : live ? (
+  const foot = chat.blocked === true ? <BlockedBar chat={chat} /> : live && !canPost(chat, me) ? <AdminsPostBar /> : live ? (
     <Composer
       chat={chat} names={names} thread={room.thread?.id} replyTo={target.replyTo} onReplyEnd={target.endReply}
       editing={target.editing} onEditEnd={target.endEdit} onEditLast={target.editLast}
@@ -131,9 +131,7 @@ export function ChatScreen({ room, onSearch }: { room: Room; onSearch: () => voi
         <StatusLine room={room} names={names} />
         <Boundary><ScheduledLine chat={chat} /></Boundary>
         <Typing typing={room.typing} names={names} />
-        {live && chat.successor !== undefined
-          ? <SuccessorBar successor={chat.successor} isWriting={target.replyTo !== null || target.editing !== null}>{foot}</SuccessorBar>
-          : foot}
+        {live && chat.successor !== undefined ? <SuccessorBar successor={chat.successor} /> : foot}
       </main>
       {panel.beside && panel.open && (
         <aside className="panel" aria-label={t('Chat details')} data-region tabIndex={0}>{content}</aside>

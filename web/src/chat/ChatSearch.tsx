@@ -37,7 +37,7 @@ export function ChatSearch({ onChoose, writable = false, chosen }: ChatSearchPro
   const id = useId()
   const several = chosen !== undefined
   const found = useMemo(() => {
-    const isWritable = ({ chat }: Room) => canPost(chat, chat.me) && chat.successor === undefined
+    const isWritable = ({ chat }: Room) => canPost(chat, chat.me)
     const listed = sortedRooms(rooms).filter((room) => !writable || isWritable(room))
     return matching(listed, words).slice(0, several ? undefined : SHOWN_LIMIT)
   }, [rooms, words, writable, several])

@@ -37,15 +37,13 @@ function press(key: string) {
   fireEvent.keyDown(row, { key, code: `Key${key.toUpperCase()}` })
 }
 
-it('lets a member edit where only admins post', async () => {
-  const { session } = show(adminsOnly)
-  const edit = vi.spyOn(session, 'edit').mockResolvedValue(true)
+it('offers a member no edit where only admins post', () => {
+  const { dispatch } = show(open)
   press('e')
-  const field = screen.getByRole('textbox', { name: 'Edit message' })
-  fireEvent.change(field, { target: { value: 'better' } })
-  fireEvent.keyDown(field, { key: 'Enter' })
-  expect(edit).toHaveBeenCalledWith(own, 'better')
-  await screen.findByText(/^Only admins can post/u)
+  expect(screen.queryByRole('textbox', { name: 'Edit message' })).not.toBeNull()
+  dispatch(opened(adminsOnly, 1))
+  press('e')
+  expect(screen.queryByRole('textbox', { name: 'Edit message' })).toBeNull()
 })
 
 it('stops offering a reply as soon as only admins post', () => {

@@ -34,7 +34,7 @@ export function canAddServer(chat: Chat, me: string, origin: string): boolean {
 
 /** Whether the user can write messages. */
 export function canPost(chat: Chat, me: string): boolean {
-  return chat.phase === 'live' && (chat.settings.admins_post !== true || canManage(chat, me))
+  return chat.phase === 'live' && chat.successor === undefined && (chat.settings.admins_post !== true || canManage(chat, me))
 }
 
 /** Whether a message shows its text, instead of a reason why there is none. */
@@ -50,7 +50,7 @@ export function rightsFor(chat: Chat, me: string, message: Message): Rights {
   if (message.imported !== undefined) return { ...NONE, reply: canPost(chat, me) }
   const own = isOwn(chat, me, message)
   const readable = isReadable(message)
-  return { reply: readable && canPost(chat, me), react: readable, edit: own && readable && message.poll === undefined && message.call === undefined, remove: own || canManage(chat, me) }
+  return { reply: readable && canPost(chat, me), react: readable && chat.successor === undefined, edit: own && readable && canPost(chat, me) && message.poll === undefined && message.call === undefined, remove: own || canManage(chat, me) }
 }
 
 /** Whether the user can remove a member: that needs a higher role than the member has. */

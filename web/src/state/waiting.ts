@@ -16,7 +16,7 @@ export interface Missing {
   why: Absence[]
   /** `away` is the host's device, which has long done nothing for this one. */
   stalled: boolean
-  /** A change has waited for days, and the node offers this user to continue. */
+  /** A change has waited for days or for a removed voter, and the node offers this user to continue. */
   overdue: boolean
   /** When the chat goes on by itself: "when they’re back". */
   when: string

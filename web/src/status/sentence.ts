@@ -44,7 +44,7 @@ export function sentenceOf(cause: Status['cause'], chat: Chat, names: Names): st
     awaits_member: () => [t('Not sent yet. It goes out when another member has opened DeMes, and you open it again.')],
     posting: () => [t('Not sent yet. Keep DeMes open.')],
     partly_posted: () => [t('Not sent to everybody yet. Keep DeMes open.')],
-    overdue: () => [...aboutPeople(chat, names), t('A change has waited for three days or more.'), waitingFor],
+    overdue: () => [...aboutPeople(chat, names), t('A change waits for members who are away.'), waitingFor],
     incompatible: () => [updateSentence(chat, names), t('Messages may wait until then.')],
     unreachable: () => [unreachableTitle(chat, names), unreachableAdvice(chat)],
     unsent: () => [unsentSentence(chat, names), chat.status?.expires === true ? t('If it disappears before that, nobody gets it.') : null],

@@ -28,7 +28,7 @@ it('does not press to go on without friends who are only offline', () => {
 
 it('offers to continue when a change is overdue', async () => {
   const { api } = show({ can_continue: [who('bob')], offers_continue: true, status: { cause: 'overdue', action: 'continue' } })
-  expect(screen.getByRole('status').textContent).toContain('A change has waited for three days or more.')
+  expect(screen.getByRole('status').textContent).toContain('A change waits for members who are away.')
   fireEvent.click(screen.getByRole('button', { name: 'Continue without them…' }))
   const dialog = await screen.findByRole('dialog', { name: 'Continue without bob?' })
   expect(dialog.textContent).not.toContain('do nothing')
