@@ -38,7 +38,7 @@ func TestAChatByMailIsUpdatedMemberByMember(t *testing.T) {
 
 	open = f.changesRole(ann, cy, demes.RoleAdmin, "During update 2")
 	ann.Binary = binary
-	f.settles(open, ann, bo, cy)
+	f.inTurns(open.text, f.hasSettled(open), ann, bo) // by newer rules, which Cy cannot follow yet
 	writes(cy, "Outdated alone")
 
 	open = f.changesRole(ann, cy, demes.RoleMember, "During update 3")
@@ -104,13 +104,17 @@ func (f family) changesRole(admin, member *group.Node, role demes.Role, text str
 	return change
 }
 
-// settles runs two voters in turns until both have settled the change. Then the follower has to settle it too.
-func (f family) settles(change roleChange, first, second, follower *group.Node) {
-	f.t.Helper()
-	isSettled := func(n *group.Node) bool {
+func (f family) hasSettled(change roleChange) func(*group.Node) bool {
+	return func(n *group.Node) bool {
 		m, _ := find(n, f.Chat, change.text)
 		return m.Position != nil && memberIn(chatOf(n, f.Chat), change.member).Role == change.role
 	}
+}
+
+// settles runs two voters in turns until both have settled the change. Then the follower has to settle it too.
+func (f family) settles(change roleChange, first, second, follower *group.Node) {
+	f.t.Helper()
+	isSettled := f.hasSettled(change)
 	f.inTurns(change.text, isSettled, first, second)
 	f.visit(follower, func() {
 		sees(f.Group, follower, "the order of "+change.text, func(demes.ChatView) bool { return isSettled(follower) })

@@ -34,7 +34,7 @@ export function Question({ takesFocus = false, onAnswer }: QuestionProps) {
     <div className="mailbox-question" role="group" aria-labelledby={id} aria-describedby={`${id}-about`}>
       <strong id={id}>{t('Deliver messages while you are offline?')}</strong>
       <p id={`${id}-about`}>{t('They wait, encrypted, on public servers that see your IP address and who talks with whom.')}</p>
-      {canConnect && <p>{t('With No, DeMes also stays out of the BitTorrent network, where it looks for members and strangers see your IP address.')}</p>}
+      {canConnect && <p>{t('No also keeps DeMes off the BitTorrent network.')}</p>}
       <div className="banner-actions">
         <Button look="primary" autoFocus={takesFocus} onKeyDown={ignoreHeldKey} onClick={() => void answer(true)}>{t('Yes')}</Button>
         <Button onClick={() => void answer(false)}>{t('No')}</Button>
@@ -42,6 +42,7 @@ export function Question({ takesFocus = false, onAnswer }: QuestionProps) {
       <Fold title={t('Details')}>
         <p>{t('Other people run these servers. They also see when and how much is sent, but cannot read messages or names.')}</p>
         <p>{canConnect ? t('With No, messages arrive only while you are online together.') : t('With No, DeMes in a browser can’t send or receive.')}</p>
+        {canConnect && <p>{t('With No, DeMes also stays out of the BitTorrent network, where it looks for members and strangers see your IP address.')}</p>}
         {hasOwn && <p>{t('Chats with a server of their own work either way.')}</p>}
       </Fold>
     </div>
