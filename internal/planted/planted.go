@@ -72,6 +72,7 @@ const (
 	Presuming                           // T1: an early receipt says read for all that has arrived
 	Stateless                           // T3: a device shows the state of a message although its log has a gap after it
 	Chatty                              // C3: every guest gets the history
+	Unheeding                           // C4: what a removed member writes counts until the removal settles
 	Untold                              // M1: nobody tells a straggler of the newest box, or of its removal
 	Premature                           // M2: a device deletes the keys of ended epochs before it has read its letters
 	Discreet                            // M3: letters carry no revocations

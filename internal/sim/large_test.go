@@ -123,7 +123,7 @@ func TestVotersShareTheUploadOfAVeryLargeChat(t *testing.T) {
 	})
 }
 
-func TestAFullChatGrowsOnceAllHaveUpdated(t *testing.T) {
+func TestAChatGrowsToItsLimit(t *testing.T) {
 	longtest.Only(t)
 	w, secret := live(t, 1, 1, Net{DelayMin: 1, DelayMax: 3, Suite: mls.XWing}), []byte("sixteen bytes !!")
 	host := w.Host()
@@ -138,27 +138,6 @@ func TestAFullChatGrowsOnceAllHaveUpdated(t *testing.T) {
 	ask := func() *wire.JoinAnswer {
 		return host.chat.HandleJoinRequest(host.clock(), guest.ID, "127.0.0.1:1", guest.request(key))
 	}
-	says := func(d demes.DeviceID, rules uint32) {
-		have := &wire.Have{Answer: true, Version: &wire.Version{Release: wire.Release, Rules: rules}}
-		host.input(func() {
-			_ = host.chat.Step(host.clock(), d, &wire.Frame{Chat: w.Chat[:], Kind: &wire.Frame_Have{Have: have}})
-		})
-	}
-	rest := slices.DeleteFunc(demes.SortedDevices(host.chat.Facts().State().Members), func(d demes.DeviceID) bool { return d == host.ID })
-	for _, d := range rest {
-		says(d, wire.Rules)
-	}
-	says(rest[0], wire.BaseRules)
-	if answer := ask(); answer.GetState() != wire.JoinAnswer_WAITING {
-		t.Fatalf("the chat has just become full: %v", answer)
-	}
-	w.Run(120_000)
-	if answer := ask(); answer.GetCode() != string(demes.CodeChatFull) {
-		t.Fatalf("one member has not updated: %v", answer)
-	}
-	says(rest[0], wire.Rules)
-	w.Run(10_000)
-	wantRules(t, wire.LargeRules, host)
 
 	// Nobody has renewed its keys, so the last commit and the last welcome are as large as they get.
 	secret = []byte("the second link!")

@@ -133,6 +133,8 @@ func TestAMessageStaysWhenTheHistoryHasItsNumber(t *testing.T) {
 	onlyLong(t)
 	w := linked(t, 3, 7, lan.Planted)
 	founder, door, author, carol := w.Nodes[0], w.Nodes[1], w.Nodes[6], w.addLate(1)[0]
+	founder.sharesHistory()
+	w.Run(1_000)
 	goesOnAlone(t, w, author.index, carol.index)
 	w.comesInAt(carol, founder)
 	_ = author.Say("first")

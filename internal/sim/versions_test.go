@@ -84,7 +84,7 @@ func leftBehind(t *testing.T, seed uint64, n int) (w *World, sleeper *Node) {
 	}
 	w.Run(15_000)
 	daysPass(t, w, hosting.RulesMaxDelay/day-1)
-	wantRules(t, wire.BaseRules, w.Up()...)
+	wantRules(t, wire.Rules, w.Up()...)
 	daysPass(t, w, 2)
 	wantRules(t, nextRules, w.Up()...)
 	return w, sleeper
@@ -133,7 +133,7 @@ func TestAnOldDeviceThatIsInUseIsNeverLeftBehind(t *testing.T) {
 	update(t, w.Nodes[:2]...)
 	w.Run(15_000)
 	daysPass(t, w, 3*hosting.RulesMaxDelay/day)
-	wantRules(t, wire.BaseRules, w.Nodes...)
+	wantRules(t, wire.Rules, w.Nodes...)
 	if seen := memberOf(old, w.Nodes[0]); seen.Release != demes.ReleaseNewer || seen.Incompatible || !seen.Online {
 		t.Errorf("the old device shows %+v, want a newer member who is online", seen)
 	}
@@ -143,7 +143,7 @@ func TestAnOldDeviceThatIsInUseIsNeverLeftBehind(t *testing.T) {
 	update(t, w.Up()...) // they forget when its connection ended
 	w.Run(15_000)
 	daysPass(t, w, hosting.RulesMaxDelay/day-1)
-	wantRules(t, wire.BaseRules, w.Up()...)
+	wantRules(t, wire.Rules, w.Up()...)
 }
 
 func TestASleeperKeepsWhatItHasAndCatchesUpAfterTheUpdate(t *testing.T) {
@@ -208,7 +208,7 @@ func TestARemovalWaitsForNoOldDevice(t *testing.T) {
 	update(t, w.Up()...)
 	w.Run(30_000)
 	remove(unwanted)
-	wantRules(t, wire.BaseRules, founder)
+	wantRules(t, wire.Rules, founder)
 	daysPass(t, w, hosting.RulesMaxDelay/day+1)
 	startAll(t, []*Node{old})
 	w.Run(5_000)
@@ -220,7 +220,7 @@ func TestARemovalWaitsForNoOldDevice(t *testing.T) {
 	}
 }
 
-// TestADeviceThatNamesNoVersionIsSentNothingOfNewerRules plays release 2, which would skip a rules record and
+// TestADeviceThatNamesNoVersionIsSentNothingOfNewerRules has a device that might skip a rules record, and
 // compute another state.
 func TestADeviceThatNamesNoVersionIsSentNothingOfNewerRules(t *testing.T) {
 	longtest.Only(t)
@@ -279,7 +279,7 @@ func TestOneLiarSwitchesOnNoRules(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.Run(60_000)
-		wantRules(t, wire.BaseRules, honest...)
+		wantRules(t, wire.Rules, honest...)
 		for _, n := range honest {
 			if n.chat.Facts().State().Position != before+1 || n.chat.View().Problem != nil {
 				t.Fatalf("seed %d: %s is held up\n%s", seed, n.Name, w.Describe())

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -60,7 +61,7 @@ func (ro *Roster) LastBeforeRemoval(d demes.DeviceID) (seq uint64, isKnown bool)
 
 // lastSeqIn returns the last event that a note allows d. isKnown is false if the note is nil, or about another device.
 func (ro *Roster) lastSeqIn(note *wire.RemovalNote, d demes.DeviceID) (seq uint64, isKnown bool) {
-	if note == nil {
+	if note == nil || ro.facts.config.Planted.Has(planted.Unheeding) {
 		return 0, false
 	}
 	body, err := wire.ReadRemoval(note, ro.facts.chatID)

@@ -53,25 +53,14 @@ func TestAGuestWithoutTheRightGetsNoHistory(t *testing.T) {
 		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
 		w.joinByMail(ann, bo)
 		var link string
-		w.visit(ann, w.says(ann, "Only for Bo"), func() { link = ann.Link(w.chat) })
+		w.visit(ann, w.says(ann, "Only for Bo"), func() {
+			link = ann.Link(w.chat)
+			w.must(ann.SetSettings(ctx, w.chat, demes.SettingsChange{History: new(false)}))
+		})
 		w.visit(cy, func() { w.join(cy, link) })
 		w.visit(ann, w.says(ann, "For all"))
 		w.visit(cy, w.sees(cy, "For all"), w.says(cy, "Thanks"))
 		w.visit(bo, w.sees(bo, "Only for Bo", "For all", "Thanks"))
-	})
-}
-
-func TestASecondGuestGetsThePrologueByMail(t *testing.T) {
-	longtest.OrRace(t)
-	inMailWorld(t, func(w *mailWorld) {
-		ann, bo, cy := w.founder("Ann"), w.offline("Bo"), w.offline("Cy")
-		w.visit(ann, w.says(ann, "Welcome"))
-		w.joinByMail(ann, bo)
-		var link string
-		w.visit(ann, w.says(ann, "Only for Bo"), func() { link = ann.Link(w.chat) })
-		w.visit(cy, func() { w.join(cy, link) })
-		w.visit(ann, w.says(ann, "For all"))
-		w.visit(cy, w.sees(cy, "Welcome", "For all"))
 	})
 }
 

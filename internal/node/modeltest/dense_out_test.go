@@ -40,26 +40,28 @@ func (w *denseWorld) judgeOut(v *visitor, shown map[string]demes.MessageView) {
 
 // Ben has the only vote, and is away. Ana's commit for Di waits behind that for her guest.
 func TestDenseRemovedMemberDoesNotWriteOnWhileAGuestWaits(t *testing.T) {
-	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, cy, di *visitor) {
-		var before, later *item
-		w.goOut(after(time.Hour, di), func(*visitor) { before = w.write(di, w.chat, 20) })
-		w.goOut(after(time.Hour, ana), w.inviteGuest)
-		w.goOut(after(time.Hour, w.visitors[4]), nil)
-		w.goOut(after(time.Hour, ana), func(*visitor) {
-			w.pass(time.Minute)
-			w.remove(ana, di)
-		})
-		w.goOut(after(time.Hour, di), func(*visitor) { later = w.write(di, w.chat, 20) })
-		if later == nil {
-			w.fatalf("the scene needs a text of Di")
-		}
-		for _, v := range []*visitor{cy, ana, cy, ben, ana, ben, cy} {
-			w.goOut(after(time.Hour, v), w.sendText)
-			if v.has(later) || !v.has(before) {
-				w.flag(ruleOut, v, "shows Di's text from before her removal: %v, and from after it: %v", v.has(before), v.has(later))
-			}
-		}
+	denseScene(t, mailSetup{}, writeOnWhileAGuestWaits)
+}
+
+func writeOnWhileAGuestWaits(w *denseWorld, ben, ana, cy, di *visitor) {
+	var before, later *item
+	w.goOut(after(time.Hour, di), func(*visitor) { before = w.write(di, w.chat, 20) })
+	w.goOut(after(time.Hour, ana), w.inviteGuest)
+	w.goOut(after(time.Hour, w.visitors[4]), nil)
+	w.goOut(after(time.Hour, ana), func(*visitor) {
+		w.pass(time.Minute)
+		w.remove(ana, di)
 	})
+	w.goOut(after(time.Hour, di), func(*visitor) { later = w.write(di, w.chat, 20) })
+	if later == nil {
+		w.fatalf("the scene needs a text of Di")
+	}
+	for _, v := range []*visitor{cy, ana, cy, ben, ana, ben, cy} {
+		w.goOut(after(time.Hour, v), w.sendText)
+		if v.has(later) || !v.has(before) {
+			w.flag(ruleOut, v, "shows Di's text from before her removal: %v, and from after it: %v", v.has(before), v.has(later))
+		}
+	}
 }
 
 func TestDenseWhoHasLeftIsShownAsLeavingWithoutTheVoter(t *testing.T) {

@@ -69,3 +69,14 @@ func TestPlantedHistoryForEveryGuestIsCaught(t *testing.T) {
 		t.Errorf("the check of C3 did not catch its bug: %v", findings)
 	}
 }
+
+func TestPlantedWordOfARemovedMemberIsCaught(t *testing.T) {
+	findings := playDense(t, 0, func(t *testing.T) *denseWorld {
+		w := newDenseWorld(t, 0, mailSetup{}, planted.Only(planted.Unheeding))
+		writeOnWhileAGuestWaits(w, w.visitors[0], w.visitors[1], w.visitors[2], w.visitors[3])
+		return w
+	})
+	if !slices.ContainsFunc(findings, func(one string) bool { return strings.HasPrefix(one, string(ruleOut)) }) {
+		t.Errorf("the check of C4 did not catch its bug: %v", findings)
+	}
+}

@@ -9,12 +9,14 @@ import (
 )
 
 // checkSaved returns an error unless a running device's export of a chat verifies, and has each text and file that the
-// chat shows.
+// chat shows, and none that disappears.
 func (d *device) checkSaved(chat demes.ChatID) error {
 	shown, err := d.messages(chat)
 	if err != nil {
 		return nil // it shows nothing
 	}
+	view, _ := d.Chat(ctx, chat) // it has shown the messages
+	hasTimer := view.Settings.DisappearAfterS > 0 || view.PendingSettings != nil && view.PendingSettings.DisappearAfterS > 0
 	saved := map[string]int{}
 	export, err := d.Transcript(ctx, chat, transcript.Part{})
 	if err == nil {
@@ -36,6 +38,12 @@ func (d *device) checkSaved(chat demes.ChatID) error {
 			continue
 		}
 		key := fmt.Sprint(m.SentAt.Unix(), len(m.Files), m.Text)
+		if m.ExpiresAt != nil && m.Position != nil && saved[key] > 0 {
+			return fmt.Errorf("saves %.40q, which disappears", m.Text)
+		}
+		if m.ExpiresAt != nil || m.Position == nil && hasTimer {
+			continue
+		}
 		if saved[key] == 0 {
 			return fmt.Errorf("shows %.40q, which its saved chat lacks", m.Text)
 		}
