@@ -442,7 +442,7 @@ func (x Cells_Column) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Cells_Column.Descriptor instead.
 func (Cells_Column) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123, 0}
+	return file_demes_proto_rawDescGZIP(), []int{124, 0}
 }
 
 type Slip_Farewell int32
@@ -491,7 +491,7 @@ func (x Slip_Farewell) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Slip_Farewell.Descriptor instead.
 func (Slip_Farewell) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142, 0}
+	return file_demes_proto_rawDescGZIP(), []int{143, 0}
 }
 
 type VoterState_Role int32
@@ -540,7 +540,7 @@ func (x VoterState_Role) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use VoterState_Role.Descriptor instead.
 func (VoterState_Role) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147, 0}
+	return file_demes_proto_rawDescGZIP(), []int{148, 0}
 }
 
 type JoinAnswer_State int32
@@ -598,7 +598,7 @@ func (x JoinAnswer_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JoinAnswer_State.Descriptor instead.
 func (JoinAnswer_State) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165, 0}
+	return file_demes_proto_rawDescGZIP(), []int{166, 0}
 }
 
 // NAT says whether the sender's router keeps its external port for all destinations.
@@ -648,7 +648,7 @@ func (x Ways_NAT) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Ways_NAT.Descriptor instead.
 func (Ways_NAT) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169, 0}
+	return file_demes_proto_rawDescGZIP(), []int{170, 0}
 }
 
 type Sleep_Minder int32
@@ -697,7 +697,7 @@ func (x Sleep_Minder) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Sleep_Minder.Descriptor instead.
 func (Sleep_Minder) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170, 0}
+	return file_demes_proto_rawDescGZIP(), []int{171, 0}
 }
 
 // Why there are no notes, or not all.
@@ -762,7 +762,7 @@ func (x JourneyAnswer_Lack) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use JourneyAnswer_Lack.Descriptor instead.
 func (JourneyAnswer_Lack) EnumDescriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181, 0}
+	return file_demes_proto_rawDescGZIP(), []int{182, 0}
 }
 
 type Event struct {
@@ -9820,6 +9820,7 @@ type Settled struct {
 	Answer        bool                   `protobuf:"varint,6,opt,name=answer,proto3" json:"answer,omitempty"`   // this answers a Fetch
 	History       bool                   `protobuf:"varint,7,opt,name=history,proto3" json:"history,omitempty"` // this answers a Fetch of history; without entries: the sender does not have that part
 	Signed        *SignedHead            `protobuf:"bytes,20,opt,name=signed,proto3" json:"signed,omitempty"`   // the newest head that a host has signed; only from keepers
+	Origin        *Origin                `protobuf:"bytes,8,opt,name=origin,proto3" json:"origin,omitempty"`    // with history: the entries follow it, and do not begin at from
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9910,6 +9911,67 @@ func (x *Settled) GetSigned() *SignedHead {
 	return nil
 }
 
+func (x *Settled) GetOrigin() *Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+// Origin is the state after which a device's log begins (spec/members.md#history). It retires the first guest's copy of
+// the whole log, which was a rule and no field.
+type Origin struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	State         *State                 `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
+	Tree          []byte                 `protobuf:"bytes,2,opt,name=tree,proto3" json:"tree,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Origin) Reset() {
+	*x = Origin{}
+	mi := &file_demes_proto_msgTypes[110]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Origin) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Origin) ProtoMessage() {}
+
+func (x *Origin) ProtoReflect() protoreflect.Message {
+	mi := &file_demes_proto_msgTypes[110]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Origin.ProtoReflect.Descriptor instead.
+func (*Origin) Descriptor() ([]byte, []int) {
+	return file_demes_proto_rawDescGZIP(), []int{110}
+}
+
+func (x *Origin) GetState() *State {
+	if x != nil {
+		return x.State
+	}
+	return nil
+}
+
+func (x *Origin) GetTree() []byte {
+	if x != nil {
+		return x.Tree
+	}
+	return nil
+}
+
 // SettledEntry is an entry of the settled log.
 type SettledEntry struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -9929,7 +9991,7 @@ type SettledEntry struct {
 
 func (x *SettledEntry) Reset() {
 	*x = SettledEntry{}
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9941,7 +10003,7 @@ func (x *SettledEntry) String() string {
 func (*SettledEntry) ProtoMessage() {}
 
 func (x *SettledEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[110]
+	mi := &file_demes_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9954,7 +10016,7 @@ func (x *SettledEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettledEntry.ProtoReflect.Descriptor instead.
 func (*SettledEntry) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{110}
+	return file_demes_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *SettledEntry) GetTerm() uint64 {
@@ -10062,7 +10124,7 @@ type Have struct {
 
 func (x *Have) Reset() {
 	*x = Have{}
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10074,7 +10136,7 @@ func (x *Have) String() string {
 func (*Have) ProtoMessage() {}
 
 func (x *Have) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[111]
+	mi := &file_demes_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10087,7 +10149,7 @@ func (x *Have) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Have.ProtoReflect.Descriptor instead.
 func (*Have) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{111}
+	return file_demes_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Have) GetHead() *Head {
@@ -10188,7 +10250,7 @@ type Power struct {
 
 func (x *Power) Reset() {
 	*x = Power{}
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10200,7 +10262,7 @@ func (x *Power) String() string {
 func (*Power) ProtoMessage() {}
 
 func (x *Power) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[112]
+	mi := &file_demes_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10213,7 +10275,7 @@ func (x *Power) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Power.ProtoReflect.Descriptor instead.
 func (*Power) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{112}
+	return file_demes_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Power) GetAsleep() bool {
@@ -10261,7 +10323,7 @@ type PowerHeard struct {
 
 func (x *PowerHeard) Reset() {
 	*x = PowerHeard{}
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10273,7 +10335,7 @@ func (x *PowerHeard) String() string {
 func (*PowerHeard) ProtoMessage() {}
 
 func (x *PowerHeard) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[113]
+	mi := &file_demes_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10286,7 +10348,7 @@ func (x *PowerHeard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PowerHeard.ProtoReflect.Descriptor instead.
 func (*PowerHeard) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{113}
+	return file_demes_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *PowerHeard) GetNumber() uint64 {
@@ -10308,7 +10370,7 @@ type Version struct {
 
 func (x *Version) Reset() {
 	*x = Version{}
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10320,7 +10382,7 @@ func (x *Version) String() string {
 func (*Version) ProtoMessage() {}
 
 func (x *Version) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[114]
+	mi := &file_demes_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10333,7 +10395,7 @@ func (x *Version) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Version.ProtoReflect.Descriptor instead.
 func (*Version) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{114}
+	return file_demes_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Version) GetRelease() uint32 {
@@ -10367,7 +10429,7 @@ type Versions struct {
 
 func (x *Versions) Reset() {
 	*x = Versions{}
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10379,7 +10441,7 @@ func (x *Versions) String() string {
 func (*Versions) ProtoMessage() {}
 
 func (x *Versions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[115]
+	mi := &file_demes_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10392,7 +10454,7 @@ func (x *Versions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Versions.ProtoReflect.Descriptor instead.
 func (*Versions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{115}
+	return file_demes_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Versions) GetDevices() []*VersionKnown {
@@ -10413,7 +10475,7 @@ type VersionKnown struct {
 
 func (x *VersionKnown) Reset() {
 	*x = VersionKnown{}
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10425,7 +10487,7 @@ func (x *VersionKnown) String() string {
 func (*VersionKnown) ProtoMessage() {}
 
 func (x *VersionKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[116]
+	mi := &file_demes_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10438,7 +10500,7 @@ func (x *VersionKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VersionKnown.ProtoReflect.Descriptor instead.
 func (*VersionKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{116}
+	return file_demes_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *VersionKnown) GetDevice() []byte {
@@ -10473,7 +10535,7 @@ type Fetch struct {
 
 func (x *Fetch) Reset() {
 	*x = Fetch{}
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10485,7 +10547,7 @@ func (x *Fetch) String() string {
 func (*Fetch) ProtoMessage() {}
 
 func (x *Fetch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[117]
+	mi := &file_demes_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10498,7 +10560,7 @@ func (x *Fetch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Fetch.ProtoReflect.Descriptor instead.
 func (*Fetch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{117}
+	return file_demes_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Fetch) GetFrom() uint64 {
@@ -10527,7 +10589,7 @@ type Suspicion struct {
 
 func (x *Suspicion) Reset() {
 	*x = Suspicion{}
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10539,7 +10601,7 @@ func (x *Suspicion) String() string {
 func (*Suspicion) ProtoMessage() {}
 
 func (x *Suspicion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[118]
+	mi := &file_demes_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10552,7 +10614,7 @@ func (x *Suspicion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Suspicion.ProtoReflect.Descriptor instead.
 func (*Suspicion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{118}
+	return file_demes_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Suspicion) GetTerm() uint64 {
@@ -10587,7 +10649,7 @@ type Latency struct {
 
 func (x *Latency) Reset() {
 	*x = Latency{}
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10599,7 +10661,7 @@ func (x *Latency) String() string {
 func (*Latency) ProtoMessage() {}
 
 func (x *Latency) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[119]
+	mi := &file_demes_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10612,7 +10674,7 @@ func (x *Latency) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Latency.ProtoReflect.Descriptor instead.
 func (*Latency) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{119}
+	return file_demes_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Latency) GetReports() []*Report {
@@ -10637,7 +10699,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10649,7 +10711,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[120]
+	mi := &file_demes_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10662,7 +10724,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{120}
+	return file_demes_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Report) GetFrom() []byte {
@@ -10730,7 +10792,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10742,7 +10804,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[121]
+	mi := &file_demes_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10755,7 +10817,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{121}
+	return file_demes_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *Status) GetTerm() uint64 {
@@ -10821,7 +10883,7 @@ type StatusDelta struct {
 
 func (x *StatusDelta) Reset() {
 	*x = StatusDelta{}
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10833,7 +10895,7 @@ func (x *StatusDelta) String() string {
 func (*StatusDelta) ProtoMessage() {}
 
 func (x *StatusDelta) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[122]
+	mi := &file_demes_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10846,7 +10908,7 @@ func (x *StatusDelta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StatusDelta.ProtoReflect.Descriptor instead.
 func (*StatusDelta) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{122}
+	return file_demes_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *StatusDelta) GetNumber() uint64 {
@@ -10889,7 +10951,7 @@ type Cells struct {
 
 func (x *Cells) Reset() {
 	*x = Cells{}
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10901,7 +10963,7 @@ func (x *Cells) String() string {
 func (*Cells) ProtoMessage() {}
 
 func (x *Cells) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[123]
+	mi := &file_demes_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10914,7 +10976,7 @@ func (x *Cells) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cells.ProtoReflect.Descriptor instead.
 func (*Cells) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{123}
+	return file_demes_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Cells) GetColumn() Cells_Column {
@@ -10951,7 +11013,7 @@ type Forward struct {
 
 func (x *Forward) Reset() {
 	*x = Forward{}
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10963,7 +11025,7 @@ func (x *Forward) String() string {
 func (*Forward) ProtoMessage() {}
 
 func (x *Forward) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[124]
+	mi := &file_demes_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10976,7 +11038,7 @@ func (x *Forward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forward.ProtoReflect.Descriptor instead.
 func (*Forward) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{124}
+	return file_demes_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *Forward) GetFrame() []byte {
@@ -11018,7 +11080,7 @@ type Forwarded struct {
 
 func (x *Forwarded) Reset() {
 	*x = Forwarded{}
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11030,7 +11092,7 @@ func (x *Forwarded) String() string {
 func (*Forwarded) ProtoMessage() {}
 
 func (x *Forwarded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[125]
+	mi := &file_demes_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11043,7 +11105,7 @@ func (x *Forwarded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Forwarded.ProtoReflect.Descriptor instead.
 func (*Forwarded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{125}
+	return file_demes_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *Forwarded) GetNumber() uint64 {
@@ -11074,7 +11136,7 @@ type Held struct {
 
 func (x *Held) Reset() {
 	*x = Held{}
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11086,7 +11148,7 @@ func (x *Held) String() string {
 func (*Held) ProtoMessage() {}
 
 func (x *Held) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[126]
+	mi := &file_demes_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11099,7 +11161,7 @@ func (x *Held) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Held.ProtoReflect.Descriptor instead.
 func (*Held) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{126}
+	return file_demes_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Held) GetDevice() []byte {
@@ -11148,7 +11210,7 @@ type KnownMarks struct {
 
 func (x *KnownMarks) Reset() {
 	*x = KnownMarks{}
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11160,7 +11222,7 @@ func (x *KnownMarks) String() string {
 func (*KnownMarks) ProtoMessage() {}
 
 func (x *KnownMarks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[127]
+	mi := &file_demes_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11173,7 +11235,7 @@ func (x *KnownMarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownMarks.ProtoReflect.Descriptor instead.
 func (*KnownMarks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{127}
+	return file_demes_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *KnownMarks) GetDevices() []*Held {
@@ -11201,7 +11263,7 @@ type Delivered struct {
 
 func (x *Delivered) Reset() {
 	*x = Delivered{}
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11213,7 +11275,7 @@ func (x *Delivered) String() string {
 func (*Delivered) ProtoMessage() {}
 
 func (x *Delivered) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[128]
+	mi := &file_demes_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11226,7 +11288,7 @@ func (x *Delivered) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delivered.ProtoReflect.Descriptor instead.
 func (*Delivered) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{128}
+	return file_demes_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Delivered) GetAccount() []byte {
@@ -11263,7 +11325,7 @@ type Marks struct {
 
 func (x *Marks) Reset() {
 	*x = Marks{}
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11275,7 +11337,7 @@ func (x *Marks) String() string {
 func (*Marks) ProtoMessage() {}
 
 func (x *Marks) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[129]
+	mi := &file_demes_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11288,7 +11350,7 @@ func (x *Marks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marks.ProtoReflect.Descriptor instead.
 func (*Marks) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{129}
+	return file_demes_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Marks) GetHeld() uint64 {
@@ -11373,7 +11435,7 @@ type Positions struct {
 
 func (x *Positions) Reset() {
 	*x = Positions{}
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11385,7 +11447,7 @@ func (x *Positions) String() string {
 func (*Positions) ProtoMessage() {}
 
 func (x *Positions) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[130]
+	mi := &file_demes_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11398,7 +11460,7 @@ func (x *Positions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Positions.ProtoReflect.Descriptor instead.
 func (*Positions) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{130}
+	return file_demes_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Positions) GetFrom() uint64 {
@@ -11431,7 +11493,7 @@ type Goodbye struct {
 
 func (x *Goodbye) Reset() {
 	*x = Goodbye{}
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11443,7 +11505,7 @@ func (x *Goodbye) String() string {
 func (*Goodbye) ProtoMessage() {}
 
 func (x *Goodbye) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[131]
+	mi := &file_demes_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11456,7 +11518,7 @@ func (x *Goodbye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goodbye.ProtoReflect.Descriptor instead.
 func (*Goodbye) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{131}
+	return file_demes_proto_rawDescGZIP(), []int{132}
 }
 
 // Handover is a host's signed permission for a device to campaign at once.
@@ -11471,7 +11533,7 @@ type Handover struct {
 
 func (x *Handover) Reset() {
 	*x = Handover{}
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11483,7 +11545,7 @@ func (x *Handover) String() string {
 func (*Handover) ProtoMessage() {}
 
 func (x *Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[132]
+	mi := &file_demes_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11496,7 +11558,7 @@ func (x *Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Handover.ProtoReflect.Descriptor instead.
 func (*Handover) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{132}
+	return file_demes_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Handover) GetBody() []byte {
@@ -11533,7 +11595,7 @@ type HandoverBody struct {
 
 func (x *HandoverBody) Reset() {
 	*x = HandoverBody{}
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11545,7 +11607,7 @@ func (x *HandoverBody) String() string {
 func (*HandoverBody) ProtoMessage() {}
 
 func (x *HandoverBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[133]
+	mi := &file_demes_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11558,7 +11620,7 @@ func (x *HandoverBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverBody.ProtoReflect.Descriptor instead.
 func (*HandoverBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{133}
+	return file_demes_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *HandoverBody) GetChat() []byte {
@@ -11604,7 +11666,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11616,7 +11678,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[134]
+	mi := &file_demes_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11629,7 +11691,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{134}
+	return file_demes_proto_rawDescGZIP(), []int{135}
 }
 
 // Hint goes through a voter to the members that have no link to its author (spec/log.md#links-in-large-chats).
@@ -11643,7 +11705,7 @@ type Hint struct {
 
 func (x *Hint) Reset() {
 	*x = Hint{}
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11655,7 +11717,7 @@ func (x *Hint) String() string {
 func (*Hint) ProtoMessage() {}
 
 func (x *Hint) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[135]
+	mi := &file_demes_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11668,7 +11730,7 @@ func (x *Hint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hint.ProtoReflect.Descriptor instead.
 func (*Hint) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{135}
+	return file_demes_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *Hint) GetAuthor() []byte {
@@ -11696,7 +11758,7 @@ type Realtime struct {
 
 func (x *Realtime) Reset() {
 	*x = Realtime{}
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11708,7 +11770,7 @@ func (x *Realtime) String() string {
 func (*Realtime) ProtoMessage() {}
 
 func (x *Realtime) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[136]
+	mi := &file_demes_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11721,7 +11783,7 @@ func (x *Realtime) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Realtime.ProtoReflect.Descriptor instead.
 func (*Realtime) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{136}
+	return file_demes_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Realtime) GetApp() *EventRef {
@@ -11748,7 +11810,7 @@ type HandoverAsk struct {
 
 func (x *HandoverAsk) Reset() {
 	*x = HandoverAsk{}
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11760,7 +11822,7 @@ func (x *HandoverAsk) String() string {
 func (*HandoverAsk) ProtoMessage() {}
 
 func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[137]
+	mi := &file_demes_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11773,7 +11835,7 @@ func (x *HandoverAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HandoverAsk.ProtoReflect.Descriptor instead.
 func (*HandoverAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{137}
+	return file_demes_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *HandoverAsk) GetTo() []byte {
@@ -11800,7 +11862,7 @@ type Mailbox struct {
 
 func (x *Mailbox) Reset() {
 	*x = Mailbox{}
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11812,7 +11874,7 @@ func (x *Mailbox) String() string {
 func (*Mailbox) ProtoMessage() {}
 
 func (x *Mailbox) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[138]
+	mi := &file_demes_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11825,7 +11887,7 @@ func (x *Mailbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mailbox.ProtoReflect.Descriptor instead.
 func (*Mailbox) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{138}
+	return file_demes_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *Mailbox) GetRelays() []string {
@@ -11896,7 +11958,7 @@ type Letter struct {
 
 func (x *Letter) Reset() {
 	*x = Letter{}
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11908,7 +11970,7 @@ func (x *Letter) String() string {
 func (*Letter) ProtoMessage() {}
 
 func (x *Letter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[139]
+	mi := &file_demes_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11921,7 +11983,7 @@ func (x *Letter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Letter.ProtoReflect.Descriptor instead.
 func (*Letter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{139}
+	return file_demes_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Letter) GetBody() []byte {
@@ -11983,7 +12045,7 @@ type LetterBody struct {
 
 func (x *LetterBody) Reset() {
 	*x = LetterBody{}
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11995,7 +12057,7 @@ func (x *LetterBody) String() string {
 func (*LetterBody) ProtoMessage() {}
 
 func (x *LetterBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[140]
+	mi := &file_demes_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12008,7 +12070,7 @@ func (x *LetterBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LetterBody.ProtoReflect.Descriptor instead.
 func (*LetterBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{140}
+	return file_demes_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *LetterBody) GetChat() []byte {
@@ -12232,7 +12294,7 @@ type Acceptance struct {
 
 func (x *Acceptance) Reset() {
 	*x = Acceptance{}
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12244,7 +12306,7 @@ func (x *Acceptance) String() string {
 func (*Acceptance) ProtoMessage() {}
 
 func (x *Acceptance) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[141]
+	mi := &file_demes_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12257,7 +12319,7 @@ func (x *Acceptance) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Acceptance.ProtoReflect.Descriptor instead.
 func (*Acceptance) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{141}
+	return file_demes_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *Acceptance) GetDevice() []byte {
@@ -12294,7 +12356,7 @@ type Slip struct {
 
 func (x *Slip) Reset() {
 	*x = Slip{}
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12306,7 +12368,7 @@ func (x *Slip) String() string {
 func (*Slip) ProtoMessage() {}
 
 func (x *Slip) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[142]
+	mi := &file_demes_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12319,7 +12381,7 @@ func (x *Slip) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Slip.ProtoReflect.Descriptor instead.
 func (*Slip) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{142}
+	return file_demes_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Slip) GetWrittenMs() int64 {
@@ -12450,7 +12512,7 @@ type Expulsion struct {
 
 func (x *Expulsion) Reset() {
 	*x = Expulsion{}
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12462,7 +12524,7 @@ func (x *Expulsion) String() string {
 func (*Expulsion) ProtoMessage() {}
 
 func (x *Expulsion) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[143]
+	mi := &file_demes_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12475,7 +12537,7 @@ func (x *Expulsion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expulsion.ProtoReflect.Descriptor instead.
 func (*Expulsion) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{143}
+	return file_demes_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Expulsion) GetDevice() []byte {
@@ -12519,7 +12581,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12531,7 +12593,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[144]
+	mi := &file_demes_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12544,7 +12606,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{144}
+	return file_demes_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Subscription) GetEndpoint() string {
@@ -12589,7 +12651,7 @@ type Side struct {
 
 func (x *Side) Reset() {
 	*x = Side{}
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12601,7 +12663,7 @@ func (x *Side) String() string {
 func (*Side) ProtoMessage() {}
 
 func (x *Side) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[145]
+	mi := &file_demes_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12614,7 +12676,7 @@ func (x *Side) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Side.ProtoReflect.Descriptor instead.
 func (*Side) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{145}
+	return file_demes_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Side) GetLines() *Lines {
@@ -12666,7 +12728,7 @@ type CouncilLetter struct {
 
 func (x *CouncilLetter) Reset() {
 	*x = CouncilLetter{}
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12678,7 +12740,7 @@ func (x *CouncilLetter) String() string {
 func (*CouncilLetter) ProtoMessage() {}
 
 func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[146]
+	mi := &file_demes_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12691,7 +12753,7 @@ func (x *CouncilLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CouncilLetter.ProtoReflect.Descriptor instead.
 func (*CouncilLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{146}
+	return file_demes_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *CouncilLetter) GetState() *VoterState {
@@ -12743,7 +12805,7 @@ type VoterState struct {
 
 func (x *VoterState) Reset() {
 	*x = VoterState{}
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12755,7 +12817,7 @@ func (x *VoterState) String() string {
 func (*VoterState) ProtoMessage() {}
 
 func (x *VoterState) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[147]
+	mi := &file_demes_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12768,7 +12830,7 @@ func (x *VoterState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoterState.ProtoReflect.Descriptor instead.
 func (*VoterState) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{147}
+	return file_demes_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *VoterState) GetLine() uint64 {
@@ -12859,7 +12921,7 @@ type Dispatch struct {
 
 func (x *Dispatch) Reset() {
 	*x = Dispatch{}
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12871,7 +12933,7 @@ func (x *Dispatch) String() string {
 func (*Dispatch) ProtoMessage() {}
 
 func (x *Dispatch) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[148]
+	mi := &file_demes_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12884,7 +12946,7 @@ func (x *Dispatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dispatch.ProtoReflect.Descriptor instead.
 func (*Dispatch) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{148}
+	return file_demes_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Dispatch) GetFrame() *Frame {
@@ -12911,7 +12973,7 @@ type Prepared struct {
 
 func (x *Prepared) Reset() {
 	*x = Prepared{}
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12923,7 +12985,7 @@ func (x *Prepared) String() string {
 func (*Prepared) ProtoMessage() {}
 
 func (x *Prepared) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[149]
+	mi := &file_demes_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12936,7 +12998,7 @@ func (x *Prepared) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Prepared.ProtoReflect.Descriptor instead.
 func (*Prepared) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{149}
+	return file_demes_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Prepared) GetLinks() []*Link {
@@ -12957,7 +13019,7 @@ type PreparedJoin struct {
 
 func (x *PreparedJoin) Reset() {
 	*x = PreparedJoin{}
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12969,7 +13031,7 @@ func (x *PreparedJoin) String() string {
 func (*PreparedJoin) ProtoMessage() {}
 
 func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[150]
+	mi := &file_demes_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12982,7 +13044,7 @@ func (x *PreparedJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PreparedJoin.ProtoReflect.Descriptor instead.
 func (*PreparedJoin) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{150}
+	return file_demes_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *PreparedJoin) GetChat() []byte {
@@ -13010,7 +13072,7 @@ type AccountSync struct {
 
 func (x *AccountSync) Reset() {
 	*x = AccountSync{}
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13022,7 +13084,7 @@ func (x *AccountSync) String() string {
 func (*AccountSync) ProtoMessage() {}
 
 func (x *AccountSync) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[151]
+	mi := &file_demes_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13035,7 +13097,7 @@ func (x *AccountSync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccountSync.ProtoReflect.Descriptor instead.
 func (*AccountSync) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{151}
+	return file_demes_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *AccountSync) GetConsent() [][]byte {
@@ -13069,7 +13131,7 @@ type FileLetter struct {
 
 func (x *FileLetter) Reset() {
 	*x = FileLetter{}
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13081,7 +13143,7 @@ func (x *FileLetter) String() string {
 func (*FileLetter) ProtoMessage() {}
 
 func (x *FileLetter) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[152]
+	mi := &file_demes_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13094,7 +13156,7 @@ func (x *FileLetter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileLetter.ProtoReflect.Descriptor instead.
 func (*FileLetter) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{152}
+	return file_demes_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *FileLetter) GetChat() []byte {
@@ -13166,7 +13228,7 @@ type FilePart struct {
 
 func (x *FilePart) Reset() {
 	*x = FilePart{}
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13178,7 +13240,7 @@ func (x *FilePart) String() string {
 func (*FilePart) ProtoMessage() {}
 
 func (x *FilePart) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[153]
+	mi := &file_demes_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13191,7 +13253,7 @@ func (x *FilePart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilePart.ProtoReflect.Descriptor instead.
 func (*FilePart) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{153}
+	return file_demes_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *FilePart) GetList() []byte {
@@ -13236,7 +13298,7 @@ type EnclosureAsk struct {
 
 func (x *EnclosureAsk) Reset() {
 	*x = EnclosureAsk{}
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13248,7 +13310,7 @@ func (x *EnclosureAsk) String() string {
 func (*EnclosureAsk) ProtoMessage() {}
 
 func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[154]
+	mi := &file_demes_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13261,7 +13323,7 @@ func (x *EnclosureAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EnclosureAsk.ProtoReflect.Descriptor instead.
 func (*EnclosureAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{154}
+	return file_demes_proto_rawDescGZIP(), []int{155}
 }
 
 func (x *EnclosureAsk) GetKey() []byte {
@@ -13310,7 +13372,7 @@ type HistoryCursor struct {
 
 func (x *HistoryCursor) Reset() {
 	*x = HistoryCursor{}
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13322,7 +13384,7 @@ func (x *HistoryCursor) String() string {
 func (*HistoryCursor) ProtoMessage() {}
 
 func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[155]
+	mi := &file_demes_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13335,7 +13397,7 @@ func (x *HistoryCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryCursor.ProtoReflect.Descriptor instead.
 func (*HistoryCursor) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{155}
+	return file_demes_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *HistoryCursor) GetEntry() uint64 {
@@ -13366,7 +13428,7 @@ type Enclosure struct {
 
 func (x *Enclosure) Reset() {
 	*x = Enclosure{}
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13378,7 +13440,7 @@ func (x *Enclosure) String() string {
 func (*Enclosure) ProtoMessage() {}
 
 func (x *Enclosure) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[156]
+	mi := &file_demes_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13391,7 +13453,7 @@ func (x *Enclosure) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosure.ProtoReflect.Descriptor instead.
 func (*Enclosure) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{156}
+	return file_demes_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *Enclosure) GetKeyHash() []byte {
@@ -13435,13 +13497,14 @@ type Enclosed struct {
 	Contents      []*Content             `protobuf:"bytes,2,rep,name=contents,proto3" json:"contents,omitempty"`
 	Deletions     *Deletions             `protobuf:"bytes,4,opt,name=deletions,proto3" json:"deletions,omitempty"`
 	Newest        []*EarlierEvent        `protobuf:"bytes,5,rep,name=newest,proto3" json:"newest,omitempty"` // with the first of several parts: the last messages, and their last edits
+	Origin        *Origin                `protobuf:"bytes,6,opt,name=origin,proto3" json:"origin,omitempty"` // as in Settled
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Enclosed) Reset() {
 	*x = Enclosed{}
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13453,7 +13516,7 @@ func (x *Enclosed) String() string {
 func (*Enclosed) ProtoMessage() {}
 
 func (x *Enclosed) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[157]
+	mi := &file_demes_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13466,7 +13529,7 @@ func (x *Enclosed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Enclosed.ProtoReflect.Descriptor instead.
 func (*Enclosed) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{157}
+	return file_demes_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *Enclosed) GetHistory() []*SettledEntry {
@@ -13497,6 +13560,13 @@ func (x *Enclosed) GetNewest() []*EarlierEvent {
 	return nil
 }
 
+func (x *Enclosed) GetOrigin() *Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
 // Beat is a heartbeat between two connected devices, on a stream of its own. It
 // says which host the sender follows in each chat.
 type Beat struct {
@@ -13513,7 +13583,7 @@ type Beat struct {
 
 func (x *Beat) Reset() {
 	*x = Beat{}
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13525,7 +13595,7 @@ func (x *Beat) String() string {
 func (*Beat) ProtoMessage() {}
 
 func (x *Beat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[158]
+	mi := &file_demes_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13538,7 +13608,7 @@ func (x *Beat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Beat.ProtoReflect.Descriptor instead.
 func (*Beat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{158}
+	return file_demes_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *Beat) GetSeq() uint64 {
@@ -13597,7 +13667,7 @@ type Hosting struct {
 
 func (x *Hosting) Reset() {
 	*x = Hosting{}
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13609,7 +13679,7 @@ func (x *Hosting) String() string {
 func (*Hosting) ProtoMessage() {}
 
 func (x *Hosting) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[159]
+	mi := &file_demes_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13622,7 +13692,7 @@ func (x *Hosting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hosting.ProtoReflect.Descriptor instead.
 func (*Hosting) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{159}
+	return file_demes_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Hosting) GetChat() []byte {
@@ -13690,7 +13760,7 @@ type JoinAsk struct {
 
 func (x *JoinAsk) Reset() {
 	*x = JoinAsk{}
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13702,7 +13772,7 @@ func (x *JoinAsk) String() string {
 func (*JoinAsk) ProtoMessage() {}
 
 func (x *JoinAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[160]
+	mi := &file_demes_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13715,7 +13785,7 @@ func (x *JoinAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAsk.ProtoReflect.Descriptor instead.
 func (*JoinAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{160}
+	return file_demes_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *JoinAsk) GetRequest() *JoinRequest {
@@ -13833,7 +13903,7 @@ type Card struct {
 
 func (x *Card) Reset() {
 	*x = Card{}
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13845,7 +13915,7 @@ func (x *Card) String() string {
 func (*Card) ProtoMessage() {}
 
 func (x *Card) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[161]
+	mi := &file_demes_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13858,7 +13928,7 @@ func (x *Card) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Card.ProtoReflect.Descriptor instead.
 func (*Card) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{161}
+	return file_demes_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Card) GetChat() []byte {
@@ -13971,7 +14041,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13983,7 +14053,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[162]
+	mi := &file_demes_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13996,7 +14066,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{162}
+	return file_demes_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *Admission) GetBody() []byte {
@@ -14034,7 +14104,7 @@ type AdmissionBody struct {
 
 func (x *AdmissionBody) Reset() {
 	*x = AdmissionBody{}
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14046,7 +14116,7 @@ func (x *AdmissionBody) String() string {
 func (*AdmissionBody) ProtoMessage() {}
 
 func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[163]
+	mi := &file_demes_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14059,7 +14129,7 @@ func (x *AdmissionBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdmissionBody.ProtoReflect.Descriptor instead.
 func (*AdmissionBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{163}
+	return file_demes_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *AdmissionBody) GetChat() []byte {
@@ -14117,7 +14187,7 @@ type DeviceAsk struct {
 
 func (x *DeviceAsk) Reset() {
 	*x = DeviceAsk{}
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14129,7 +14199,7 @@ func (x *DeviceAsk) String() string {
 func (*DeviceAsk) ProtoMessage() {}
 
 func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[164]
+	mi := &file_demes_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14142,7 +14212,7 @@ func (x *DeviceAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAsk.ProtoReflect.Descriptor instead.
 func (*DeviceAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{164}
+	return file_demes_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *DeviceAsk) GetProof() []byte {
@@ -14197,7 +14267,7 @@ type JoinAnswer struct {
 
 func (x *JoinAnswer) Reset() {
 	*x = JoinAnswer{}
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14209,7 +14279,7 @@ func (x *JoinAnswer) String() string {
 func (*JoinAnswer) ProtoMessage() {}
 
 func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[165]
+	mi := &file_demes_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14222,7 +14292,7 @@ func (x *JoinAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinAnswer.ProtoReflect.Descriptor instead.
 func (*JoinAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{165}
+	return file_demes_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *JoinAnswer) GetState() JoinAnswer_State {
@@ -14379,7 +14449,7 @@ type DeviceAdded struct {
 
 func (x *DeviceAdded) Reset() {
 	*x = DeviceAdded{}
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14391,7 +14461,7 @@ func (x *DeviceAdded) String() string {
 func (*DeviceAdded) ProtoMessage() {}
 
 func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[166]
+	mi := &file_demes_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14404,7 +14474,7 @@ func (x *DeviceAdded) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceAdded.ProtoReflect.Descriptor instead.
 func (*DeviceAdded) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{166}
+	return file_demes_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *DeviceAdded) GetCert() *DeviceCert {
@@ -14459,7 +14529,7 @@ type AddedChat struct {
 
 func (x *AddedChat) Reset() {
 	*x = AddedChat{}
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14471,7 +14541,7 @@ func (x *AddedChat) String() string {
 func (*AddedChat) ProtoMessage() {}
 
 func (x *AddedChat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[167]
+	mi := &file_demes_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14484,7 +14554,7 @@ func (x *AddedChat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddedChat.ProtoReflect.Descriptor instead.
 func (*AddedChat) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{167}
+	return file_demes_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *AddedChat) GetChat() []byte {
@@ -14567,7 +14637,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14579,7 +14649,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[168]
+	mi := &file_demes_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14592,7 +14662,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{168}
+	return file_demes_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Contact) GetDevice() []byte {
@@ -14676,7 +14746,7 @@ type Ways struct {
 
 func (x *Ways) Reset() {
 	*x = Ways{}
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14688,7 +14758,7 @@ func (x *Ways) String() string {
 func (*Ways) ProtoMessage() {}
 
 func (x *Ways) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[169]
+	mi := &file_demes_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14701,7 +14771,7 @@ func (x *Ways) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ways.ProtoReflect.Descriptor instead.
 func (*Ways) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{169}
+	return file_demes_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Ways) GetAddresses() []string {
@@ -14783,7 +14853,7 @@ type Sleep struct {
 
 func (x *Sleep) Reset() {
 	*x = Sleep{}
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14795,7 +14865,7 @@ func (x *Sleep) String() string {
 func (*Sleep) ProtoMessage() {}
 
 func (x *Sleep) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[170]
+	mi := &file_demes_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14808,7 +14878,7 @@ func (x *Sleep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sleep.ProtoReflect.Descriptor instead.
 func (*Sleep) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{170}
+	return file_demes_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Sleep) GetSeq() uint64 {
@@ -14920,7 +14990,7 @@ type FileAsk struct {
 
 func (x *FileAsk) Reset() {
 	*x = FileAsk{}
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14932,7 +15002,7 @@ func (x *FileAsk) String() string {
 func (*FileAsk) ProtoMessage() {}
 
 func (x *FileAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[171]
+	mi := &file_demes_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14945,7 +15015,7 @@ func (x *FileAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAsk.ProtoReflect.Descriptor instead.
 func (*FileAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{171}
+	return file_demes_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *FileAsk) GetChat() []byte {
@@ -15022,7 +15092,7 @@ type ListChanges struct {
 
 func (x *ListChanges) Reset() {
 	*x = ListChanges{}
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15034,7 +15104,7 @@ func (x *ListChanges) String() string {
 func (*ListChanges) ProtoMessage() {}
 
 func (x *ListChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[172]
+	mi := &file_demes_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15047,7 +15117,7 @@ func (x *ListChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListChanges.ProtoReflect.Descriptor instead.
 func (*ListChanges) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{172}
+	return file_demes_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *ListChanges) GetRows() []*ListRow {
@@ -15074,7 +15144,7 @@ type ListRow struct {
 
 func (x *ListRow) Reset() {
 	*x = ListRow{}
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15086,7 +15156,7 @@ func (x *ListRow) String() string {
 func (*ListRow) ProtoMessage() {}
 
 func (x *ListRow) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[173]
+	mi := &file_demes_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15099,7 +15169,7 @@ func (x *ListRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRow.ProtoReflect.Descriptor instead.
 func (*ListRow) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{173}
+	return file_demes_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *ListRow) GetFile() []byte {
@@ -15126,7 +15196,7 @@ type ListAnswer struct {
 
 func (x *ListAnswer) Reset() {
 	*x = ListAnswer{}
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15138,7 +15208,7 @@ func (x *ListAnswer) String() string {
 func (*ListAnswer) ProtoMessage() {}
 
 func (x *ListAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[174]
+	mi := &file_demes_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15151,7 +15221,7 @@ func (x *ListAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListAnswer.ProtoReflect.Descriptor instead.
 func (*ListAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{174}
+	return file_demes_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *ListAnswer) GetSame() bool {
@@ -15174,7 +15244,7 @@ type FileAnswer struct {
 
 func (x *FileAnswer) Reset() {
 	*x = FileAnswer{}
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15186,7 +15256,7 @@ func (x *FileAnswer) String() string {
 func (*FileAnswer) ProtoMessage() {}
 
 func (x *FileAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[175]
+	mi := &file_demes_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15199,7 +15269,7 @@ func (x *FileAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileAnswer.ProtoReflect.Descriptor instead.
 func (*FileAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{175}
+	return file_demes_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *FileAnswer) GetList() []byte {
@@ -15241,7 +15311,7 @@ type FilesHeld struct {
 
 func (x *FilesHeld) Reset() {
 	*x = FilesHeld{}
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15253,7 +15323,7 @@ func (x *FilesHeld) String() string {
 func (*FilesHeld) ProtoMessage() {}
 
 func (x *FilesHeld) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[176]
+	mi := &file_demes_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15266,7 +15336,7 @@ func (x *FilesHeld) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesHeld.ProtoReflect.Descriptor instead.
 func (*FilesHeld) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{176}
+	return file_demes_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *FilesHeld) GetFiles() [][]byte {
@@ -15295,7 +15365,7 @@ type ConfirmAsk struct {
 
 func (x *ConfirmAsk) Reset() {
 	*x = ConfirmAsk{}
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15307,7 +15377,7 @@ func (x *ConfirmAsk) String() string {
 func (*ConfirmAsk) ProtoMessage() {}
 
 func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[177]
+	mi := &file_demes_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15320,7 +15390,7 @@ func (x *ConfirmAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmAsk.ProtoReflect.Descriptor instead.
 func (*ConfirmAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{177}
+	return file_demes_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *ConfirmAsk) GetAfter() *Head {
@@ -15356,7 +15426,7 @@ type Confirmation struct {
 
 func (x *Confirmation) Reset() {
 	*x = Confirmation{}
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15368,7 +15438,7 @@ func (x *Confirmation) String() string {
 func (*Confirmation) ProtoMessage() {}
 
 func (x *Confirmation) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[178]
+	mi := &file_demes_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15381,7 +15451,7 @@ func (x *Confirmation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Confirmation.ProtoReflect.Descriptor instead.
 func (*Confirmation) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{178}
+	return file_demes_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *Confirmation) GetBody() []byte {
@@ -15420,7 +15490,7 @@ type ConfirmationBody struct {
 
 func (x *ConfirmationBody) Reset() {
 	*x = ConfirmationBody{}
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15432,7 +15502,7 @@ func (x *ConfirmationBody) String() string {
 func (*ConfirmationBody) ProtoMessage() {}
 
 func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[179]
+	mi := &file_demes_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15445,7 +15515,7 @@ func (x *ConfirmationBody) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfirmationBody.ProtoReflect.Descriptor instead.
 func (*ConfirmationBody) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{179}
+	return file_demes_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *ConfirmationBody) GetChat() []byte {
@@ -15509,7 +15579,7 @@ type JourneyAsk struct {
 
 func (x *JourneyAsk) Reset() {
 	*x = JourneyAsk{}
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15521,7 +15591,7 @@ func (x *JourneyAsk) String() string {
 func (*JourneyAsk) ProtoMessage() {}
 
 func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[180]
+	mi := &file_demes_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15534,7 +15604,7 @@ func (x *JourneyAsk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAsk.ProtoReflect.Descriptor instead.
 func (*JourneyAsk) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{180}
+	return file_demes_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *JourneyAsk) GetMessage() *EventRef {
@@ -15564,7 +15634,7 @@ type JourneyAnswer struct {
 
 func (x *JourneyAnswer) Reset() {
 	*x = JourneyAnswer{}
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15576,7 +15646,7 @@ func (x *JourneyAnswer) String() string {
 func (*JourneyAnswer) ProtoMessage() {}
 
 func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[181]
+	mi := &file_demes_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15589,7 +15659,7 @@ func (x *JourneyAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyAnswer.ProtoReflect.Descriptor instead.
 func (*JourneyAnswer) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{181}
+	return file_demes_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *JourneyAnswer) GetLack() JourneyAnswer_Lack {
@@ -15638,7 +15708,7 @@ type JourneyNote struct {
 
 func (x *JourneyNote) Reset() {
 	*x = JourneyNote{}
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15650,7 +15720,7 @@ func (x *JourneyNote) String() string {
 func (*JourneyNote) ProtoMessage() {}
 
 func (x *JourneyNote) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[182]
+	mi := &file_demes_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15663,7 +15733,7 @@ func (x *JourneyNote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyNote.ProtoReflect.Descriptor instead.
 func (*JourneyNote) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{182}
+	return file_demes_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *JourneyNote) GetWhat() uint32 {
@@ -15698,7 +15768,7 @@ type JourneyPermit struct {
 
 func (x *JourneyPermit) Reset() {
 	*x = JourneyPermit{}
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15710,7 +15780,7 @@ func (x *JourneyPermit) String() string {
 func (*JourneyPermit) ProtoMessage() {}
 
 func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[183]
+	mi := &file_demes_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15723,7 +15793,7 @@ func (x *JourneyPermit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JourneyPermit.ProtoReflect.Descriptor instead.
 func (*JourneyPermit) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{183}
+	return file_demes_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *JourneyPermit) GetDevice() []byte {
@@ -15751,7 +15821,7 @@ type FilesWanted struct {
 
 func (x *FilesWanted) Reset() {
 	*x = FilesWanted{}
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15763,7 +15833,7 @@ func (x *FilesWanted) String() string {
 func (*FilesWanted) ProtoMessage() {}
 
 func (x *FilesWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[184]
+	mi := &file_demes_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15776,7 +15846,7 @@ func (x *FilesWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesWanted.ProtoReflect.Descriptor instead.
 func (*FilesWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{184}
+	return file_demes_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *FilesWanted) GetFiles() []*FileWanted {
@@ -15796,7 +15866,7 @@ type FileWanted struct {
 
 func (x *FileWanted) Reset() {
 	*x = FileWanted{}
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15808,7 +15878,7 @@ func (x *FileWanted) String() string {
 func (*FileWanted) ProtoMessage() {}
 
 func (x *FileWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[185]
+	mi := &file_demes_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15821,7 +15891,7 @@ func (x *FileWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileWanted.ProtoReflect.Descriptor instead.
 func (*FileWanted) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{185}
+	return file_demes_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *FileWanted) GetId() []byte {
@@ -15849,7 +15919,7 @@ type FilesKnown struct {
 
 func (x *FilesKnown) Reset() {
 	*x = FilesKnown{}
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15861,7 +15931,7 @@ func (x *FilesKnown) String() string {
 func (*FilesKnown) ProtoMessage() {}
 
 func (x *FilesKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[186]
+	mi := &file_demes_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15874,7 +15944,7 @@ func (x *FilesKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesKnown.ProtoReflect.Descriptor instead.
 func (*FilesKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{186}
+	return file_demes_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *FilesKnown) GetDevices() [][]byte {
@@ -15904,7 +15974,7 @@ type FileKnown struct {
 
 func (x *FileKnown) Reset() {
 	*x = FileKnown{}
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15916,7 +15986,7 @@ func (x *FileKnown) String() string {
 func (*FileKnown) ProtoMessage() {}
 
 func (x *FileKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[187]
+	mi := &file_demes_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15929,7 +15999,7 @@ func (x *FileKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileKnown.ProtoReflect.Descriptor instead.
 func (*FileKnown) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{187}
+	return file_demes_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *FileKnown) GetId() []byte {
@@ -15984,7 +16054,7 @@ type Link struct {
 
 func (x *Link) Reset() {
 	*x = Link{}
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15996,7 +16066,7 @@ func (x *Link) String() string {
 func (*Link) ProtoMessage() {}
 
 func (x *Link) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[188]
+	mi := &file_demes_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16009,7 +16079,7 @@ func (x *Link) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Link.ProtoReflect.Descriptor instead.
 func (*Link) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{188}
+	return file_demes_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *Link) GetChat() []byte {
@@ -16082,7 +16152,7 @@ type DeviceLink struct {
 
 func (x *DeviceLink) Reset() {
 	*x = DeviceLink{}
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16094,7 +16164,7 @@ func (x *DeviceLink) String() string {
 func (*DeviceLink) ProtoMessage() {}
 
 func (x *DeviceLink) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[189]
+	mi := &file_demes_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16107,7 +16177,7 @@ func (x *DeviceLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceLink.ProtoReflect.Descriptor instead.
 func (*DeviceLink) Descriptor() ([]byte, []int) {
-	return file_demes_proto_rawDescGZIP(), []int{189}
+	return file_demes_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *DeviceLink) GetAccount() []byte {
@@ -16155,7 +16225,7 @@ type MoveAsk_Chat struct {
 
 func (x *MoveAsk_Chat) Reset() {
 	*x = MoveAsk_Chat{}
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16167,7 +16237,7 @@ func (x *MoveAsk_Chat) String() string {
 func (*MoveAsk_Chat) ProtoMessage() {}
 
 func (x *MoveAsk_Chat) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[190]
+	mi := &file_demes_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16207,7 +16277,7 @@ type Previews_Reader struct {
 
 func (x *Previews_Reader) Reset() {
 	*x = Previews_Reader{}
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16219,7 +16289,7 @@ func (x *Previews_Reader) String() string {
 func (*Previews_Reader) ProtoMessage() {}
 
 func (x *Previews_Reader) ProtoReflect() protoreflect.Message {
-	mi := &file_demes_proto_msgTypes[191]
+	mi := &file_demes_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17020,7 +17090,7 @@ const file_demes_proto_rawDesc = "" +
 	"\x04read\x18\x03 \x01(\x04R\x04read\x12\x16\n" +
 	"\x06reader\x18\x04 \x01(\fR\x06reader\"H\n" +
 	"\x12KnownEarlyReceipts\x122\n" +
-	"\breceipts\x18\x01 \x03(\v2\x16.demes.v1.EarlyReceiptR\breceipts\"\xfb\x01\n" +
+	"\breceipts\x18\x01 \x03(\v2\x16.demes.v1.EarlyReceiptR\breceipts\"\xa5\x02\n" +
 	"\aSettled\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x04R\x04from\x120\n" +
@@ -17029,7 +17099,11 @@ const file_demes_proto_rawDesc = "" +
 	"\x04last\x18\x05 \x01(\bR\x04last\x12\x16\n" +
 	"\x06answer\x18\x06 \x01(\bR\x06answer\x12\x18\n" +
 	"\ahistory\x18\a \x01(\bR\ahistory\x12,\n" +
-	"\x06signed\x18\x14 \x01(\v2\x14.demes.v1.SignedHeadR\x06signed\"\xe4\x01\n" +
+	"\x06signed\x18\x14 \x01(\v2\x14.demes.v1.SignedHeadR\x06signed\x12(\n" +
+	"\x06origin\x18\b \x01(\v2\x10.demes.v1.OriginR\x06origin\"C\n" +
+	"\x06Origin\x12%\n" +
+	"\x05state\x18\x01 \x01(\v2\x0f.demes.v1.StateR\x05state\x12\x12\n" +
+	"\x04tree\x18\x02 \x01(\fR\x04tree\"\xe4\x01\n" +
 	"\fSettledEntry\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x15\n" +
 	"\x06log_ms\x18\x02 \x01(\x03R\x05logMs\x12\x12\n" +
@@ -17330,12 +17404,13 @@ const file_demes_proto_rawDesc = "" +
 	"\x06sealed\x18\x02 \x01(\fR\x06sealed\x12\x12\n" +
 	"\x04seed\x18\x03 \x01(\fR\x04seed\x12+\n" +
 	"\x04from\x18\x04 \x01(\v2\x17.demes.v1.HistoryCursorR\x04from\x12+\n" +
-	"\x04rest\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x04rest\"\xde\x01\n" +
+	"\x04rest\x18\x05 \x01(\v2\x17.demes.v1.HistoryCursorR\x04rest\"\x88\x02\n" +
 	"\bEnclosed\x120\n" +
 	"\ahistory\x18\x01 \x03(\v2\x16.demes.v1.SettledEntryR\ahistory\x12-\n" +
 	"\bcontents\x18\x02 \x03(\v2\x11.demes.v1.ContentR\bcontents\x121\n" +
 	"\tdeletions\x18\x04 \x01(\v2\x13.demes.v1.DeletionsR\tdeletions\x12.\n" +
-	"\x06newest\x18\x05 \x03(\v2\x16.demes.v1.EarlierEventR\x06newestJ\x04\b\x03\x10\x04R\bprologue\"\xc7\x01\n" +
+	"\x06newest\x18\x05 \x03(\v2\x16.demes.v1.EarlierEventR\x06newest\x12(\n" +
+	"\x06origin\x18\x06 \x01(\v2\x10.demes.v1.OriginR\x06originJ\x04\b\x03\x10\x04R\bprologue\"\xc7\x01\n" +
 	"\x04Beat\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x1f\n" +
 	"\vinterval_ms\x18\x02 \x01(\rR\n" +
@@ -17616,7 +17691,7 @@ func file_demes_proto_rawDescGZIP() []byte {
 }
 
 var file_demes_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 192)
+var file_demes_proto_msgTypes = make([]protoimpl.MessageInfo, 193)
 var file_demes_proto_goTypes = []any{
 	(HostRecord_Cause)(0),      // 0: demes.v1.HostRecord.Cause
 	(CallStep_Kind)(0),         // 1: demes.v1.CallStep.Kind
@@ -17742,88 +17817,89 @@ var file_demes_proto_goTypes = []any{
 	(*EarlyReceipt)(nil),       // 121: demes.v1.EarlyReceipt
 	(*KnownEarlyReceipts)(nil), // 122: demes.v1.KnownEarlyReceipts
 	(*Settled)(nil),            // 123: demes.v1.Settled
-	(*SettledEntry)(nil),       // 124: demes.v1.SettledEntry
-	(*Have)(nil),               // 125: demes.v1.Have
-	(*Power)(nil),              // 126: demes.v1.Power
-	(*PowerHeard)(nil),         // 127: demes.v1.PowerHeard
-	(*Version)(nil),            // 128: demes.v1.Version
-	(*Versions)(nil),           // 129: demes.v1.Versions
-	(*VersionKnown)(nil),       // 130: demes.v1.VersionKnown
-	(*Fetch)(nil),              // 131: demes.v1.Fetch
-	(*Suspicion)(nil),          // 132: demes.v1.Suspicion
-	(*Latency)(nil),            // 133: demes.v1.Latency
-	(*Report)(nil),             // 134: demes.v1.Report
-	(*Status)(nil),             // 135: demes.v1.Status
-	(*StatusDelta)(nil),        // 136: demes.v1.StatusDelta
-	(*Cells)(nil),              // 137: demes.v1.Cells
-	(*Forward)(nil),            // 138: demes.v1.Forward
-	(*Forwarded)(nil),          // 139: demes.v1.Forwarded
-	(*Held)(nil),               // 140: demes.v1.Held
-	(*KnownMarks)(nil),         // 141: demes.v1.KnownMarks
-	(*Delivered)(nil),          // 142: demes.v1.Delivered
-	(*Marks)(nil),              // 143: demes.v1.Marks
-	(*Positions)(nil),          // 144: demes.v1.Positions
-	(*Goodbye)(nil),            // 145: demes.v1.Goodbye
-	(*Handover)(nil),           // 146: demes.v1.Handover
-	(*HandoverBody)(nil),       // 147: demes.v1.HandoverBody
-	(*Typing)(nil),             // 148: demes.v1.Typing
-	(*Hint)(nil),               // 149: demes.v1.Hint
-	(*Realtime)(nil),           // 150: demes.v1.Realtime
-	(*HandoverAsk)(nil),        // 151: demes.v1.HandoverAsk
-	(*Mailbox)(nil),            // 152: demes.v1.Mailbox
-	(*Letter)(nil),             // 153: demes.v1.Letter
-	(*LetterBody)(nil),         // 154: demes.v1.LetterBody
-	(*Acceptance)(nil),         // 155: demes.v1.Acceptance
-	(*Slip)(nil),               // 156: demes.v1.Slip
-	(*Expulsion)(nil),          // 157: demes.v1.Expulsion
-	(*Subscription)(nil),       // 158: demes.v1.Subscription
-	(*Side)(nil),               // 159: demes.v1.Side
-	(*CouncilLetter)(nil),      // 160: demes.v1.CouncilLetter
-	(*VoterState)(nil),         // 161: demes.v1.VoterState
-	(*Dispatch)(nil),           // 162: demes.v1.Dispatch
-	(*Prepared)(nil),           // 163: demes.v1.Prepared
-	(*PreparedJoin)(nil),       // 164: demes.v1.PreparedJoin
-	(*AccountSync)(nil),        // 165: demes.v1.AccountSync
-	(*FileLetter)(nil),         // 166: demes.v1.FileLetter
-	(*FilePart)(nil),           // 167: demes.v1.FilePart
-	(*EnclosureAsk)(nil),       // 168: demes.v1.EnclosureAsk
-	(*HistoryCursor)(nil),      // 169: demes.v1.HistoryCursor
-	(*Enclosure)(nil),          // 170: demes.v1.Enclosure
-	(*Enclosed)(nil),           // 171: demes.v1.Enclosed
-	(*Beat)(nil),               // 172: demes.v1.Beat
-	(*Hosting)(nil),            // 173: demes.v1.Hosting
-	(*JoinAsk)(nil),            // 174: demes.v1.JoinAsk
-	(*Card)(nil),               // 175: demes.v1.Card
-	(*Admission)(nil),          // 176: demes.v1.Admission
-	(*AdmissionBody)(nil),      // 177: demes.v1.AdmissionBody
-	(*DeviceAsk)(nil),          // 178: demes.v1.DeviceAsk
-	(*JoinAnswer)(nil),         // 179: demes.v1.JoinAnswer
-	(*DeviceAdded)(nil),        // 180: demes.v1.DeviceAdded
-	(*AddedChat)(nil),          // 181: demes.v1.AddedChat
-	(*Contact)(nil),            // 182: demes.v1.Contact
-	(*Ways)(nil),               // 183: demes.v1.Ways
-	(*Sleep)(nil),              // 184: demes.v1.Sleep
-	(*FileAsk)(nil),            // 185: demes.v1.FileAsk
-	(*ListChanges)(nil),        // 186: demes.v1.ListChanges
-	(*ListRow)(nil),            // 187: demes.v1.ListRow
-	(*ListAnswer)(nil),         // 188: demes.v1.ListAnswer
-	(*FileAnswer)(nil),         // 189: demes.v1.FileAnswer
-	(*FilesHeld)(nil),          // 190: demes.v1.FilesHeld
-	(*ConfirmAsk)(nil),         // 191: demes.v1.ConfirmAsk
-	(*Confirmation)(nil),       // 192: demes.v1.Confirmation
-	(*ConfirmationBody)(nil),   // 193: demes.v1.ConfirmationBody
-	(*JourneyAsk)(nil),         // 194: demes.v1.JourneyAsk
-	(*JourneyAnswer)(nil),      // 195: demes.v1.JourneyAnswer
-	(*JourneyNote)(nil),        // 196: demes.v1.JourneyNote
-	(*JourneyPermit)(nil),      // 197: demes.v1.JourneyPermit
-	(*FilesWanted)(nil),        // 198: demes.v1.FilesWanted
-	(*FileWanted)(nil),         // 199: demes.v1.FileWanted
-	(*FilesKnown)(nil),         // 200: demes.v1.FilesKnown
-	(*FileKnown)(nil),          // 201: demes.v1.FileKnown
-	(*Link)(nil),               // 202: demes.v1.Link
-	(*DeviceLink)(nil),         // 203: demes.v1.DeviceLink
-	(*MoveAsk_Chat)(nil),       // 204: demes.v1.MoveAsk.Chat
-	(*Previews_Reader)(nil),    // 205: demes.v1.Previews.Reader
+	(*Origin)(nil),             // 124: demes.v1.Origin
+	(*SettledEntry)(nil),       // 125: demes.v1.SettledEntry
+	(*Have)(nil),               // 126: demes.v1.Have
+	(*Power)(nil),              // 127: demes.v1.Power
+	(*PowerHeard)(nil),         // 128: demes.v1.PowerHeard
+	(*Version)(nil),            // 129: demes.v1.Version
+	(*Versions)(nil),           // 130: demes.v1.Versions
+	(*VersionKnown)(nil),       // 131: demes.v1.VersionKnown
+	(*Fetch)(nil),              // 132: demes.v1.Fetch
+	(*Suspicion)(nil),          // 133: demes.v1.Suspicion
+	(*Latency)(nil),            // 134: demes.v1.Latency
+	(*Report)(nil),             // 135: demes.v1.Report
+	(*Status)(nil),             // 136: demes.v1.Status
+	(*StatusDelta)(nil),        // 137: demes.v1.StatusDelta
+	(*Cells)(nil),              // 138: demes.v1.Cells
+	(*Forward)(nil),            // 139: demes.v1.Forward
+	(*Forwarded)(nil),          // 140: demes.v1.Forwarded
+	(*Held)(nil),               // 141: demes.v1.Held
+	(*KnownMarks)(nil),         // 142: demes.v1.KnownMarks
+	(*Delivered)(nil),          // 143: demes.v1.Delivered
+	(*Marks)(nil),              // 144: demes.v1.Marks
+	(*Positions)(nil),          // 145: demes.v1.Positions
+	(*Goodbye)(nil),            // 146: demes.v1.Goodbye
+	(*Handover)(nil),           // 147: demes.v1.Handover
+	(*HandoverBody)(nil),       // 148: demes.v1.HandoverBody
+	(*Typing)(nil),             // 149: demes.v1.Typing
+	(*Hint)(nil),               // 150: demes.v1.Hint
+	(*Realtime)(nil),           // 151: demes.v1.Realtime
+	(*HandoverAsk)(nil),        // 152: demes.v1.HandoverAsk
+	(*Mailbox)(nil),            // 153: demes.v1.Mailbox
+	(*Letter)(nil),             // 154: demes.v1.Letter
+	(*LetterBody)(nil),         // 155: demes.v1.LetterBody
+	(*Acceptance)(nil),         // 156: demes.v1.Acceptance
+	(*Slip)(nil),               // 157: demes.v1.Slip
+	(*Expulsion)(nil),          // 158: demes.v1.Expulsion
+	(*Subscription)(nil),       // 159: demes.v1.Subscription
+	(*Side)(nil),               // 160: demes.v1.Side
+	(*CouncilLetter)(nil),      // 161: demes.v1.CouncilLetter
+	(*VoterState)(nil),         // 162: demes.v1.VoterState
+	(*Dispatch)(nil),           // 163: demes.v1.Dispatch
+	(*Prepared)(nil),           // 164: demes.v1.Prepared
+	(*PreparedJoin)(nil),       // 165: demes.v1.PreparedJoin
+	(*AccountSync)(nil),        // 166: demes.v1.AccountSync
+	(*FileLetter)(nil),         // 167: demes.v1.FileLetter
+	(*FilePart)(nil),           // 168: demes.v1.FilePart
+	(*EnclosureAsk)(nil),       // 169: demes.v1.EnclosureAsk
+	(*HistoryCursor)(nil),      // 170: demes.v1.HistoryCursor
+	(*Enclosure)(nil),          // 171: demes.v1.Enclosure
+	(*Enclosed)(nil),           // 172: demes.v1.Enclosed
+	(*Beat)(nil),               // 173: demes.v1.Beat
+	(*Hosting)(nil),            // 174: demes.v1.Hosting
+	(*JoinAsk)(nil),            // 175: demes.v1.JoinAsk
+	(*Card)(nil),               // 176: demes.v1.Card
+	(*Admission)(nil),          // 177: demes.v1.Admission
+	(*AdmissionBody)(nil),      // 178: demes.v1.AdmissionBody
+	(*DeviceAsk)(nil),          // 179: demes.v1.DeviceAsk
+	(*JoinAnswer)(nil),         // 180: demes.v1.JoinAnswer
+	(*DeviceAdded)(nil),        // 181: demes.v1.DeviceAdded
+	(*AddedChat)(nil),          // 182: demes.v1.AddedChat
+	(*Contact)(nil),            // 183: demes.v1.Contact
+	(*Ways)(nil),               // 184: demes.v1.Ways
+	(*Sleep)(nil),              // 185: demes.v1.Sleep
+	(*FileAsk)(nil),            // 186: demes.v1.FileAsk
+	(*ListChanges)(nil),        // 187: demes.v1.ListChanges
+	(*ListRow)(nil),            // 188: demes.v1.ListRow
+	(*ListAnswer)(nil),         // 189: demes.v1.ListAnswer
+	(*FileAnswer)(nil),         // 190: demes.v1.FileAnswer
+	(*FilesHeld)(nil),          // 191: demes.v1.FilesHeld
+	(*ConfirmAsk)(nil),         // 192: demes.v1.ConfirmAsk
+	(*Confirmation)(nil),       // 193: demes.v1.Confirmation
+	(*ConfirmationBody)(nil),   // 194: demes.v1.ConfirmationBody
+	(*JourneyAsk)(nil),         // 195: demes.v1.JourneyAsk
+	(*JourneyAnswer)(nil),      // 196: demes.v1.JourneyAnswer
+	(*JourneyNote)(nil),        // 197: demes.v1.JourneyNote
+	(*JourneyPermit)(nil),      // 198: demes.v1.JourneyPermit
+	(*FilesWanted)(nil),        // 199: demes.v1.FilesWanted
+	(*FileWanted)(nil),         // 200: demes.v1.FileWanted
+	(*FilesKnown)(nil),         // 201: demes.v1.FilesKnown
+	(*FileKnown)(nil),          // 202: demes.v1.FileKnown
+	(*Link)(nil),               // 203: demes.v1.Link
+	(*DeviceLink)(nil),         // 204: demes.v1.DeviceLink
+	(*MoveAsk_Chat)(nil),       // 205: demes.v1.MoveAsk.Chat
+	(*Previews_Reader)(nil),    // 206: demes.v1.Previews.Reader
 }
 var file_demes_proto_depIdxs = []int32{
 	16,  // 0: demes.v1.EventBody.after:type_name -> demes.v1.Mark
@@ -17835,7 +17911,7 @@ var file_demes_proto_depIdxs = []int32{
 	23,  // 6: demes.v1.AccountNews.names:type_name -> demes.v1.DeviceName
 	21,  // 7: demes.v1.AccountNews.move_ask:type_name -> demes.v1.MoveAsk
 	22,  // 8: demes.v1.AccountNews.move_answer:type_name -> demes.v1.MoveAnswer
-	204, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
+	205, // 9: demes.v1.MoveAsk.chats:type_name -> demes.v1.MoveAsk.Chat
 	18,  // 10: demes.v1.DeviceName.cert:type_name -> demes.v1.DeviceCert
 	26,  // 11: demes.v1.RecordBody.host:type_name -> demes.v1.HostRecord
 	27,  // 12: demes.v1.RecordBody.plan:type_name -> demes.v1.PlanRecord
@@ -17874,7 +17950,7 @@ var file_demes_proto_depIdxs = []int32{
 	60,  // 45: demes.v1.Amend.action:type_name -> demes.v1.Action
 	67,  // 46: demes.v1.Amend.board:type_name -> demes.v1.BoardChange
 	69,  // 47: demes.v1.BoardChange.portrait:type_name -> demes.v1.Portrait
-	152, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
+	153, // 48: demes.v1.BoardChange.mailbox:type_name -> demes.v1.Mailbox
 	68,  // 49: demes.v1.BoardChange.anew:type_name -> demes.v1.Anew
 	18,  // 50: demes.v1.Portrait.cert:type_name -> demes.v1.DeviceCert
 	14,  // 51: demes.v1.Entry.event:type_name -> demes.v1.Event
@@ -17899,27 +17975,27 @@ var file_demes_proto_depIdxs = []int32{
 	75,  // 70: demes.v1.Base.lines:type_name -> demes.v1.Lines
 	14,  // 71: demes.v1.Base.found:type_name -> demes.v1.Event
 	86,  // 72: demes.v1.Base.title:type_name -> demes.v1.Retitled
-	176, // 73: demes.v1.Base.admission:type_name -> demes.v1.Admission
+	177, // 73: demes.v1.Base.admission:type_name -> demes.v1.Admission
 	41,  // 74: demes.v1.Base.removals:type_name -> demes.v1.Removal
 	86,  // 75: demes.v1.Base.board:type_name -> demes.v1.Retitled
-	152, // 76: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
+	153, // 76: demes.v1.Base.mailboxes:type_name -> demes.v1.Mailbox
 	14,  // 77: demes.v1.EarlierEvent.event:type_name -> demes.v1.Event
 	14,  // 78: demes.v1.Retitled.event:type_name -> demes.v1.Event
 	117, // 79: demes.v1.Frame.raft:type_name -> demes.v1.Raft
 	118, // 80: demes.v1.Frame.events:type_name -> demes.v1.Events
 	123, // 81: demes.v1.Frame.settled:type_name -> demes.v1.Settled
-	125, // 82: demes.v1.Frame.have:type_name -> demes.v1.Have
-	131, // 83: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
-	132, // 84: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
+	126, // 82: demes.v1.Frame.have:type_name -> demes.v1.Have
+	132, // 83: demes.v1.Frame.fetch:type_name -> demes.v1.Fetch
+	133, // 84: demes.v1.Frame.suspicion:type_name -> demes.v1.Suspicion
 	75,  // 85: demes.v1.Frame.lines:type_name -> demes.v1.Lines
 	109, // 86: demes.v1.Frame.continue_ask:type_name -> demes.v1.ContinueAsk
-	133, // 87: demes.v1.Frame.latency:type_name -> demes.v1.Latency
-	135, // 88: demes.v1.Frame.status:type_name -> demes.v1.Status
-	145, // 89: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
-	146, // 90: demes.v1.Frame.handover:type_name -> demes.v1.Handover
-	151, // 91: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
-	148, // 92: demes.v1.Frame.typing:type_name -> demes.v1.Typing
-	143, // 93: demes.v1.Frame.marks:type_name -> demes.v1.Marks
+	134, // 87: demes.v1.Frame.latency:type_name -> demes.v1.Latency
+	136, // 88: demes.v1.Frame.status:type_name -> demes.v1.Status
+	146, // 89: demes.v1.Frame.goodbye:type_name -> demes.v1.Goodbye
+	147, // 90: demes.v1.Frame.handover:type_name -> demes.v1.Handover
+	152, // 91: demes.v1.Frame.handover_ask:type_name -> demes.v1.HandoverAsk
+	149, // 92: demes.v1.Frame.typing:type_name -> demes.v1.Typing
+	144, // 93: demes.v1.Frame.marks:type_name -> demes.v1.Marks
 	119, // 94: demes.v1.Frame.appended:type_name -> demes.v1.Appended
 	110, // 95: demes.v1.Frame.keys_ask:type_name -> demes.v1.KeysAsk
 	111, // 96: demes.v1.Frame.keys_info:type_name -> demes.v1.KeysInfo
@@ -17931,22 +18007,22 @@ var file_demes_proto_depIdxs = []int32{
 	105, // 102: demes.v1.Frame.knock:type_name -> demes.v1.Knock
 	102, // 103: demes.v1.Frame.deletions_ask:type_name -> demes.v1.DeletionsAsk
 	103, // 104: demes.v1.Frame.deletions:type_name -> demes.v1.Deletions
-	150, // 105: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
-	126, // 106: demes.v1.Frame.power:type_name -> demes.v1.Power
-	127, // 107: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
+	151, // 105: demes.v1.Frame.realtime:type_name -> demes.v1.Realtime
+	127, // 106: demes.v1.Frame.power:type_name -> demes.v1.Power
+	128, // 107: demes.v1.Frame.power_heard:type_name -> demes.v1.PowerHeard
 	101, // 108: demes.v1.Frame.desk:type_name -> demes.v1.Desk
 	96,  // 109: demes.v1.Frame.call:type_name -> demes.v1.CallPresence
-	152, // 110: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
-	202, // 111: demes.v1.Frame.offer:type_name -> demes.v1.Link
-	183, // 112: demes.v1.Frame.ways:type_name -> demes.v1.Ways
-	165, // 113: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
-	181, // 114: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
+	153, // 110: demes.v1.Frame.mailbox:type_name -> demes.v1.Mailbox
+	203, // 111: demes.v1.Frame.offer:type_name -> demes.v1.Link
+	184, // 112: demes.v1.Frame.ways:type_name -> demes.v1.Ways
+	166, // 113: demes.v1.Frame.account_sync:type_name -> demes.v1.AccountSync
+	182, // 114: demes.v1.Frame.place:type_name -> demes.v1.AddedChat
 	88,  // 115: demes.v1.Frame.server:type_name -> demes.v1.ServerOffer
-	163, // 116: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
-	164, // 117: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
-	138, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
-	139, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
-	149, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
+	164, // 116: demes.v1.Frame.prepared:type_name -> demes.v1.Prepared
+	165, // 117: demes.v1.Frame.prepared_join:type_name -> demes.v1.PreparedJoin
+	139, // 118: demes.v1.Frame.forward:type_name -> demes.v1.Forward
+	140, // 119: demes.v1.Frame.forwarded:type_name -> demes.v1.Forwarded
+	150, // 120: demes.v1.Frame.hint:type_name -> demes.v1.Hint
 	20,  // 121: demes.v1.Frame.news:type_name -> demes.v1.AccountNews
 	2,   // 122: demes.v1.ServerOffer.room:type_name -> demes.v1.ServerOffer.Room
 	98,  // 123: demes.v1.ServerOffer.calls:type_name -> demes.v1.CallRelay
@@ -17954,12 +18030,12 @@ var file_demes_proto_depIdxs = []int32{
 	89,  // 125: demes.v1.ServerOffer.last_push:type_name -> demes.v1.PushResult
 	70,  // 126: demes.v1.ServerOffer.ringing:type_name -> demes.v1.EventRef
 	3,   // 127: demes.v1.PushResult.outcome:type_name -> demes.v1.PushResult.Outcome
-	205, // 128: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
+	206, // 128: demes.v1.Previews.readers:type_name -> demes.v1.Previews.Reader
 	16,  // 129: demes.v1.PushNote.held:type_name -> demes.v1.Mark
 	90,  // 130: demes.v1.PushNote.preview_key:type_name -> demes.v1.PreviewKey
 	91,  // 131: demes.v1.PushNote.previews:type_name -> demes.v1.Previews
-	202, // 132: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
-	182, // 133: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
+	203, // 132: demes.v1.ServeAsk.link:type_name -> demes.v1.Link
+	183, // 133: demes.v1.SetupLink.contact:type_name -> demes.v1.Contact
 	4,   // 134: demes.v1.CallPresence.role:type_name -> demes.v1.CallPresence.Role
 	70,  // 135: demes.v1.CallPresence.message:type_name -> demes.v1.EventRef
 	5,   // 136: demes.v1.CallPresence.picture:type_name -> demes.v1.CallPresence.Picture
@@ -17969,7 +18045,7 @@ var file_demes_proto_depIdxs = []int32{
 	16,  // 140: demes.v1.DeletionsAsk.aside:type_name -> demes.v1.Mark
 	104, // 141: demes.v1.Deletions.deletions:type_name -> demes.v1.Deletion
 	14,  // 142: demes.v1.Deletion.event:type_name -> demes.v1.Event
-	174, // 143: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
+	175, // 143: demes.v1.Knock.ask:type_name -> demes.v1.JoinAsk
 	106, // 144: demes.v1.SignedHead.acks:type_name -> demes.v1.SignedHead
 	17,  // 145: demes.v1.HeadBody.head:type_name -> demes.v1.Head
 	106, // 146: demes.v1.ProofLetter.acks:type_name -> demes.v1.SignedHead
@@ -17978,137 +18054,140 @@ var file_demes_proto_depIdxs = []int32{
 	70,  // 149: demes.v1.RevealAsk.pending:type_name -> demes.v1.EventRef
 	116, // 150: demes.v1.Revealed.contents:type_name -> demes.v1.Content
 	42,  // 151: demes.v1.Revealed.removals:type_name -> demes.v1.RemovalNote
-	146, // 152: demes.v1.Raft.note:type_name -> demes.v1.Handover
+	147, // 152: demes.v1.Raft.note:type_name -> demes.v1.Handover
 	14,  // 153: demes.v1.Events.events:type_name -> demes.v1.Event
 	16,  // 154: demes.v1.Appended.marks:type_name -> demes.v1.Mark
 	120, // 155: demes.v1.Appended.receipts:type_name -> demes.v1.DirectReceipts
-	144, // 156: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
+	145, // 156: demes.v1.DirectReceipts.lacks:type_name -> demes.v1.Positions
 	121, // 157: demes.v1.DirectReceipts.early:type_name -> demes.v1.EarlyReceipt
-	144, // 158: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
+	145, // 158: demes.v1.EarlyReceipt.seqs:type_name -> demes.v1.Positions
 	121, // 159: demes.v1.KnownEarlyReceipts.receipts:type_name -> demes.v1.EarlyReceipt
-	124, // 160: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
+	125, // 160: demes.v1.Settled.entries:type_name -> demes.v1.SettledEntry
 	17,  // 161: demes.v1.Settled.head:type_name -> demes.v1.Head
 	106, // 162: demes.v1.Settled.signed:type_name -> demes.v1.SignedHead
-	14,  // 163: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
-	24,  // 164: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
-	16,  // 165: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
-	17,  // 166: demes.v1.Have.head:type_name -> demes.v1.Head
-	16,  // 167: demes.v1.Have.marks:type_name -> demes.v1.Mark
-	17,  // 168: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
-	128, // 169: demes.v1.Have.version:type_name -> demes.v1.Version
-	42,  // 170: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
-	126, // 171: demes.v1.Have.power:type_name -> demes.v1.Power
-	130, // 172: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
-	128, // 173: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
-	134, // 174: demes.v1.Latency.reports:type_name -> demes.v1.Report
-	140, // 175: demes.v1.Status.held:type_name -> demes.v1.Held
-	134, // 176: demes.v1.Status.reports:type_name -> demes.v1.Report
-	106, // 177: demes.v1.Status.head:type_name -> demes.v1.SignedHead
-	136, // 178: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
-	137, // 179: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
-	7,   // 180: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
-	144, // 181: demes.v1.Held.lacks:type_name -> demes.v1.Positions
-	140, // 182: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
-	142, // 183: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
-	144, // 184: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
-	17,  // 185: demes.v1.Marks.head:type_name -> demes.v1.Head
-	16,  // 186: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
-	144, // 187: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
-	144, // 188: demes.v1.Positions.except:type_name -> demes.v1.Positions
-	0,   // 189: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
-	70,  // 190: demes.v1.Hint.app:type_name -> demes.v1.EventRef
-	70,  // 191: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
-	125, // 192: demes.v1.LetterBody.have:type_name -> demes.v1.Have
-	14,  // 193: demes.v1.LetterBody.events:type_name -> demes.v1.Event
-	123, // 194: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
-	168, // 195: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
-	170, // 196: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
-	174, // 197: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
-	160, // 198: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
-	159, // 199: demes.v1.LetterBody.side:type_name -> demes.v1.Side
-	87,  // 200: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
-	144, // 201: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
-	19,  // 202: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
-	155, // 203: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
-	156, // 204: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
-	108, // 205: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
-	121, // 206: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
-	17,  // 207: demes.v1.Slip.head:type_name -> demes.v1.Head
-	170, // 208: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
-	152, // 209: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
-	157, // 210: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
-	8,   // 211: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
-	170, // 212: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
-	42,  // 213: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
-	75,  // 214: demes.v1.Side.lines:type_name -> demes.v1.Lines
-	161, // 215: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
-	123, // 216: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
-	9,   // 217: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
-	87,  // 218: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
-	202, // 219: demes.v1.Prepared.links:type_name -> demes.v1.Link
-	181, // 220: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
-	167, // 221: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
-	70,  // 222: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
-	169, // 223: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
-	102, // 224: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
-	169, // 225: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
-	169, // 226: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
-	124, // 227: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
-	116, // 228: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
-	103, // 229: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
-	85,  // 230: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
-	173, // 231: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
-	17,  // 232: demes.v1.Hosting.head:type_name -> demes.v1.Head
-	50,  // 233: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
-	178, // 234: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
-	202, // 235: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
-	181, // 236: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
-	181, // 237: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
-	175, // 238: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
-	19,  // 239: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
-	93,  // 240: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
-	94,  // 241: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
-	17,  // 242: demes.v1.Card.head:type_name -> demes.v1.Head
-	176, // 243: demes.v1.Card.admission:type_name -> demes.v1.Admission
-	42,  // 244: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
-	10,  // 245: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
-	84,  // 246: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
-	182, // 247: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
-	180, // 248: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
-	175, // 249: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
-	18,  // 250: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
-	18,  // 251: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
-	88,  // 252: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
-	14,  // 253: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
-	18,  // 254: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
-	181, // 255: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
-	182, // 256: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
-	11,  // 257: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
-	12,  // 258: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
-	190, // 259: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
-	198, // 260: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
-	191, // 261: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
-	194, // 262: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
-	186, // 263: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
-	186, // 264: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
-	187, // 265: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
-	17,  // 266: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
-	17,  // 267: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
-	17,  // 268: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
-	17,  // 269: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
-	70,  // 270: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
-	197, // 271: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
-	13,  // 272: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
-	196, // 273: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
-	199, // 274: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
-	201, // 275: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
-	182, // 276: demes.v1.Link.contacts:type_name -> demes.v1.Contact
-	182, // 277: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
-	278, // [278:278] is the sub-list for method output_type
-	278, // [278:278] is the sub-list for method input_type
-	278, // [278:278] is the sub-list for extension type_name
-	278, // [278:278] is the sub-list for extension extendee
-	0,   // [0:278] is the sub-list for field type_name
+	124, // 163: demes.v1.Settled.origin:type_name -> demes.v1.Origin
+	76,  // 164: demes.v1.Origin.state:type_name -> demes.v1.State
+	14,  // 165: demes.v1.SettledEntry.event:type_name -> demes.v1.Event
+	24,  // 166: demes.v1.SettledEntry.record:type_name -> demes.v1.Record
+	16,  // 167: demes.v1.SettledEntry.held:type_name -> demes.v1.Mark
+	17,  // 168: demes.v1.Have.head:type_name -> demes.v1.Head
+	16,  // 169: demes.v1.Have.marks:type_name -> demes.v1.Mark
+	17,  // 170: demes.v1.Have.remembered_head:type_name -> demes.v1.Head
+	129, // 171: demes.v1.Have.version:type_name -> demes.v1.Version
+	42,  // 172: demes.v1.Have.removals:type_name -> demes.v1.RemovalNote
+	127, // 173: demes.v1.Have.power:type_name -> demes.v1.Power
+	131, // 174: demes.v1.Versions.devices:type_name -> demes.v1.VersionKnown
+	129, // 175: demes.v1.VersionKnown.version:type_name -> demes.v1.Version
+	135, // 176: demes.v1.Latency.reports:type_name -> demes.v1.Report
+	141, // 177: demes.v1.Status.held:type_name -> demes.v1.Held
+	135, // 178: demes.v1.Status.reports:type_name -> demes.v1.Report
+	106, // 179: demes.v1.Status.head:type_name -> demes.v1.SignedHead
+	137, // 180: demes.v1.Status.delta:type_name -> demes.v1.StatusDelta
+	138, // 181: demes.v1.StatusDelta.cells:type_name -> demes.v1.Cells
+	7,   // 182: demes.v1.Cells.column:type_name -> demes.v1.Cells.Column
+	145, // 183: demes.v1.Held.lacks:type_name -> demes.v1.Positions
+	141, // 184: demes.v1.KnownMarks.devices:type_name -> demes.v1.Held
+	143, // 185: demes.v1.KnownMarks.people:type_name -> demes.v1.Delivered
+	145, // 186: demes.v1.Delivered.ranges:type_name -> demes.v1.Positions
+	17,  // 187: demes.v1.Marks.head:type_name -> demes.v1.Head
+	16,  // 188: demes.v1.Marks.read_ahead:type_name -> demes.v1.Mark
+	145, // 189: demes.v1.Marks.lacks:type_name -> demes.v1.Positions
+	145, // 190: demes.v1.Positions.except:type_name -> demes.v1.Positions
+	0,   // 191: demes.v1.HandoverBody.cause:type_name -> demes.v1.HostRecord.Cause
+	70,  // 192: demes.v1.Hint.app:type_name -> demes.v1.EventRef
+	70,  // 193: demes.v1.Realtime.app:type_name -> demes.v1.EventRef
+	126, // 194: demes.v1.LetterBody.have:type_name -> demes.v1.Have
+	14,  // 195: demes.v1.LetterBody.events:type_name -> demes.v1.Event
+	123, // 196: demes.v1.LetterBody.order:type_name -> demes.v1.Settled
+	169, // 197: demes.v1.LetterBody.ask:type_name -> demes.v1.EnclosureAsk
+	171, // 198: demes.v1.LetterBody.enclosures:type_name -> demes.v1.Enclosure
+	175, // 199: demes.v1.LetterBody.join:type_name -> demes.v1.JoinAsk
+	161, // 200: demes.v1.LetterBody.council:type_name -> demes.v1.CouncilLetter
+	160, // 201: demes.v1.LetterBody.side:type_name -> demes.v1.Side
+	87,  // 202: demes.v1.LetterBody.keys:type_name -> demes.v1.Frame
+	145, // 203: demes.v1.LetterBody.lacks:type_name -> demes.v1.Positions
+	19,  // 204: demes.v1.LetterBody.revocations:type_name -> demes.v1.Revocation
+	156, // 205: demes.v1.LetterBody.accepted:type_name -> demes.v1.Acceptance
+	157, // 206: demes.v1.LetterBody.slip:type_name -> demes.v1.Slip
+	108, // 207: demes.v1.LetterBody.proof:type_name -> demes.v1.ProofLetter
+	121, // 208: demes.v1.LetterBody.early:type_name -> demes.v1.EarlyReceipt
+	17,  // 209: demes.v1.Slip.head:type_name -> demes.v1.Head
+	171, // 210: demes.v1.Slip.sealed:type_name -> demes.v1.Enclosure
+	153, // 211: demes.v1.Slip.pointer:type_name -> demes.v1.Mailbox
+	158, // 212: demes.v1.Slip.expulsion:type_name -> demes.v1.Expulsion
+	8,   // 213: demes.v1.Slip.farewell:type_name -> demes.v1.Slip.Farewell
+	171, // 214: demes.v1.Slip.part:type_name -> demes.v1.Enclosure
+	42,  // 215: demes.v1.Expulsion.note:type_name -> demes.v1.RemovalNote
+	75,  // 216: demes.v1.Side.lines:type_name -> demes.v1.Lines
+	162, // 217: demes.v1.CouncilLetter.state:type_name -> demes.v1.VoterState
+	123, // 218: demes.v1.CouncilLetter.settled:type_name -> demes.v1.Settled
+	9,   // 219: demes.v1.VoterState.role:type_name -> demes.v1.VoterState.Role
+	87,  // 220: demes.v1.Dispatch.frame:type_name -> demes.v1.Frame
+	203, // 221: demes.v1.Prepared.links:type_name -> demes.v1.Link
+	182, // 222: demes.v1.AccountSync.chats:type_name -> demes.v1.AddedChat
+	168, // 223: demes.v1.FileLetter.part:type_name -> demes.v1.FilePart
+	70,  // 224: demes.v1.EnclosureAsk.contents:type_name -> demes.v1.EventRef
+	170, // 225: demes.v1.EnclosureAsk.cursor:type_name -> demes.v1.HistoryCursor
+	102, // 226: demes.v1.EnclosureAsk.deletions:type_name -> demes.v1.DeletionsAsk
+	170, // 227: demes.v1.Enclosure.from:type_name -> demes.v1.HistoryCursor
+	170, // 228: demes.v1.Enclosure.rest:type_name -> demes.v1.HistoryCursor
+	125, // 229: demes.v1.Enclosed.history:type_name -> demes.v1.SettledEntry
+	116, // 230: demes.v1.Enclosed.contents:type_name -> demes.v1.Content
+	103, // 231: demes.v1.Enclosed.deletions:type_name -> demes.v1.Deletions
+	85,  // 232: demes.v1.Enclosed.newest:type_name -> demes.v1.EarlierEvent
+	124, // 233: demes.v1.Enclosed.origin:type_name -> demes.v1.Origin
+	174, // 234: demes.v1.Beat.hosting:type_name -> demes.v1.Hosting
+	17,  // 235: demes.v1.Hosting.head:type_name -> demes.v1.Head
+	50,  // 236: demes.v1.JoinAsk.request:type_name -> demes.v1.JoinRequest
+	179, // 237: demes.v1.JoinAsk.device:type_name -> demes.v1.DeviceAsk
+	203, // 238: demes.v1.JoinAsk.offer:type_name -> demes.v1.Link
+	182, // 239: demes.v1.JoinAsk.own:type_name -> demes.v1.AddedChat
+	182, // 240: demes.v1.JoinAsk.place:type_name -> demes.v1.AddedChat
+	176, // 241: demes.v1.JoinAsk.card:type_name -> demes.v1.Card
+	19,  // 242: demes.v1.JoinAsk.revocations:type_name -> demes.v1.Revocation
+	93,  // 243: demes.v1.JoinAsk.serve:type_name -> demes.v1.ServeAsk
+	94,  // 244: demes.v1.JoinAsk.account_file:type_name -> demes.v1.AccountFileAsk
+	17,  // 245: demes.v1.Card.head:type_name -> demes.v1.Head
+	177, // 246: demes.v1.Card.admission:type_name -> demes.v1.Admission
+	42,  // 247: demes.v1.Card.removals:type_name -> demes.v1.RemovalNote
+	10,  // 248: demes.v1.JoinAnswer.state:type_name -> demes.v1.JoinAnswer.State
+	84,  // 249: demes.v1.JoinAnswer.base:type_name -> demes.v1.Base
+	183, // 250: demes.v1.JoinAnswer.contacts:type_name -> demes.v1.Contact
+	181, // 251: demes.v1.JoinAnswer.added:type_name -> demes.v1.DeviceAdded
+	176, // 252: demes.v1.JoinAnswer.card:type_name -> demes.v1.Card
+	18,  // 253: demes.v1.JoinAnswer.cert:type_name -> demes.v1.DeviceCert
+	18,  // 254: demes.v1.JoinAnswer.own_voters:type_name -> demes.v1.DeviceCert
+	88,  // 255: demes.v1.JoinAnswer.server:type_name -> demes.v1.ServerOffer
+	14,  // 256: demes.v1.JoinAnswer.departure:type_name -> demes.v1.Event
+	18,  // 257: demes.v1.DeviceAdded.cert:type_name -> demes.v1.DeviceCert
+	182, // 258: demes.v1.DeviceAdded.chats:type_name -> demes.v1.AddedChat
+	183, // 259: demes.v1.AddedChat.contacts:type_name -> demes.v1.Contact
+	11,  // 260: demes.v1.Ways.nat:type_name -> demes.v1.Ways.NAT
+	12,  // 261: demes.v1.Sleep.minder:type_name -> demes.v1.Sleep.Minder
+	191, // 262: demes.v1.FileAsk.held:type_name -> demes.v1.FilesHeld
+	199, // 263: demes.v1.FileAsk.wanted:type_name -> demes.v1.FilesWanted
+	192, // 264: demes.v1.FileAsk.confirm:type_name -> demes.v1.ConfirmAsk
+	195, // 265: demes.v1.FileAsk.journey:type_name -> demes.v1.JourneyAsk
+	187, // 266: demes.v1.FileAsk.held_changes:type_name -> demes.v1.ListChanges
+	187, // 267: demes.v1.FileAsk.wanted_changes:type_name -> demes.v1.ListChanges
+	188, // 268: demes.v1.ListChanges.rows:type_name -> demes.v1.ListRow
+	17,  // 269: demes.v1.ConfirmAsk.after:type_name -> demes.v1.Head
+	17,  // 270: demes.v1.ConfirmAsk.last:type_name -> demes.v1.Head
+	17,  // 271: demes.v1.ConfirmationBody.after:type_name -> demes.v1.Head
+	17,  // 272: demes.v1.ConfirmationBody.last:type_name -> demes.v1.Head
+	70,  // 273: demes.v1.JourneyAsk.message:type_name -> demes.v1.EventRef
+	198, // 274: demes.v1.JourneyAsk.permits:type_name -> demes.v1.JourneyPermit
+	13,  // 275: demes.v1.JourneyAnswer.lack:type_name -> demes.v1.JourneyAnswer.Lack
+	197, // 276: demes.v1.JourneyAnswer.notes:type_name -> demes.v1.JourneyNote
+	200, // 277: demes.v1.FilesWanted.files:type_name -> demes.v1.FileWanted
+	202, // 278: demes.v1.FilesKnown.files:type_name -> demes.v1.FileKnown
+	183, // 279: demes.v1.Link.contacts:type_name -> demes.v1.Contact
+	183, // 280: demes.v1.DeviceLink.contacts:type_name -> demes.v1.Contact
+	281, // [281:281] is the sub-list for method output_type
+	281, // [281:281] is the sub-list for method input_type
+	281, // [281:281] is the sub-list for extension type_name
+	281, // [281:281] is the sub-list for extension extendee
+	0,   // [0:281] is the sub-list for field type_name
 }
 
 func init() { file_demes_proto_init() }
@@ -18210,12 +18289,12 @@ func file_demes_proto_init() {
 		(*Frame_Forwarded)(nil),
 		(*Frame_Hint)(nil),
 	}
-	file_demes_proto_msgTypes[110].OneofWrappers = []any{
+	file_demes_proto_msgTypes[111].OneofWrappers = []any{
 		(*SettledEntry_Event)(nil),
 		(*SettledEntry_Record)(nil),
 		(*SettledEntry_Held)(nil),
 	}
-	file_demes_proto_msgTypes[142].OneofWrappers = []any{
+	file_demes_proto_msgTypes[143].OneofWrappers = []any{
 		(*Slip_Sealed)(nil),
 		(*Slip_Pointer)(nil),
 		(*Slip_Expulsion)(nil),
@@ -18229,7 +18308,7 @@ func file_demes_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_demes_proto_rawDesc), len(file_demes_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   192,
+			NumMessages:   193,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -49,6 +49,7 @@ type History struct {
 	changes  *changes.Changes
 	visible  visible
 
+	origin   *wire.Origin     // see origin.go; not proven while there is a target
 	target   *wire.HistoryEnd // the head and state with which this device joined; nil: there is nothing to fetch
 	replayed *ledger.State    // the state after the fetched entries; nil: none yet
 	tree     *mls.Observer    // the group whose tree was saved last
@@ -89,8 +90,12 @@ func (h *History) mayReadEarlier(d demes.DeviceID) bool {
 func (h *History) Begin() {
 	h.Cancel()
 	if !h.mayReadEarlier(h.facts.Self()) {
+		if !h.facts.IsKeeper() {
+			h.setOrigin(originOf(h.facts.State()))
+		}
 		return
 	}
+	h.setOrigin(nil)
 	state := h.facts.State().Hash()
 	h.target = &wire.HistoryEnd{Head: wire.PutHead(h.facts.State().Head), StateHash: state[:]}
 	h.out.Put(ValueTarget, wire.Marshal(h.target))
@@ -100,6 +105,9 @@ func (h *History) Begin() {
 // Cancel abandons the history fetch and deletes its stored progress, including any from before this device
 // rejoined the chat.
 func (h *History) Cancel() {
+	if h.target != nil {
+		h.setOrigin(nil)
+	}
 	h.target = nil
 	for _, key := range []storekey.Chat{ValueTarget, ValueProven, ValueState, ValueTree, valueMembers} {
 		h.out.Put(key, nil)
@@ -108,6 +116,12 @@ func (h *History) Cancel() {
 
 // Restore loads the progress of an unfinished history fetch after a restart.
 func (h *History) Restore(values journal.Values) error {
+	if raw := values[valueOrigin]; len(raw) > 0 {
+		h.origin = &wire.Origin{}
+		if err := wire.Unmarshal(raw, h.origin); err != nil {
+			return err
+		}
+	}
 	if len(values[ValueTarget]) == 0 {
 		return nil
 	}
@@ -224,8 +238,9 @@ func (h *History) Serve(from demes.DeviceID, m *wire.Fetch) error {
 	}
 	// A member entitled to only part of the history also gets the older entries, but cannot decrypt them.
 	answer := &wire.Settled{From: m.GetFrom(), Head: wire.PutHead(h.facts.State().Head), Answer: true, History: true}
-	if m.GetFrom() >= h.facts.Log().First() {
-		entries, err := h.facts.Store().Settled(h.facts.ChatID(), m.GetFrom(), wire.MaxBatch)
+	answer.Origin = h.OriginFor(from, m.GetFrom())
+	if first := max(m.GetFrom(), answer.Origin.GetState().GetIndex()+1); first >= h.facts.Log().First() {
+		entries, err := h.facts.Store().Settled(h.facts.ChatID(), first, wire.MaxBatch)
 		if err != nil {
 			return fmt.Errorf("answer fetch of history: %w", err)
 		}
@@ -251,6 +266,14 @@ func (h *History) Step(from demes.DeviceID, m *wire.Settled) error {
 		return nil
 	}
 	h.awaited, h.nextAt = demes.DeviceID{}, h.facts.Now().Mono+BatchInterval
+	if origin := m.GetOrigin(); origin != nil {
+		err := h.startAt(origin)
+		if err != nil {
+			h.senders = map[demes.DeviceID]bool{from: true}
+			h.discard(from)
+			return fmt.Errorf("history of %s: %w", from.Short(), err)
+		}
+	}
 	if h.replayed == nil {
 		h.replayed = ledger.New(h.facts.ChatID())
 		h.replayed.Checker = h.facts.Checker()
@@ -297,8 +320,9 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 		s.Event = event.Event
 	}
 	h.roster.RecordMembersBefore(s.Event, f)
-	if f.Head.Index > 0 && f.Head.Index+1 == h.facts.State().MayReadFrom(h.facts.Self()) {
+	if f.Head.Index > 0 && f.Head.Index+1 == h.firstToAdopt() {
 		h.saveMembers(f)
+		h.setOrigin(originOf(f))
 	}
 	out, void := f.Apply(s)
 	if out != ledger.Consumed {
@@ -309,18 +333,23 @@ func (h *History) replay(raw *wire.SettledEntry, event session.Opened) (journal.
 	if entry.Index < h.target.GetHead().GetIndex() {
 		h.contents.Timers().RecordTimer(entry.Index, f.Settings.DisappearAfter)
 	}
-	// If the log forked after this entry, follow the fork that this device joined.
+	return entry, h.followForks()
+}
+
+// followForks enters the line that this device joined, if the log forked after the last replayed entry.
+func (h *History) followForks() error {
+	f := h.replayed
 	path, _ := h.facts.Lines().Path(h.target.GetHead().GetLine())
 	for _, next := range path {
 		if next.Parent != f.Head.Line || next.Base.Index != f.Head.Index {
 			continue
 		}
 		if next.Base.Hash != f.Head.Hash {
-			return journal.Entry{}, fmt.Errorf("it does not lead to where line %d begins: %w", next.Line, wire.ErrInvalid)
+			return fmt.Errorf("it does not lead to where line %d begins: %w", next.Line, wire.ErrInvalid)
 		}
 		h.enterLine(next)
 	}
-	return entry, nil
+	return nil
 }
 
 // enterLine makes the replay of the fetched history continue on the given line (branch of a forked log).
@@ -367,6 +396,7 @@ func (h *History) discard(from demes.DeviceID) {
 // reset discards all fetched history entries, so that fetching starts over.
 func (h *History) reset() {
 	h.replayed, h.tree, h.senders, h.awaited = nil, nil, nil, demes.DeviceID{}
+	h.setOrigin(nil)
 	b := h.out.Batch()
 	b.Past, b.DropPast = nil, true
 	h.contents.Timers().DiscardTimersBefore(h.target.GetHead().GetIndex())
@@ -377,7 +407,7 @@ func (h *History) reset() {
 // adopt moves the next batch of downloaded, verified history into the committed log, newest entries first. After
 // the last batch it completes the history fetch.
 func (h *History) adopt() {
-	from := h.facts.State().MayReadFrom(h.facts.Self())
+	from, origin := h.firstToAdopt(), h.origin
 	h.nextAt = h.facts.Now().Mono + BatchInterval
 	// Stop at the oldest entry that this device may read.
 	if h.facts.Log().First() > from {
@@ -397,6 +427,7 @@ func (h *History) adopt() {
 	h.out.Put(ValueProven, nil)
 	h.out.Put(valueMembers, nil)
 	*h = *New(h.facts, h.roster, h.peers, h.verifier, h.status, h.out, h.contents, h.changes)
+	h.origin = origin
 	h.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 

@@ -6,6 +6,8 @@ import "github.com/demes-chat/demes/internal/storekey"
 var (
 	// where the history ends, while it is being fetched
 	ValueTarget = storekey.NewChat("history", storekey.InBackup, storekey.KeptOnRejoin)
+	// the state after which the log begins, if that is not at its first entry
+	valueOrigin = storekey.NewChat("history.origin", storekey.NotInBackup, storekey.KeptOnRejoin)
 	// the progress, which refers to entries that a backup lacks
 	ValueProven = storekey.NewChat("history.proven", storekey.NotInBackup, storekey.KeptOnRejoin)
 	ValueState  = storekey.NewChat("history.fold", storekey.NotInBackup, storekey.KeptOnRejoin)

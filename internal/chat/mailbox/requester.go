@@ -98,7 +98,7 @@ func (rq *requester) applyEnclosure() {
 
 func (rq *requester) applyEntries(r *response) {
 	k, next, last := rq.stored, rq.history.NextMissing(), rq.history.MissingUpTo()
-	rq.history.ApplyPart(r.from, r.at.GetEntry(), r.History)
+	rq.history.ApplyPart(r.from, r.at.GetEntry(), r.GetOrigin(), r.History)
 	r.History = nil
 	if rq.history.NextMissing() != next {
 		k.ContentsUpTo, k.PartAt = last, rq.wall()

@@ -73,7 +73,8 @@ func (rp *responder) canServePart(to demes.DeviceID, ask *wire.EnclosureAsk) boo
 func (rp *responder) addPart(out *wire.Enclosed, to demes.DeviceID, ask *wire.EnclosureAsk) *wire.HistoryCursor {
 	room, at := rp.partBytes(), ask.GetCursor()
 	if at.GetEntry() != 0 {
-		for entry := range rp.entries(at.GetEntry(), ask.GetHistory()) {
+		out.Origin = rp.history.OriginFor(to, at.GetEntry())
+		for entry := range rp.entries(max(at.GetEntry(), out.Origin.GetState().GetIndex()+1), ask.GetHistory()) {
 			if room <= 0 {
 				return &wire.HistoryCursor{Entry: entry.Index, Content: at.GetContent()}
 			}
@@ -81,7 +82,7 @@ func (rp *responder) addPart(out *wire.Enclosed, to demes.DeviceID, ask *wire.En
 			out.History, room = append(out.History, one), room-proto.Size(one)
 		}
 	}
-	oldest := max(rp.facts.State().MayReadFrom(to), 1)
+	oldest := max(rp.facts.State().MayReadFrom(to), rp.facts.Log().First(), 1)
 	for last := at.GetContent(); last >= oldest; {
 		first := last - min(last-oldest, contentWindow)
 		for _, entry := range slices.Backward(slices.Collect(rp.entries(first, last))) {

@@ -133,3 +133,29 @@ func (w *importWorld) entersWithHistory() {
 	w.bo.Enter(w.ann.Link(w.chat))
 	w.setsHistory(false)
 }
+
+func TestANewDeviceGetsItsMessagesWithoutTheFoundersDevice(t *testing.T) {
+	for _, owner := range []string{"Ann", "Bo"} {
+		t.Run(owner, func(t *testing.T) {
+			alone(t, func(w *importWorld) {
+				w.ann.Say(w.chat, "Alone")
+				link := w.ann.Link(w.chat)
+				w.bo.Enter(link)
+				cy := w.guest("Cy", link)
+				w.Ready(w.chat, w.ann, w.bo, cy)
+				w.ann.Say(w.chat, "Together")
+				w.sees(cy, "Ann: Together")
+				phone := w.AddDevice(map[string]*nodetest.Person{"Ann": w.ann, "Bo": w.bo}[owner], "Phone")
+				w.ann.Kill()
+				time.Sleep(time.Minute)
+				phone.Enter(cy.Link(w.chat))
+				w.sees(phone, "Ann: Together")
+				phone.Stop()
+				phone.Start()
+				if v := phone.View(w.chat); v.History != nil || v.Keys.Missing != nil {
+					t.Errorf("it still fetches %+v and %+v", v.History, v.Keys.Missing)
+				}
+			})
+		})
+	}
+}

@@ -1260,6 +1260,10 @@ schema = {
     [4] = { name = "words_saved", form = "bool", encoding = 0 },
     [5] = { name = "stores_account_file", form = "bool", encoding = 0 },
   },
+  ["origin"] = {
+    [1] = { name = "state", form = "message", encoding = 2, inner = "state" },
+    [2] = { name = "tree", form = "size", encoding = 2 },
+  },
   ["plan_record"] = {
     [1] = { name = "ranks", form = "message", encoding = 2, repeated = true, inner = "rank" },
   },
@@ -1454,6 +1458,7 @@ schema = {
     [5] = { name = "last", form = "bool", encoding = 0 },
     [6] = { name = "answer", form = "bool", encoding = 0 },
     [7] = { name = "history", form = "bool", encoding = 0 },
+    [8] = { name = "origin", form = "message", encoding = 2, inner = "origin" },
     [20] = { name = "signed", form = "message", encoding = 2, inner = "signed_head" },
   },
   ["settled_entry"] = {
