@@ -28,6 +28,13 @@ func (s *sparse) joinByMail() error {
 		return nil
 	}
 	inviter := members[r.IntN(len(members))]
+	for _, n := range members { // the file is from before the guest
+		if n.up && n.chat.Roster().HasAdminRights(n.ID, 0) {
+			n.sharesHistory()
+			s.Run(3_000)
+			break
+		}
+	}
 	for _, n := range except(s.Nodes, inviter) {
 		n.Crash()
 	}

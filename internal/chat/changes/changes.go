@@ -132,6 +132,14 @@ func (c *Changes) recordOwnJoin(state *ledger.State) {
 	}
 }
 
+// RecordPersonsJoin stores the "joined" notice of the user's first device, if state is the one right after that join.
+func (c *Changes) RecordPersonsJoin(state *ledger.State) {
+	first := state.FirstDeviceOf(c.facts.State().AccountOf(c.facts.Self()))
+	if first != nil && first.SinceIndex == state.Head.Index {
+		c.set(record{index: first.SinceIndex, Changes: memberlog.Arrivals(state, first)})
+	}
+}
+
 // Restore loads the chat's membership and settings changes after a restart. It returns false if they are
 // incomplete or damaged; the caller must then call Rebuild.
 func (c *Changes) Restore(values journal.Values) (complete bool) {

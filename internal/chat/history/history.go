@@ -420,6 +420,7 @@ func (h *History) adopt() {
 	if !h.readChanges(from) {
 		return
 	}
+	h.recordJoinAtOrigin()
 	h.contents.Aside().ApplyAdopted()
 	h.contents.Fetcher().AddNoKeysRange(from, h.target.GetHead().GetIndex())
 	h.out.Batch().DropPast = true // this device may not see the rest

@@ -78,3 +78,14 @@ func (h *History) startAt(origin *wire.Origin) error {
 	h.setOrigin(originOf(state))
 	return h.followForks()
 }
+
+// recordJoinAtOrigin derives the user's arrival from the proven origin, if the history begins right after that entry.
+func (h *History) recordJoinAtOrigin() {
+	if h.origin.GetState().GetIndex() != h.facts.State().MayReadFrom(h.facts.Self()) {
+		return
+	}
+	state, err := ledger.DecodeWith(h.facts.Checker(), h.origin.GetState(), h.origin.GetTree(), true)
+	if err == nil { // startAt has decoded it before
+		h.changes.RecordPersonsJoin(state)
+	}
+}

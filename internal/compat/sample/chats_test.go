@@ -91,6 +91,8 @@ func TestGuestsGoOn(t *testing.T) {
 		saw := slices.Contains(bo.texts(notes), "A note to myself")
 		w.talk(notes, bo, cy, di)
 		di.getsHistory(notes, cy)
+		w.blank("Fay").start("Fay").join(cy.invite(notes)) // a chat of the first release gets its next founder at a commit
+		w.sharesHistory(notes, bo, cy, di)
 		eve := w.blank("Eve").start("Eve").join(cy.invite(notes))
 		eve.getsHistory(notes, cy)
 		w.talk(notes, bo, cy, di, eve)

@@ -253,9 +253,19 @@ func (p *person) join(link string) *person {
 	return p
 }
 
-// invite makes an invite that shares the history.
+// sharesHistory has the first of some people who may do so turn the history on.
+func (w *world) sharesHistory(id demes.ChatID, people ...*person) {
+	w.t.Helper()
+	for _, p := range people {
+		if p.SetSettings(w.t.Context(), id, demes.SettingsChange{History: new(true)}) == nil {
+			w.until("the history is on", func() bool { return p.view(id).Settings.History })
+			return
+		}
+	}
+	w.t.Fatal("nobody may turn the history on")
+}
+
 func (p *person) invite(id demes.ChatID) string {
-	_ = p.SetSettings(p.w.t.Context(), id, demes.SettingsChange{History: new(true)}) // only an admin can
 	link, _, err := p.Invite(p.w.t.Context(), id, 0, 0)
 	return must(link, err)(p.w.t)
 }

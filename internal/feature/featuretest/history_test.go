@@ -150,6 +150,9 @@ func TestANewDeviceGetsItsMessagesWithoutTheFoundersDevice(t *testing.T) {
 				time.Sleep(time.Minute)
 				phone.Enter(cy.Link(w.chat))
 				w.sees(phone, "Ann: Together")
+				if owner == "Bo" {
+					w.hasGaps(phone, 1)
+				}
 				phone.Stop()
 				phone.Start()
 				if v := phone.View(w.chat); v.History != nil || v.Keys.Missing != nil {

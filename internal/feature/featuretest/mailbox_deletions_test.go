@@ -15,10 +15,10 @@ func TestWhoWritesWhileTheirRemovalWaitsLosesWhatWasDeletedMeanwhile(t *testing.
 		var oops demes.EventID
 		w.visit(bo, w.says(bo, "Oops"), func() { oops = w.idOf(w.last(bo)) })
 		w.visit(ann)
-		w.visit(cy, w.sees(cy, "Oops"))
-		// The commit that removes Cy waits for the one that removes Di, so what Cy writes meanwhile settles.
-		w.visit(bo, w.removes(bo, di), w.removes(bo, cy), func() { w.must(bo.DeleteMessage(ctx, w.chat, oops)) })
-		w.visit(cy, w.says(cy, "Bye"), w.says(cy, "Rude"))
+		w.visit(cy, w.sees(cy, "Oops"), w.says(cy, "Bye"), w.says(cy, "Rude"))
+		// Bo holds those two when he removes Cy, so they settle while the removal waits.
+		w.visit(bo, w.sees(bo, "Oops", "Bye", "Rude"), w.removes(bo, di), w.removes(bo, cy), func() { w.must(bo.DeleteMessage(ctx, w.chat, oops)) })
+		w.visit(cy)
 		w.visitInTurn(3, ann, cy, bo)
 		var link string
 		w.visit(ann, w.sees(ann, "", "Bye", "Rude"), func() {
