@@ -103,7 +103,7 @@ func TestChangesAfterComingBack(t *testing.T) {
 		w.wantChanges(id, want, ana, ben)
 		w.step(ana.Retitle(context.Background(), id, "Without Ben"))
 		ben.join(ana.inviteWithHistory(id), "")
-		w.wantChanges(id, append(want, "3 Ana changed the title to “Without Ben”", "3 Benno joined"), ana, ben)
+		w.wantChanges(id, append(want, "3 Ana changed the title to “Without Ben”", "3 Ana let new members see earlier messages", "3 Benno joined"), ana, ben)
 	})
 }
 
@@ -128,8 +128,8 @@ func TestChangesGoWithTheLineThatIsLeft(t *testing.T) {
 		l := newLeftBehind(t)
 		l.write("one")
 		l.abandon("one")
-		l.enterBy(l.bob.inviteWithHistory(l.id))
-		want := []string{"0 Bob joined", "0 Dave joined", "0 Alice started the chat", "0 Frank joined", "2 Carol joined"}
+		l.enterBy(l.alice.inviteWithHistory(l.id))
+		want := []string{"0 Bob joined", "0 Dave joined", "0 Alice started the chat", "0 Frank joined", "2 Alice let new members see earlier messages", "2 Carol joined"}
 		l.wantChanges(l.id, want, l.bob, l.alice, l.carol)
 		l.alice.hears("that changes were taken back", func(e demes.LiveEvent) bool { return e.Type == "changes" && e.Detail == nil })
 	})

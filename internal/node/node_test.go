@@ -67,6 +67,7 @@ func TestWritingIsTheFirstThingYouCanDo(t *testing.T) {
 	}
 	id := parse(v.ID)
 	alice.say(id, "who comes along?")
+	alice.ok(alice.SetSettings(ctx, id, demes.SettingsChange{History: new(true)}))
 	for _, c := range []struct{ guest, door *party }{{bob, alice}, {carol, bob}} {
 		j, err := c.guest.Join(ctx, "", c.door.Describe().Addresses[0], "")
 		if err != nil {

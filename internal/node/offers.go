@@ -29,10 +29,7 @@ func (o offerer) State(ctx context.Context, id demes.ChatID) (invites.Chat, erro
 		state := offeredChat(c)
 		state.AwaitsServer, state.HasMessage = awaitsServer, c.HasMessage()
 		state.IsRead, state.HasPostedAll = c.Mailbox().IsRead(), c.Mailbox().HasPostedAll()
-		state.AddedAt = map[demes.AccountID]uint64{}
-		for _, invite := range c.Facts().State().Invites {
-			state.AddedAt[invite.Guest] = max(state.AddedAt[invite.Guest], invite.GuestFrom)
-		}
+		state.NextIndex = c.Facts().State().Head.Index + uint64(c.Facts().Pending().Len()+len(c.Outbox().Unsigned())) + 1
 		return state, nil
 	})
 }

@@ -43,8 +43,8 @@ func (d *doorman) HandleJoin(ctx context.Context, from demes.DeviceID, address s
 	return answer
 }
 
-func answering(state wire.JoinAnswer_State, detail string) func() []byte {
-	answer := wire.Marshal(&wire.JoinAnswer{State: state, Detail: detail, Code: string(demes.CodeRefused)})
+func answering(state wire.JoinAnswer_State, detail string, awaited ...string) func() []byte {
+	answer := wire.Marshal(&wire.JoinAnswer{State: state, Detail: detail, Awaited: awaited, Needed: 1, Code: string(demes.CodeRefused)})
 	return func() []byte { return answer }
 }
 
@@ -99,7 +99,7 @@ func TestAJoinThatWaitsOutlastsTheNight(t *testing.T) {
 		w := newWorld(t)
 		alice, door := w.guarded("Alice")
 		link := alice.invite(alice.lobby("Ducks"))
-		door.say(answering(wire.JoinAnswer_WAITING, "1 of Bob, Carol"))
+		door.say(answering(wire.JoinAnswer_WAITING, "", "Bob", "Carol"))
 		join := w.add("Dan").following(link)
 		v := join(time.Second)
 		wantJoin(t, "admitted", v, demes.JoinWaiting, "")
@@ -165,7 +165,7 @@ func TestOneRefusalIsNotTheLastWord(t *testing.T) {
 			wantJoin(t, "soon", join(10*time.Second), demes.JoinRefused, "no longer works")
 		}},
 		{"the other had admitted, and is away for hours", func(t *testing.T, join func(time.Duration) demes.JoinView, alice, bob *doorman) {
-			alice.say(answering(wire.JoinAnswer_WAITING, "Carol"))
+			alice.say(answering(wire.JoinAnswer_WAITING, "", "Carol"))
 			wantJoin(t, "admitted", join(10*time.Second), demes.JoinWaiting, "")
 			alice.say(silence)
 			wantJoin(t, "hours later", join(5*time.Hour), demes.JoinWaiting, "Not let in yet")
@@ -173,7 +173,7 @@ func TestOneRefusalIsNotTheLastWord(t *testing.T) {
 			wantJoin(t, "Alice is back", join(time.Minute), demes.JoinJoined, "")
 		}},
 		{"who had admitted refuses", func(t *testing.T, join func(time.Duration) demes.JoinView, alice, bob *doorman) {
-			alice.say(answering(wire.JoinAnswer_WAITING, "Carol"))
+			alice.say(answering(wire.JoinAnswer_WAITING, "", "Carol"))
 			wantJoin(t, "admitted", join(10*time.Second), demes.JoinWaiting, "")
 			alice.say(refuses)
 			bob.say(silence)

@@ -79,7 +79,6 @@ func (s *gateScene) attempts(cert *wire.DeviceCert) []attempt {
 		one("Amend.react, closing her poll", "messages export", &content{Amend: wire.ClosePoll(wire.PutRef(s.poll))}),
 		one("Amend.title", "board export", &content{Amend: &wire.Amend{Kind: &wire.Amend_Title{Title: "Mine"}}}),
 		one("BoardChange.description", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Description{Description: "mine"}})),
-		one("BoardChange.history", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_History{History: true}})),
 		one("BoardChange.web_app", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_WebApp{WebApp: "https://mine.example/"}})),
 		one("BoardChange.anew", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Anew{Anew: &wire.Anew{Chat: make([]byte, 32)}}})),
 		one("BoardChange.picture", "board", board(&wire.BoardChange{Kind: &wire.BoardChange_Picture{Picture: picture.Bytes()}})),
@@ -271,6 +270,7 @@ func TestTheGateIsTriedWithEveryKind(t *testing.T) {
 			"ways " + // counts only in a letter, and has only addresses
 			"server " + // counts only from a keeper, which is nobody whom the policy concerns
 			"hint", // counts only in very large chats, and is tried there
+		"BoardChange": "history", // only in stored logs, and repeated as an event of the kind history
 		// They change the state, which must be the same for all members; or they have a content.
 		"Kind": "found start commit leave invite revoke role profile settings keeper history message amend",
 	} {

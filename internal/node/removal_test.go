@@ -29,10 +29,10 @@ func (p *party) remove(id demes.ChatID, device demes.DeviceID) {
 	}
 }
 
-// inviteWithHistory makes a link that shares the history.
+// inviteWithHistory has an admin turn the history on, and make a link.
 func (p *party) inviteWithHistory(id demes.ChatID) string {
 	p.w.t.Helper()
-	_ = p.SetSettings(context.Background(), id, demes.SettingsChange{History: new(true)}) // only an admin can
+	p.ok(p.SetSettings(context.Background(), id, demes.SettingsChange{History: new(true)}))
 	link, _, err := p.Invite(context.Background(), id, 0, 0)
 	if err != nil {
 		p.w.t.Fatal(err)
@@ -54,7 +54,7 @@ func TestWhoWasRemovedReturnsOnlyByANewLink(t *testing.T) {
 		w := newWorld(t)
 		id, all := w.group("Alice", "Bob", "Xavier")
 		alice, bob, x := all[0], all[1], all[2]
-		old := []string{alice.inviteWithHistory(id), bob.inviteWithHistory(id)}
+		old := []string{alice.invite(id), bob.invite(id)}
 		time.Sleep(time.Second)
 		alice.remove(id, x.device())
 		fresh := alice.invite(id)
@@ -207,6 +207,7 @@ func TestAnInvitationByNameOutlivesARemoval(t *testing.T) {
 			}
 			guests = append(guests, guest)
 		}
+		time.Sleep(time.Second)
 		all[0].say(id, "earlier")
 		w.haveSettled(id, all, "earlier")
 		all[0].remove(id, all[2].device())

@@ -1,6 +1,7 @@
 package invites
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -46,7 +47,7 @@ type Chat struct {
 	IsOut      bool // this device has left it, was removed, or has no such chat
 	IsUntitled bool
 	People     map[demes.AccountID]Presence // the members' accounts
-	AddedAt    map[demes.AccountID]uint64   // of the guests of the settled invites by name
+	NextIndex  uint64                       // in the log, after all events that this device knows
 
 	IsRead       bool // its mailbox is read to the end
 	AwaitsServer bool // one is about to be added, which moves the mailbox
@@ -118,7 +119,7 @@ type offer struct {
 	Account string `json:"account"`
 	Name    string `json:"name"`
 	Link    string `json:"link"`               // empty: inherited, and another device's link is in use
-	AddedAt uint64 `json:"added_at,omitempty"` // see Guest; 0 until the first invite has settled
+	AddedAt uint64 `json:"added_at,omitempty"` // see Guest; for a renewed link
 
 	IsRenewed bool `json:"renewed,omitempty"` // the link is not the first one
 
@@ -162,11 +163,15 @@ func OpenOffers(cfg Config) (*Offers, error) {
 // Add creates an invite to a chat with a use for each of a person's devices, and queues it for delivery. Any invite
 // already queued for the same person and chat is replaced.
 func (o *Offers) Add(ctx context.Context, id demes.ChatID, guest Guest, name string) error {
+	c, err := o.cfg.Chats.State(ctx, id)
+	if err != nil {
+		return err
+	}
 	link, err := o.cfg.Chats.InviteByName(ctx, id, guest, OfferLifetime)
 	if err != nil {
 		return err
 	}
-	return o.put(offer{Chat: id.String(), Account: guest.Account.String(), Name: name, Link: link, AddedAt: guest.AddedAt})
+	return o.put(offer{Chat: id.String(), Account: guest.Account.String(), Name: name, Link: link, AddedAt: cmp.Or(guest.AddedAt, c.NextIndex)})
 }
 
 // AddPrepared is Add for a person who has answered for a prepared chat, with the invite link that the requests use.
@@ -337,10 +342,6 @@ func (o *Offers) advance(ctx context.Context, id demes.ChatID, c Chat, one offer
 	}
 	if lifetime <= 0 || o.cfg.IsBlocked(account) {
 		return false
-	}
-	if at := c.AddedAt[account]; one.AddedAt == 0 && at != 0 {
-		one.AddedAt = at
-		_ = o.edit(one, func(next *offer) { next.AddedAt = at }) // the next call retries
 	}
 	status, err := o.status(ctx, id, one, account)
 	switch {

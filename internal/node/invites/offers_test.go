@@ -44,7 +44,7 @@ type inviter struct {
 }
 
 func newInviter(t *testing.T) *inviter {
-	i := &inviter{t: t, store: journaltest.NewMemoryStore(), status: map[[32]byte]invites.Status{}}
+	i := &inviter{t: t, chat: invites.Chat{NextIndex: 7}, store: journaltest.NewMemoryStore(), status: map[[32]byte]invites.Status{}}
 	i.restart()
 	if err := i.offers.Add(t.Context(), ducks, guestBo, bo.Name); err != nil {
 		t.Fatal(err)
@@ -186,9 +186,7 @@ func TestARenewedOfferEndsWhenTheFirstWould(t *testing.T) {
 func TestARenewedOfferKeepsWhereItsGuestWasAdded(t *testing.T) {
 	for isPrivate, want := range map[bool]uint64{false: 7, true: invites.AtFounding} {
 		i := newInviter(t)
-		i.chat.IsUntitled, i.chat.AddedAt = isPrivate, map[demes.AccountID]uint64{guestBo.Account: 7}
-		i.after(time.Second)
-		i.chat.AddedAt = nil
+		i.chat.IsUntitled, i.chat.NextIndex = isPrivate, 20
 		i.restart()
 		i.cancel(invites.Renewable)
 		i.after(time.Second)

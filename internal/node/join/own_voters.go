@@ -98,9 +98,11 @@ func (j *join) awaitedDevices() (devices []string) {
 	return devices
 }
 
-// awaitsOwn reports whether the members who were reached wait for a device of the user.
+// awaitsOwn reports whether the members who were reached wait for a device of the user. An only voter that waits
+// for a confirmation after its restart gives just the name.
 func (j *join) awaitsOwn() bool {
-	return j.responses.best.verdict == admitted && j.own.Load().GetNeedsOwn()
+	best := j.responses.best
+	return best.verdict == admitted && (j.own.Load().GetNeedsOwn() || j.isOwnName(best.waits.String()))
 }
 
 // ownDeviceProblem returns the user-facing advice for a join that waits for a device of the user, or nil once that is
