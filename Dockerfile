@@ -1,6 +1,6 @@
 # An always-on member in a container, built from the source: see docs/server.md. The image of a
 # release has the same settings (release/image.go), but runs a keeper.
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -ldflags='-s -w' -o /demes ./cmd/demes && mkdir /data

@@ -22,10 +22,12 @@ get_nfpm() { retry go mod download -modfile=release/nfpm.mod; }
 get_collector() { retry go -C test/collector mod download; }
 get_staticcheck() { command -v staticcheck >/dev/null || retry roomy go install honnef.co/go/tools/cmd/staticcheck@v0.8.2; }
 
+get_node() { # Debian's is too old
+  printf 'v26\n%s\n' "$(node --version)" | sort -CV || { echo "the checks of the page need Node.js 26 or newer, with npm"; return 1; }
+}
+
 get_page() {
-  system_packages page
-  command -v npm >/dev/null || { echo "the checks of the page need Node.js 20.19 or newer, with npm"; return 1; }
-  printf 'v20.19\n%s\n' "$(node --version)" | sort -CV || { echo "needs Node.js 20.19 or newer, as in Debian 13"; return 1; }
+  need node
   # npm ci begins by deleting node_modules, so it runs only for another lock file than the installed one.
   cat web/package.json web/package-lock.json >"$work/page-lock"
   if cmp -s "$work/page-lock" web/node_modules/.installed; then return; fi
@@ -34,12 +36,12 @@ get_page() {
 }
 
 get_relay() { # a Nostr relay that others wrote, for relaytest.Real
-  system_packages page # for Node.js
+  need node
   retry npm ci --prefix test/relay --ignore-scripts --no-audit --no-fund
 }
 
 get_reader() {
-  system_packages page # for Node.js
+  need node
   retry npm install --prefix spec/reader --no-save --ignore-scripts --no-audit --no-fund
 }
 

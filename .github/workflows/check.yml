@@ -39,7 +39,7 @@ jobs:
           fetch-depth: 0 # the earlier releases are built from the history
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - name: Start a node as the README says
         run: bash .ci/start
@@ -60,10 +60,13 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # the earlier releases are built from the history
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: Run the gate # privileged, because the tests make a namespace
         run: |
-          docker run --rm --init --privileged --volume "$PWD:/source:ro" golang:1.26-trixie bash -c \
-            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run'
+          docker run --rm --init --privileged --volume "$PWD:/source:ro" --volume "$(npm prefix --global):/opt/node:ro" golang:1.27-trixie bash -c \
+            'PATH=/opt/node/bin:$PATH && git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run'
 
   all:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -74,10 +77,13 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # the earlier releases are built from the history
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: Run every test # privileged, because the tests make a namespace
         run: |
-          docker run --rm --init --privileged --volume "$PWD:/source:ro" golang:1.26-trixie bash -c \
-            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run all'
+          docker run --rm --init --privileged --volume "$PWD:/source:ro" --volume "$(npm prefix --global):/opt/node:ro" golang:1.27-trixie bash -c \
+            'PATH=/opt/node/bin:$PATH && git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run all'
 
   vulnerabilities:
     runs-on: ubuntu-24.04
@@ -88,7 +94,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...
 
@@ -101,7 +107,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x
+          go-version: 1.27.x
           check-latest: true
       - name: Build the app, and a node for this computer
         run: |

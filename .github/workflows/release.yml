@@ -23,10 +23,13 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # the earlier releases are built from the history
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - name: Run all checks on Debian # privileged, because the tests make namespaces
         run: |
-          docker run --rm --init --privileged --volume "$PWD:/source:ro" golang:1.26-trixie bash -c \
-            'git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run all'
+          docker run --rm --init --privileged --volume "$PWD:/source:ro" --volume "$(npm prefix --global):/opt/node:ro" golang:1.27-trixie bash -c \
+            'PATH=/opt/node/bin:$PATH && git config --global --add safe.directory "*" && git clone --quiet /source /demes && bash /demes/.ci/run all'
 
   build:
     runs-on: ubuntu-24.04
@@ -38,7 +41,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x # not that of go.mod, which lacks the fixes since
+          go-version: 1.27.x # not that of go.mod, which lacks the fixes since
           check-latest: true
           cache: false
       - run: sudo apt-get update && sudo apt-get install -y wixl msitools osslsigncode aapt android-framework-res apksigner zipalign

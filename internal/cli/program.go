@@ -97,7 +97,7 @@ func (p *program) command() *cobra.Command {
 	root.Flags().BoolVar(&version, "version", false, "print the version")
 	p.addCommands(root)
 	cmdline.CleanValues(root)
-	cmdline.HideEmptyDefaults(root)
+	cmdline.ShortenHelp(root)
 	return root
 }
 

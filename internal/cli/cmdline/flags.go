@@ -99,14 +99,17 @@ type cleanedValue struct {
 // Set implements pflag.Value.
 func (v cleanedValue) Set(text string) error { return v.Value.Set(v.clean(text)) }
 
-// HideEmptyDefaults keeps them out of the help. pflag does that only for its own types.
-func HideEmptyDefaults(root *cobra.Command) {
+// ShortenHelp leaves out the "[=true|false]" of switches, and the empty defaults of types that pflag does not know.
+func ShortenHelp(root *cobra.Command) {
 	usage := root.UsageFunc()
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
 		cmd.Flags().VisitAll(func(flag *pflag.Flag) {
 			_, isSpan := flag.Value.(*spanValue)
 			if _, isCleaned := flag.Value.(cleanedValue); isSpan || isCleaned && flag.DefValue == "[]" {
 				flag.DefValue = ""
+			}
+			if flag.Value.Type() == "bool" {
+				flag.Value = struct{ pflag.Value }{flag.Value} // hides IsBoolFlag
 			}
 		})
 		return usage(cmd)
