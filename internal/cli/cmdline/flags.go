@@ -116,17 +116,9 @@ func ShortenHelp(root *cobra.Command) {
 	})
 }
 
-// badNumber is what Go says of a flag that is not a number.
-var badNumber = regexp.MustCompile(`: strconv\.\w+: parsing .*`)
-
 // FlagError explains a flag that is unknown or has a bad value.
 func FlagError(cmd *cobra.Command, err error) error {
-	text := badNumber.ReplaceAllStringFunc(err.Error(), func(said string) string {
-		if strings.HasPrefix(said, ": strconv.ParseBool") {
-			return ": use true or false"
-		}
-		return ": use a number"
-	})
+	text := err.Error()
 	if _, unknown := errors.AsType[*pflag.NotExistError](err); unknown && cmd.Use != cmd.Name() { // it takes arguments
 		text += "; " + DashHint(cmd)
 	}

@@ -185,13 +185,16 @@ func proofIn(raw []byte) (Proof, error) {
 	return l.Proof, err
 }
 
+// endAfterMore is the text of the json.SyntaxError for an end that Decoder.More has met.
+const endAfterMore = "unexpected end of JSON input"
+
 // next returns the next value.
 func (v *values) next() ([]byte, error) {
 	var raw json.RawMessage
 	switch err := v.Decode(&raw); {
 	case err != nil && v.limit.N == 0, bytes.Count(raw, []byte("{")) > maxObjects:
 		return nil, ErrTooLarge
-	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
+	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF), err != nil && err.Error() == endAfterMore:
 		return nil, ErrCutOff
 	case err != nil:
 		return nil, err

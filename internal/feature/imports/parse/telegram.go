@@ -167,7 +167,7 @@ func eachChat(t text, visit func(v *values) error, end func(title string) error)
 	var syntax *json.SyntaxError
 	var misfit *json.UnmarshalTypeError
 	switch {
-	case errors.Is(err, io.EOF):
+	case errors.Is(err, io.EOF), errors.As(err, &syntax) && syntax.Error() == "unexpected end of JSON input":
 		return io.ErrUnexpectedEOF
 	case errors.As(err, &syntax) || errors.As(err, &misfit):
 		return refuse("Its JSON is not as Telegram Desktop writes it (%v).", err)
