@@ -218,6 +218,13 @@ func (c *Chat) Proofs() *proof.Proofs { return c.proofs }
 // Servers returns the component that holds the offers of the chat's own servers.
 func (c *Chat) Servers() *server.Offers { return c.servers }
 
+// ProveServer records that an origin has answered for a keeper, whose offer then counts.
+func (c *Chat) ProveServer(keeper demes.DeviceID, origin string) {
+	if offer := c.servers.Prove(keeper, origin); offer != nil {
+		c.pushNotes.Step(keeper, offer)
+	}
+}
+
 // ServerAccess returns who may use the chat's mailbox at this device, if it is a server.
 func (c *Chat) ServerAccess() server.Access { return c.announcer.Access() }
 

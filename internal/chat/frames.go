@@ -182,11 +182,11 @@ var frameKinds = map[reflect.Type]frameKind{
 		return nil
 	}},
 	reflect.TypeFor[*wire.Frame_Server](): {from: keepersToo, anyLine: true, step: func(c *Chat, from demes.DeviceID, f *wire.Frame) error {
-		if err := c.servers.Step(from, f.GetServer()); err != nil {
-			return err
+		counts, err := c.servers.Step(from, f.GetServer())
+		if counts {
+			c.pushNotes.Step(from, f.GetServer())
 		}
-		c.pushNotes.Step(from, f.GetServer())
-		return nil
+		return err
 	}},
 
 	// The node handles these frames, and never passes them to a chat.

@@ -243,6 +243,7 @@ func memberViews(c *Chat) []demes.MemberView {
 		view := demes.MemberView{
 			Device: d.String(), Account: account.String(), Name: k.Name, Online: c.hosts.Online(d), Role: demes.RoleMember, Keeper: true,
 			Held: c.reads.HeldBy(d), Asleep: c.hosts.IsAsleep(d), Server: c.servers.View(d),
+			UnprovedOrigin: c.servers.FailedClaimOf(d),
 		}
 		if by := c.servers.ReplacementOf(d); !by.IsZero() {
 			view.ReplacedBy = by.String()

@@ -25,11 +25,11 @@ func TestAMemberGetsEachAddressOfAServersRelayForCalls(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := nodetest.ForTest(t)
-			ann := w.Add("Ann")
+			web := &fakeServer{origin: tc.origin, calls: session.CallRelay{Port: 3478, IsClosed: tc.isClosed, OverTLS: tc.overTLS}}
+			ann := w.Add("Ann", web.reach)
 			chat := w.Group("Ducks", ann)
 			link, _, err := ann.InviteKeeper(t.Context(), chat)
 			must(t, err)
-			web := &fakeServer{origin: tc.origin, calls: session.CallRelay{Port: 3478, IsClosed: tc.isClosed, OverTLS: tc.overTLS}}
 			w.Add("Box", web.configure).Enter(link)
 			time.Sleep(10 * time.Second)
 

@@ -1,7 +1,15 @@
 package node_test
 
 import (
+	"bufio"
 	"context"
+	"crypto/ed25519"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -23,9 +31,34 @@ type fakeServer struct {
 	origin string
 	calls  session.CallRelay
 	tags   sync.Map
+	key    atomic.Value // its keeper's
 }
 
-func (s *fakeServer) configure(cfg *node.Config)          { cfg.Keeper, cfg.Server = true, s }
+func (s *fakeServer) configure(cfg *node.Config) {
+	cfg.Keeper, cfg.Server = true, s
+	open := cfg.OpenTransport
+	cfg.OpenTransport = func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
+		s.key.Store(key)
+		return open(key, handler)
+	}
+}
+
+// reach makes every name lead to the server, for a member. It answers only requests for its proof.
+func (s *fakeServer) reach(cfg *node.Config) {
+	cfg.Mail.Client.Dial = func(context.Context, string, string) (net.Conn, error) {
+		near, far := net.Pipe()
+		go func() {
+			defer far.Close()
+			if r, err := http.ReadRequest(bufio.NewReader(far)); err == nil && strings.HasPrefix(r.URL.Path, demes.ServerProofPath) {
+				origin, _ := url.Parse(s.origin)
+				proof := wire.ServerProof(s.key.Load().(ed25519.PrivateKey), origin.Hostname(), path.Base(r.URL.Path))
+				_, _ = fmt.Fprintf(far, "HTTP/1.0 200 OK\r\n\r\n%s", proof)
+			}
+		}()
+		return near, nil
+	}
+}
+
 func (s *fakeServer) Offer() session.Server               { return session.Server{Origin: s.origin, Calls: s.calls} }
 func (*fakeServer) SetAccess(demes.ChatID, server.Access) {}
 
@@ -51,10 +84,12 @@ func TestALinkVouchesOnlyForItsKeepersServer(t *testing.T) {
 			must(t, turnMailboxOn(t, ann, chat))
 			ann.Stop()
 			storeRelay(t, ann, chat, serverLikeURL)
+			web := &fakeServer{origin: origin}
+			web.reach(&ann.Config)
 			ann.Start()
 			link, _, err := ann.InviteKeeper(t.Context(), chat)
 			must(t, err)
-			w.Add("Box", (&fakeServer{origin: origin}).configure).Enter(link)
+			w.Add("Box", web.configure).Enter(link)
 			time.Sleep(10 * time.Second)
 			link = ann.Link(chat)
 			ann.Stop()

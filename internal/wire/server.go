@@ -97,7 +97,7 @@ func WithoutPass(url string) string {
 	return strings.TrimSuffix(url, "/"+pass)
 }
 
-// ServerProof returns a keeper's signature that it is the server with a host name (spec/server.md#at-home).
+// ServerProof returns a keeper's signature that it is the server with a host name (spec/server.md#the-proof).
 func ServerProof(key ed25519.PrivateKey, host, nonce string) []byte {
 	return Sign(key, LabelServer, serverProofBody(host, nonce))
 }

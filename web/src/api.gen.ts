@@ -3877,6 +3877,8 @@ export interface components {
             rtt_ms: number | null;
             server?: components["schemas"]["Server"];
             through?: string;
+            /** @description Only for an online keeper: it names this origin, which does not lead to it. Until that changes, it is no server. */
+            unproved_origin?: string;
             unreachable?: boolean;
             verified: boolean;
         };

@@ -32,7 +32,7 @@ type offer struct {
 	Warnings session.ServerWarnings `json:",omitzero"`
 	Calls    callRelay              `json:",omitzero"`
 
-	Replaces []demes.DeviceID `json:",omitempty"` // the lost keepers that had its origin, sorted
+	IsProved bool `json:",omitempty"` // its origin has answered for it, and since then for no other keeper
 
 	isCurrent bool // it was received in this run
 	isDue     bool // its pass has yet to be compared with the chat's relays
@@ -47,12 +47,16 @@ type Offers struct {
 	contents *contents.Contents
 	mailbox  *mailbox.Mailbox
 
-	all map[demes.DeviceID]offer
+	all    map[demes.DeviceID]offer
+	claims map[demes.DeviceID]claim
 }
 
 // NewOffers returns the offers of a chat.
 func NewOffers(facts *session.Facts, roster *session.Roster, peers *session.Peers, out *session.Turn, c *contents.Contents, m *mailbox.Mailbox) *Offers {
-	return &Offers{facts: facts, roster: roster, peers: peers, out: out, contents: c, mailbox: m, all: map[demes.DeviceID]offer{}}
+	return &Offers{
+		facts: facts, roster: roster, peers: peers, out: out, contents: c, mailbox: m,
+		all: map[demes.DeviceID]offer{}, claims: map[demes.DeviceID]claim{},
+	}
 }
 
 // Restore loads the stored offers.
@@ -71,30 +75,40 @@ func (o *Offers) put(keeper demes.DeviceID, one offer) {
 	o.out.Notify(session.Notice{Kind: session.NoticeMembers})
 }
 
-// Step handles a keeper's offer.
-func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) error {
-	relay := wire.ServerRelay(m.GetOrigin(), wire.ServerTag(o.facts.State().Group.ID()), m.GetPass())
+// Step handles a keeper's offer. It reports whether that counts, or waits for its proof.
+func (o *Offers) Step(from demes.DeviceID, m *wire.ServerOffer) (counts bool, err error) {
 	address, _ := pasted.WebApp(m.GetOrigin()) // empty if it is invalid
-	isValid := address == m.GetOrigin()+"/" && wire.ValidServerPass(m.GetPass()) && wire.ValidRelays([]string{relay})
+	isValid := address == m.GetOrigin()+"/" && wire.ValidServerPass(m.GetPass()) && wire.ValidRelays([]string{o.relayOf(m)})
 	if !isValid || o.facts.State().Keepers[from] == nil {
-		return fmt.Errorf("offer of a server from %s: %w", from.Short(), wire.ErrInvalid)
+		return false, fmt.Errorf("offer of a server from %s: %w", from.Short(), wire.ErrInvalid)
 	}
-	last := o.all[from]
+	if last := o.all[from]; !last.IsProved || last.Origin != m.GetOrigin() {
+		o.hold(from, m)
+		return false, nil
+	}
+	delete(o.claims, from)
+	o.apply(from, m)
+	return true, nil
+}
+
+func (o *Offers) relayOf(m *wire.ServerOffer) string {
+	return wire.ServerRelay(m.GetOrigin(), wire.ServerTag(o.facts.State().Group.ID()), m.GetPass())
+}
+
+// apply stores the offer of a keeper that has proved its origin.
+func (o *Offers) apply(from demes.DeviceID, m *wire.ServerOffer) {
+	last, relay := o.all[from], o.relayOf(m)
 	isSame := last.Relay == relay && last.ServesApp == m.GetServesApp() && last.TakesChats == m.GetTakesChats()
 	hasSameState := last.Warnings == warningsOf(m) && last.Calls == callRelayOf(m.GetCalls())
 	if last.isCurrent && isSame && hasSameState {
-		return nil
+		return
 	}
 	asksForMore := last.Origin != m.GetOrigin() || m.GetServesApp() && !last.ServesApp
-	if last.Origin != m.GetOrigin() {
-		last.Replaces = nil
-	}
 	o.put(from, offer{
 		Origin: m.GetOrigin(), Relay: relay, ServesApp: m.GetServesApp(), HasServed: last.HasServed || m.GetServesApp(),
 		Answered: last.Answered && !asksForMore, TakesChats: m.GetTakesChats(), isCurrent: true, isDue: true,
-		Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()), Replaces: last.Replaces,
+		Warnings: warningsOf(m), Calls: callRelayOf(m.GetCalls()), IsProved: true,
 	})
-	return nil
 }
 
 // Review gives the chat the new pass of a server that it uses, if the user may choose relays. It waits until this
@@ -103,7 +117,6 @@ func (o *Offers) Review() {
 	if len(o.all) == 0 {
 		return
 	}
-	o.reviewReplacements()
 	for _, d := range demes.SortedDevices(o.all) {
 		one := o.all[d]
 		hasItsLog := o.peers.IsConnected(d) && o.peers.SettledBy(d) <= o.facts.State().Head.Index
@@ -157,7 +170,10 @@ func (o *Offers) View(keeper demes.DeviceID) *demes.ServerView {
 	if !exists || o.facts.State().Keepers[keeper] == nil || o.IsReplaced(keeper) {
 		return nil
 	}
-	hasServed := one.HasServed || slices.ContainsFunc(one.Replaces, func(lost demes.DeviceID) bool { return o.all[lost].HasServed })
+	hasServed := false // also by a keeper that it has replaced
+	for _, other := range o.all {
+		hasServed = hasServed || other.Origin == one.Origin && other.HasServed
+	}
 	relays, _ := o.chosenRelays()
 	callPort, isCallPortClosed := one.shownCallPort()
 	return &demes.ServerView{

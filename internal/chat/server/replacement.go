@@ -11,62 +11,37 @@ import (
 // A lost server stays in the log until somebody with the right removes it. Meanwhile each device decides for itself
 // which keeper has taken its place (spec/server.md#replacing-a-server).
 
-// reviewReplacements records which keepers each server replaces. That is persisted, because a hidden page has no links.
-func (o *Offers) reviewReplacements() {
-	if len(o.facts.State().Keepers) < 2 {
-		return
-	}
-	for _, d := range demes.SortedDevices(o.facts.State().Keepers) {
-		one, exists := o.all[d]
-		if !exists {
-			continue
-		}
-		if lost := o.predecessorsOf(d, one); !slices.Equal(lost, one.Replaces) {
-			one.Replaces = lost
-			o.put(d, one)
-		}
-	}
-}
-
-// predecessorsOf returns the keepers that a server replaces. Any keeper can claim an origin, so a linked one is never
-// among them.
-func (o *Offers) predecessorsOf(server demes.DeviceID, one offer) (lost []demes.DeviceID) {
+// ReplacementOf returns the server that has proved the origin which a keeper had, or zero. The addresses in the log
+// tell the origin of an older keeper from which this device has no offer.
+func (o *Offers) ReplacementOf(keeper demes.DeviceID) demes.DeviceID {
 	keepers := o.facts.State().Keepers
-	isServing := one.isCurrent && o.peers.IsConnected(server)
+	own, hasOffered := o.all[keeper]
+	if own.IsProved || keepers[keeper] == nil {
+		return demes.DeviceID{}
+	}
 	for _, d := range demes.SortedDevices(keepers) {
-		isOlder := keepers[d].SinceIndex < keepers[server].SinceIndex
-		if !isOlder || o.peers.IsConnected(d) {
-			continue
-		}
-		if slices.Contains(one.Replaces, d) || isServing && o.endpointsOf(d).Has(one.Relay) {
-			lost = append(lost, d)
+		hasBeenServer := hasOffered || keepers[keeper].SinceIndex < keepers[d].SinceIndex
+		if one := o.all[d]; one.IsProved && hasBeenServer && o.endpointsOf(keeper).Has(one.Relay) {
+			return d
 		}
 	}
-	return lost
-}
-
-// ReplacementOf returns the newest server that has taken a keeper's place, or zero.
-func (o *Offers) ReplacementOf(keeper demes.DeviceID) (newest demes.DeviceID) {
-	var since uint64
-	for d, k := range o.facts.State().Keepers {
-		if k.SinceIndex > since && slices.Contains(o.all[d].Replaces, keeper) {
-			newest, since = d, k.SinceIndex
-		}
-	}
-	return newest
+	return demes.DeviceID{}
 }
 
 // IsReplaced reports whether another server has taken a keeper's place.
 func (o *Offers) IsReplaced(keeper demes.DeviceID) bool { return !o.ReplacementOf(keeper).IsZero() }
 
-// ActiveServer returns the first of the active keepers that is a server, or zero.
-func (o *Offers) ActiveServer() demes.DeviceID {
+// ActiveServer returns the first active keeper that has proved its origin, or else the first that names one, or zero.
+func (o *Offers) ActiveServer() (first demes.DeviceID) {
 	for _, keeper := range o.ActiveKeepers() {
-		if len(o.endpointsOf(keeper)) > 0 {
+		if o.all[keeper].IsProved {
 			return keeper
 		}
+		if first.IsZero() && len(o.endpointsOf(keeper)) > 0 {
+			first = keeper
+		}
 	}
-	return demes.DeviceID{}
+	return first
 }
 
 // ActiveKeepers returns the chat's keepers without the replaced ones, sorted.
@@ -84,7 +59,9 @@ func (o *Offers) ReplaceableOrigins() (origins []string) {
 	}
 	var linked mailbox.Servers
 	for _, d := range o.peers.ConnectedKeepers() {
-		linked = append(linked, o.endpointsOf(d)...)
+		if o.FailedClaimOf(d) == "" {
+			linked = append(linked, o.endpointsOf(d)...)
+		}
 	}
 	tag := wire.ServerTag(state.Group.ID())
 	for _, relay := range relays {

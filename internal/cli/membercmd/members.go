@@ -116,6 +116,8 @@ func presence(m demes.MemberView) string {
 		return "revoked by its owner"
 	case m.ReplacedBy != "":
 		return "replaced by " + wording.Short(m.ReplacedBy)
+	case m.UnprovedOrigin != "":
+		return "yes, but " + m.UnprovedOrigin + " does not lead to it"
 	case m.Incompatible && m.Release == demes.ReleaseNewer:
 		return "cannot connect: update your DeMes"
 	case m.Incompatible:

@@ -143,6 +143,9 @@ func (p *person) start(name string) *person {
 	p.Node = must(node.New(node.Config{
 		Store: kept, Files: must(blob.Open(filepath.Join(p.dir, "files")))(t), Name: name, Mail: p.mail, Server: p.server,
 		OpenTransport: func(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
+			if own, isServer := p.server.(*ownServer); isServer {
+				own.SetKey(key)
+			}
 			return byDevice{p.net.Open(key, handler)}, nil
 		},
 	}))(t)

@@ -36,7 +36,8 @@ type Courier struct {
 	call   Call
 	drive  *replicate.Drive // nil: the node stores no files
 	wake   chan struct{}
-	cancel context.CancelFunc // nil: the goroutine has not started
+	ctx    context.Context // ends with Close
+	cancel context.CancelFunc
 	work   sync.WaitGroup
 	newest atomic.Pointer[nostr.Box] // the box whose relays are shown to the user
 
@@ -47,6 +48,8 @@ type Courier struct {
 	written       uint64 // this device's last sequence number
 	reconnectedAt time.Time
 	vouched       mailbox.Servers // the last result of Offers.Endpoints
+	hasStarted    bool            // the courier's goroutine
+	originChecks  map[demes.DeviceID]originCheck
 
 	// Only the courier's goroutine uses these.
 	boxes     []*openBox // of the chat, oldest first
@@ -99,7 +102,11 @@ type openBox struct {
 // must call the worker's Prepare and Update methods before and after each event loop iteration, and Close on exit.
 // drive is nil if the node stores no files.
 func (ms *Mailboxes) Courier(id demes.ChatID, call Call, drive *replicate.Drive) *Courier {
-	return &Courier{ms: ms, id: id, call: call, drive: drive, wake: make(chan struct{}, 1), results: make(chan func(), 2)}
+	ctx, cancel := context.WithCancel(context.Background())
+	return &Courier{
+		ms: ms, id: id, call: call, drive: drive, ctx: ctx, cancel: cancel,
+		wake: make(chan struct{}, 1), results: make(chan func(), 2), originChecks: map[demes.DeviceID]originCheck{},
+	}
 }
 
 // Prepare notifies the chat of the known servers, and whether it may use its relays. The chat's goroutine calls
@@ -132,6 +139,7 @@ func (co *Courier) NeedsPrepare(c *chat.Chat) bool {
 // is due. If there is new work, it starts or wakes the Courier's goroutine. The chat calls Update after each
 // iteration of its event loop.
 func (co *Courier) Update(c *chat.Chat) {
+	co.checkOrigins(c)
 	m := c.Mailbox()
 	if m.Version() == 0 {
 		return
@@ -157,7 +165,7 @@ func (co *Courier) Update(c *chat.Chat) {
 	if planChanged && co.drive != nil {
 		co.drive.SetMailbox(co.id, hasMailbox)
 	}
-	if co.cancel == nil {
+	if !co.hasStarted {
 		co.start()
 	}
 	if last := c.Outbox().LastOwn(); last != co.written { // a new message should not wait out a backoff of minutes
@@ -188,19 +196,15 @@ func (co *Courier) snapshot() state {
 }
 
 func (co *Courier) start() {
-	ctx, cancel := context.WithCancel(context.Background())
-	co.cancel = cancel
+	co.hasStarted = true
 	co.ms.mu.Lock()
 	co.ms.couriers[co.id] = co
 	co.ms.mu.Unlock()
-	co.work.Go(func() { co.run(ctx) })
+	co.work.Go(func() { co.run(co.ctx) })
 }
 
 // Close stops the goroutines that read and post the chat's relay messages, and waits for them to exit.
 func (co *Courier) Close() {
-	if co.cancel == nil {
-		return
-	}
 	co.cancel()
 	co.work.Wait()
 	co.ms.mu.Lock()

@@ -21,6 +21,7 @@ func (s *Server) serveProof(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Access-Control-Allow-Origin", "*") // the browser app can be at another origin
 	w.Header().Set("Cache-Control", "no-store")
 	_, _ = w.Write(wire.ServerProof(s.key, s.origin.Hostname(), nonce)) // the client has left
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/demes-chat/demes/internal/feature/mailbox/nostr"
 	"github.com/demes-chat/demes/internal/node"
 	"github.com/demes-chat/demes/internal/node/transporttest"
+	"github.com/demes-chat/demes/internal/feature/server"
 	"github.com/demes-chat/demes/internal/store"
 	"github.com/demes-chat/demes/internal/wire"
 )
@@ -140,6 +141,9 @@ func (d *device) firstName() string {
 }
 
 func (d *device) openTransport(key ed25519.PrivateKey, handler node.Handler) (node.Transport, error) {
+	if web, isServer := d.server.(*server.Server); isServer {
+		web.SetKey(key)
+	}
 	endpoint := d.world.network.Open(key, handler)
 	d.endpoint.Store(endpoint)
 	d.setOffline(d.offline.Load())

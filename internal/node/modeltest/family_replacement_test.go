@@ -312,29 +312,72 @@ func TestOnlyWhoMayInviteReplacesAServer(t *testing.T) {
 }
 
 // The other keeper claims the server's name, and stays linked while that is down.
-func TestAServerThatReturnsIsNoLongerReplaced(t *testing.T) {
+// addNamesake has a member add a second server that was started with the family's name.
+func (f *familyWorld) addNamesake(by *phone) *ownServer {
+	other, _ := f.startOtherServer(serverName)
+	f.visit(by, func() {
+		invite, _, err := by.InviteKeeper(ctx, f.chat)
+		f.must(err)
+		_, err = other.Join(ctx, invite, "", "")
+		f.must(err)
+		f.pass(time.Minute)
+	})
+	f.visitInRounds(2)
+	return other
+}
+
+func (f *familyWorld) requireShownServer(p *phone, want *ownServer) {
+	f.t.Helper()
+	f.visit(p, nil)
+	if shown := serversIn(p.lastChats[f.chat]); !slices.Equal(shown, []string{want.id.String()}) {
+		f.fatalf("%s shows the servers %.8s, want %s", p.name, shown, want.id.Short())
+	}
+}
+
+func TestAKeeperThatOnlyClaimsTheNameIsNoServer(t *testing.T) {
+	longtest.Only(t)
+	familyScene(t, func(f *familyWorld, ben, _, cy, di *phone) {
+		relays := func() (urls []string) {
+			f.visit(ben, func() {
+				v, err := ben.Mailbox(ctx, f.chat)
+				f.must(err)
+				for _, relay := range v.Relays {
+					urls = append(urls, relay.URL)
+				}
+			})
+			return urls
+		}
+		before := relays()
+		other := f.addNamesake(cy)
+		f.requireShownServer(ben, f.server)
+		if after := relays(); !slices.Equal(after, before) {
+			f.fatalf("the admin's device has moved the mailbox from %q to %q", before, after)
+		}
+		isUnproved := func(m demes.MemberView) bool { return m.Device == other.id.String() && m.UnprovedOrigin != "" }
+		f.visit(cy, func() {
+			f.pass(time.Minute)
+			if members := cy.view().Members; !slices.ContainsFunc(members, isUnproved) {
+				f.fatalf("Cy is not told that the name leads elsewhere: %+v", members)
+			}
+		})
+		f.server.stop()
+		f.requireShownServer(cy, f.server)
+		f.server.start()
+		f.requireVisits(3, f.beginMessage(di)) // one for each reader
+	})
+}
+
+func TestTheServerIsWhereTheNameLeads(t *testing.T) {
 	longtest.Only(t)
 	familyScene(t, func(f *familyWorld, ben, ana, cy, di *phone) {
 		f.loseAdmins(ben, ana, cy)
-		other, link := f.startOtherServer(serverName)
-		f.requireRefusal(cy, link)
-		f.visit(cy, func() {
-			invite, _, err := cy.InviteKeeper(ctx, f.chat)
-			f.must(err)
-			_, err = other.Join(ctx, invite, "", "")
-			f.must(err)
-			f.pass(time.Minute)
-		})
-		f.visitInRounds(2)
-		f.requireVisits(1, f.beginMessage(di))
-		f.server.stop()
-		f.visit(cy, nil)
-		if shown := serversIn(cy.lastChats[f.chat]); !slices.Equal(shown, []string{other.id.String()}) {
-			f.fatalf("Cy shows the servers %.8s", shown)
+		first, second := f.server, f.addNamesake(cy)
+		for _, now := range []*ownServer{second, first} { // both keep running
+			f.server = now
+			f.visitInRounds(2)
+			f.requireShownServer(cy, now)
+			f.requireVisits(1, f.beginMessage(di))
+			f.requireVisits(1, f.beginMessage(cy))
 		}
-		f.server.start()
-		f.visitInRounds(2)
-		f.requireVisits(1, f.beginMessage(di))
-		f.requireVisits(1, f.beginMessage(cy))
 	})
 }

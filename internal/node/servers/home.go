@@ -18,8 +18,8 @@ var valueAnswers = storekey.NewProfile("home servers", storekey.InExport, storek
 
 var errNoHome = demes.Problem(demes.CodeBadInput, "None of your chats has a server that takes further chats", "Ask whoever runs your server for a setup link.")
 
-// answer is the user's decision whether new chats use a server. Any keeper can claim any origin, so a yes holds only
-// for the server of the chat in which the user has seen it.
+// answer is the user's decision whether new chats use a server. A yes holds only for the server of the chat in which
+// the user has seen it.
 type answer struct {
 	Chat string
 	Use  bool
@@ -209,6 +209,18 @@ func hadMailboxAtPredecessor(v demes.ChatView, h *home) bool {
 		return len(lost) > 0
 	}
 	return slices.ContainsFunc(lost, isInUse)
+}
+
+// replacedBy returns a chat's offline keepers that had the origin of another.
+func replacedBy(v demes.ChatView, keeper, origin string) (lost []demes.MemberView) {
+	for _, m := range v.Members {
+		hasOrigin := m.Server != nil && m.Server.Origin == origin
+		isAnotherOffline := m.Device != keeper && !m.Online
+		if m.ReplacedBy == keeper || hasOrigin && isAnotherOffline {
+			lost = append(lost, m)
+		}
+	}
+	return lost
 }
 
 // follow asks a home server to join a chat in place of its predecessor.

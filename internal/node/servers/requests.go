@@ -40,6 +40,7 @@ var (
 	errFull        = demes.Problem(demes.CodeChatFull, "The server takes no more chats", "Remove it from a chat that you no longer need, or ask whoever runs it.")
 	errOtherOrigin = demes.Problem(demes.CodeNotAllowed, "Only admins can move this chat to another address", "Start the new server with the name of the lost one.")
 	errStartedAnew = demes.Problem(demes.CodeNotAllowed, "This group has started anew", "Use the setup link for the new group.")
+	errNotAtOrigin = demes.Problem(demes.CodeUnreachable, "The server's name does not lead to it", "To find the cause, run demes node doctor on the server.")
 	errOutdated    = demes.Problem(demes.CodeRefused, "The server's answer cannot be read", "Update DeMes here and on the server.")
 )
 
@@ -214,22 +215,12 @@ func (rs *Requests) begin(ctx context.Context, id demes.ChatID, r *request) erro
 // links in a chat without a server.
 func (rs *Requests) removeReplaced(ctx context.Context, id demes.ChatID, r *request) error {
 	v, err := rs.cfg.Chats.Chat(ctx, id)
-	for _, lost := range replacedBy(v, r.Keeper.String(), r.Origin) {
-		_ = rs.cfg.Chats.RemoveMember(ctx, id, parseDevice(lost.Device)) // if this user may not, an admin's device does
-	}
-	return err
-}
-
-// replacedBy returns a chat's offline keepers that had the origin of another.
-func replacedBy(v demes.ChatView, keeper, origin string) (lost []demes.MemberView) {
-	for _, m := range v.Members {
-		hasOrigin := m.Server != nil && m.Server.Origin == origin
-		isAnotherOffline := m.Device != keeper && !m.Online
-		if m.ReplacedBy == keeper || hasOrigin && isAnotherOffline {
-			lost = append(lost, m)
+	for _, lost := range v.Members {
+		if lost.ReplacedBy == r.Keeper.String() {
+			_ = rs.cfg.Chats.RemoveMember(ctx, id, parseDevice(lost.Device)) // if this user may not, an admin's device does
 		}
 	}
-	return lost
+	return err
 }
 
 // update changes the requests, and persists them.
@@ -347,9 +338,9 @@ func (rs *Requests) attempt(ctx context.Context, id demes.ChatID, r *request) (i
 	if err != nil || said.GetState() != wire.JoinAnswer_WELCOME {
 		return false, err
 	}
-	offer := rs.awaitOffer(ctx, id, r.Keeper)
+	offer, err := rs.awaitOffer(ctx, id, r.Keeper)
 	if offer == nil || !rs.isOpen(id, r) {
-		return false, nil
+		return false, err
 	}
 	if offer.Origin != r.Origin { // the user has agreed to that name, and is asked about another
 		return true, nil
@@ -411,17 +402,23 @@ func (rs *Requests) ask(ctx context.Context, r *request, link *wire.Link) (*wire
 	return nil, errNotItsOwn
 }
 
-// awaitOffer returns a keeper's offer once it is linked, or nil after the offerTimeout.
-func (rs *Requests) awaitOffer(ctx context.Context, id demes.ChatID, keeper demes.DeviceID) *demes.ServerView {
+// awaitOffer returns a keeper's offer once it is linked and proved, or nil after the offerTimeout.
+func (rs *Requests) awaitOffer(ctx context.Context, id demes.ChatID, keeper demes.DeviceID) (*demes.ServerView, error) {
 	ctx, cancel := context.WithTimeout(ctx, offerTimeout)
 	defer cancel()
+	var failure error
 	for {
 		v, err := rs.cfg.Chats.Chat(ctx, id)
-		if m := findKeeper(v, keeper.String()); m != nil && m.Online && m.Server != nil {
-			return m.Server
+		m := findKeeper(v, keeper.String())
+		switch {
+		case m == nil:
+		case m.UnprovedOrigin != "": // a retry may still succeed
+			failure = errNotAtOrigin
+		case m.Online && m.Server != nil:
+			return m.Server, nil
 		}
 		if err != nil || !timing.Sleep(ctx, pollInterval) {
-			return nil
+			return nil, failure
 		}
 	}
 }

@@ -24,7 +24,6 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
   if (keepers.length === 0) return null
   const mayRead = mayBeReadByServer(chat)
   const nameOf = (keeper: Member) => names.get(keeper.device) ?? ''
-  const isReplaced = (keeper: Member) => keepers.some((other) => other.device !== keeper.device && other.online && other.server?.origin === keeper.server?.origin)
   return (
     <section className="panel-part" aria-labelledby="keepers">
       <h2 id="keepers">{t('Servers')}</h2>
@@ -36,6 +35,7 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
               <span className="member-name">{nameOf(keeper)}</span>
               {knows && <span className="hint">{keeper.online ? t('online') : (whyApart([keeper]) ?? unreachableState([keeper]) ?? t('offline'))}</span>}
               {keeper.replaced_by !== undefined && <span className="hint">{t('A new server has replaced it.')}</span>}
+              {keeper.unproved_origin !== undefined && <span className="hint">{tRich('It claims the address {host}, which does not lead to it.', { host: <bdi>{hostOf({ origin: keeper.unproved_origin })}</bdi> })}</span>}
               {keeper.server !== undefined && <span className="hint server-words">{tRich('Server at {host}', { host: <bdi>{hostOf(keeper.server)}</bdi> })}. {serverTrust(keeper.server)}</span>}
             </span>
             {canRemove(chat, me, keeper) && (
@@ -48,13 +48,13 @@ export function Keepers({ chat, names, me }: { chat: Chat; names: Map<string, st
       <ConfirmDialog
         open={removing !== null}
         title={t('Remove {name}?', { name: names.get(shown?.device ?? '') ?? '' })}
-        description={shown?.server?.in_use === true && !isReplaced(shown) ? t('This chat’s mailbox is there. Without another one, this cuts off members who use a browser.') : t('It gets no more messages. Nothing is lost.')}
+        description={shown?.server?.in_use === true ? t('This chat’s mailbox is there. Without another one, this cuts off members who use a browser.') : t('It gets no more messages. Nothing is lost.')}
         action={t('Remove')}
         icon="leave"
         onConfirm={async () => removing !== null && session.attempt(session.api.removeMember(chat.id, removing.device))}
         onClose={() => setRemoving(null)}
       >
-        {removing?.server !== undefined && !isReplaced(removing) && <Dependents chat={chat} />}
+        {removing?.server !== undefined && <Dependents chat={chat} />}
       </ConfirmDialog>
     </section>
   )

@@ -5,8 +5,6 @@ package nostr
 import (
 	"bufio"
 	"context"
-	"crypto/ed25519"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -16,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/platform/publicnet"
 )
 
@@ -38,7 +35,10 @@ type homeTransport struct {
 // RoundTrip implements http.RoundTripper for requests without a body. It tries the addresses at home first, because
 // many routers drop connections from inside to their public address.
 func (t *homeTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	verify := t.verifierFor("ws" + strings.TrimPrefix(r.URL.String(), "http"))
+	verify, isProof := r.Context().Value(verifierKey{}).(ProofVerifier)
+	if !isProof {
+		verify = t.verifierFor("ws" + strings.TrimPrefix(r.URL.String(), "http"))
+	}
 	if verify == nil || r.URL.Scheme != "https" || !t.proxy.IsDirect(r.URL) {
 		return t.public.RoundTrip(r)
 	}
@@ -68,32 +68,21 @@ func (t *homeTransport) dial(r *http.Request, address string, verify ProofVerifi
 	if err := conn.Handshake(); err != nil {
 		return nil, err
 	}
-	nonce := rand.Text()
-	proof, err := requestProof(conn, r.URL.Host, nonce)
+	err = prove(ctx, "https://"+r.URL.Host, verify, func(request *http.Request) (*http.Response, error) { return exchange(conn, request) })
+	if errors.Is(err, errOtherServer) {
+		return nil, errNoProof
+	}
 	if err != nil {
 		return nil, err
-	}
-	if !verify(r.URL.Hostname(), nonce, proof) {
-		return nil, errNoProof
 	}
 	stop()
 	return conn, nil
 }
 
-// requestProof returns the body of the response to a nonce, and leaves conn open for the next request.
-func requestProof(conn net.Conn, host, nonce string) ([]byte, error) {
-	request, err := http.NewRequest(http.MethodGet, "https://"+host+demes.ServerProofPath+nonce, nil)
-	if err != nil {
-		return nil, err
-	}
-	request.Header.Set("User-Agent", userAgent)
+// exchange sends a request, and leaves conn open for the next.
+func exchange(conn net.Conn, request *http.Request) (*http.Response, error) {
 	if err := request.Write(conn); err != nil {
 		return nil, err
 	}
-	response, err := http.ReadResponse(bufio.NewReader(io.LimitReader(conn, maxInfo)), request)
-	if err != nil {
-		return nil, err
-	}
-	defer response.Body.Close()
-	return io.ReadAll(io.LimitReader(response.Body, ed25519.SignatureSize+1))
+	return http.ReadResponse(bufio.NewReader(io.LimitReader(conn, maxInfo)), request)
 }
