@@ -34,12 +34,17 @@ var drawnDeeds = []struct {
 	{1, (*denseWorld).removeSomebody, true},
 	{1, (*denseWorld).leaveGroup, true},
 	{1, (*denseWorld).startTimer, true},
+	{8, (*denseWorld).switchHistory, true},
+	{1, (*denseWorld).closePosting, true},
 }
+
+// firstDeeds is the number of the deeds with which the oldest kept seeds were drawn. A further deed would change their stories.
+const firstDeeds = 11
 
 // doAnything has a member do up to two drawn deeds. One who is removed writes on for as long as it can.
 func (w *denseWorld) doAnything(v *visitor) {
 	var urn []int
-	for i, d := range drawnDeeds {
+	for i, d := range drawnDeeds[:w.deeds] {
 		urn = append(urn, slices.Repeat([]int{i}, d.weight)...)
 	}
 	for range 1 + w.IntN(2) {

@@ -31,6 +31,7 @@ var notOwed = []struct {
 	{"an invitation to a private chat travels in a shared chat, and its author has left the only one", func(w *denseWorld, v *visitor, it *item) bool {
 		return it.chat != w.chat && w.isOut(it.author.owner) && !v.hasJoined(it.chat)
 	}},
+	{"only admins post", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayBeBarred(it) }},
 	{"its timer may have run out", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayHaveExpired(it) }},
 	{"by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
 		return it.kind == kindFile && !slices.Contains(it.known, v) && time.Since(it.writtenAt) > maxFileAge

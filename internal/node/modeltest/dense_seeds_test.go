@@ -41,10 +41,11 @@ func playDense(t *testing.T, seed uint64, story func(*testing.T) *denseWorld) (f
 	return findings
 }
 
-// playDenseSeed draws and plays the world of a seed.
-func playDenseSeed(t *testing.T, seed uint64, bugs planted.Bugs) (findings []string) {
+// playDenseSeed draws and plays the world of a seed, with the first deeds of drawnDeeds.
+func playDenseSeed(t *testing.T, seed uint64, deeds int, bugs planted.Bugs) (findings []string) {
 	return playDense(t, seed, func(t *testing.T) *denseWorld {
 		w := drawDenseWorld(t, seed, bugs)
+		w.deeds = deeds
 		visits := denseVisits
 		if episode := []func() agenda{w.holiday, w.nap, nil, nil}[seed/2%4]; episode != nil {
 			before := w.IntN(8)
@@ -90,7 +91,9 @@ func playSeeds(t *testing.T, usual []uint64, play func(*testing.T, uint64) (find
 }
 
 func TestDenseWorldsOweEverything(t *testing.T) {
-	playSeeds(t, []uint64{1, 12, 16}, func(t *testing.T, seed uint64) []string { return playDenseSeed(t, seed, planted.Bugs{}) })
+	playSeeds(t, []uint64{1, 12, 16}, func(t *testing.T, seed uint64) []string {
+		return playDenseSeed(t, seed, len(drawnDeeds), planted.Bugs{})
+	})
 }
 
 func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
@@ -116,6 +119,6 @@ func TestSeedsOfDenseWorldsThatHaveFoundAFault(t *testing.T) {
 		{2155285918, "a further commit outdates the enclosure of a pending message"},
 		{25359097835, "a member who has left counts as lacking the last message"},
 	} {
-		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, planted.Bugs{})) })
+		t.Run(c.fault, func(t *testing.T) { reportDense(t, playDenseSeed(t, c.seed, firstDeeds, planted.Bugs{})) })
 	}
 }

@@ -41,6 +41,7 @@ func (w *denseWorld) judgeSigns(present []*visitor, isStay bool) {
 		w.recordKeys(v, shown[v], isStay)
 		w.judgeTicks(v, shown[v])
 		w.judgeOut(v, shown[v])
+		w.judgeBarred(v, shown[v])
 		w.judgeRejection(v)
 		w.judgeSaved(v)
 		if !isStay {

@@ -1,6 +1,7 @@
 package modeltest
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -129,6 +130,7 @@ func (w *denseWorld) awaitFirstParts() {
 // answerPrompts opens a link that the user was given, and does what the page asks.
 func (w *denseWorld) answerPrompts(v *visitor) {
 	if v.link != "" {
+		v.openedAt = cmp.Or(v.openedAt, time.Now())
 		if _, err := v.Join(ctx, v.link, "", ""); w.did(v, "opens a link", err) {
 			v.link = ""
 		}

@@ -16,6 +16,7 @@ import (
 //	dense_agenda_test.go  who visits when, and how the visit ends
 //	dense_visit_test.go   the course of one visit
 //	dense_deeds_test.go   what a visitor does
+//	dense_settings_test.go  what an admin sets, and who may read and write then
 //	dense_owed_test.go    what is owed at which visit, and what is not owed
 //	dense_out_test.go     what those who are out can read and write
 //	dense_signs_test.go   whether the signs are true
@@ -31,6 +32,10 @@ type denseWorld struct {
 	relayLost  time.Time // when the relay last lost its notes
 	newLinks   int       // that replace failed ones
 	findings   []string
+
+	deeds           int      // how many of the drawnDeeds it draws
+	historySwitches []decree // on and off in turns
+	postingClosed   *decree  // nil: everybody may post
 }
 
 // visitor is a device, and what its user has seen on it.
@@ -38,6 +43,7 @@ type visitor struct {
 	*device
 	link          string    // that its user has been given, and has yet to open
 	invitedAt     time.Time // zero: it was there from the beginning
+	openedAt      time.Time // when it first tried to open a link
 	sleptAt       time.Time // zero: its lid is open
 	joinedAt      map[demes.ChatID]time.Time
 	gotAt         map[*item]time.Time
@@ -109,6 +115,7 @@ const densePeople = 4
 // asked to join by mail, and with setup.meets the installed devices have then been connected.
 func newDenseWorld(t *testing.T, seed uint64, setup mailSetup, bugs planted.Bugs) *denseWorld {
 	w := &denseWorld{mailWorld: &mailWorld{world: newEmptyWorld(t, seed), mailSetup: setup, isMeeting: setup.meets}, exits: map[*person]exit{}}
+	w.deeds = len(drawnDeeds)
 	w.mail, w.bugs, w.linksShareHistory = w.mailWorld, bugs, false
 	w.allRelays = append(w.allRelays, w.relays.Add("wss://one.example"))
 	w.suggested = []string{w.allRelays[0].URL}
@@ -244,13 +251,6 @@ func (it *item) in(shown map[string]demes.MessageView) (demes.MessageView, bool)
 	return m, isShown
 }
 
-// ruleEarlier is promise C3: the history is off in these worlds.
-const ruleEarlier rule = "earlier"
-
-func (w *denseWorld) wasInvitedAfter(p *person, it *item) bool {
-	return !it.settledAt.IsZero() && !slices.ContainsFunc(w.devicesOf(p), func(v *visitor) bool { return !v.invitedAt.After(it.settledAt) })
-}
-
 func (w *denseWorld) recordShown(v *visitor, it *item, m demes.MessageView) {
 	if m.Position != nil && v.owner != it.author.owner && it.settledAt.IsZero() {
 		it.settledAt = time.Now()
@@ -259,9 +259,7 @@ func (w *denseWorld) recordShown(v *visitor, it *item, m demes.MessageView) {
 		return
 	}
 	v.gotAt[it] = time.Now()
-	if it.chat == w.chat && it.kind != kindEdit && w.wasInvitedAfter(v.owner, it) {
-		w.flag(ruleEarlier, v, "reads %s, which had settled before its person was invited", it.word)
-	}
+	w.judgeEarlier(v, it)
 	if it.kind == kindFile {
 		w.judgeContent(v, it, m)
 	}
