@@ -142,7 +142,7 @@ func jsonName(tag string) string {
 func typeText(t types.Type) string {
 	signature, is := t.(*types.Signature)
 	if !is {
-		return types.TypeString(types.Unalias(t), (*types.Package).Name)
+		return types.TypeString(resolved(t), (*types.Package).Name)
 	}
 	list := func(tuple *types.Tuple) (texts []string) {
 		for v := range tuple.Variables() {
@@ -159,6 +159,15 @@ func typeText(t types.Type) string {
 		text += " (" + strings.Join(out, ", ") + ")"
 	}
 	return text
+}
+
+// resolved follows an alias, unless it is one of Go's own: what those stand for changes with Go's releases.
+func resolved(t types.Type) types.Type {
+	alias, is := t.(*types.Alias)
+	if !is || alias.Obj().Pkg() == nil || !strings.Contains(alias.Obj().Pkg().Path(), ".") {
+		return t
+	}
+	return resolved(alias.Rhs())
 }
 
 func typeParameters(list *types.TypeParamList) string {
