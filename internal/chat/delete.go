@@ -35,6 +35,7 @@ func (c *Chat) Delete(now demes.Now) error {
 		return c.Leave(now) // returns the error that explains why a keeper cannot leave
 	}
 	c.deletedAt = max(now.Wall, 1)
+	c.roster.MarkDeleted()
 	c.out.Put(valueDeleted, journal.Number(uint64(c.deletedAt)))
 	c.out.Batch().DeleteContents = true
 	c.out.MakeStrict()

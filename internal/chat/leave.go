@@ -40,6 +40,9 @@ var valueLeaving = storekey.NewChat("leaving", storekey.InBackup, storekey.Delet
 // was handing over Raft leadership.
 func (c *Chat) resumeLeave(values journal.Values) {
 	c.deletedAt = int64(journal.ReadNumber(values[valueDeleted]))
+	if c.deletedAt != 0 {
+		c.roster.MarkDeleted()
+	}
 	if c.deletedAt != 0 || len(values[valueLeaving]) > 0 {
 		_ = c.Leave(c.facts.Now()) // does nothing if the leave event is already written
 	}

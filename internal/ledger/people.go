@@ -49,13 +49,27 @@ func (s *State) People() map[demes.AccountID]bool {
 	return people
 }
 
+// Electorate returns how many people have a device that may get a vote. It decides the size of the council.
+func (s *State) Electorate() int {
+	people := map[demes.AccountID]bool{}
+	for _, m := range s.Members {
+		if m.IsEligible() {
+			people[m.Account] = true
+		}
+	}
+	return len(people)
+}
+
+// IsEligible reports whether the device may get a vote: its user has accepted the chat, and has not left. m may be nil.
+func (m *Member) IsEligible() bool { return m != nil && !m.Leaving && !m.IsRequested() }
+
 // Succession returns the members in order of priority for becoming Raft leader. Members in the last committed
-// ranking come first, then the others by id. Members that have left are omitted.
+// ranking come first, then the others by id. Members that are not eligible are omitted.
 func (s *State) Succession() []demes.DeviceID {
 	out := make([]demes.DeviceID, 0, len(s.Members))
 	listed := make(map[demes.DeviceID]bool, len(s.Members))
 	add := func(d demes.DeviceID) {
-		if m := s.Members[d]; m != nil && !m.Leaving && !listed[d] {
+		if s.Members[d].IsEligible() && !listed[d] {
 			listed[d] = true
 			out = append(out, d)
 		}

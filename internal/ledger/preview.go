@@ -42,7 +42,7 @@ func (s *State) IsTakeover(voters []demes.DeviceID) bool {
 	if len(voters) == 0 || s.Planted.Has(planted.Meek) {
 		return false
 	}
-	return council.IsTakeover(s.ownersOf(s.Council), s.ownersOf(voters), len(s.People()))
+	return council.IsTakeover(s.ownersOf(s.Council), s.ownersOf(voters), s.Electorate())
 }
 
 // Admits reports whether a voter that knows the given rules may append or sign a record. record may be nil.

@@ -83,11 +83,14 @@ func (s *State) IsPassingVote() bool {
 	if len(s.Council) != 1 || s.Council[0] == s.Host || host == nil {
 		return false
 	}
-	return host.IsBrowser() || !host.Leaving && len(s.People()) > 2
+	return host.IsBrowser() || !host.Leaving && s.Electorate() > 2
 }
 
 // IsBrowser reports whether the device says that it runs in a browser. m may be nil.
 func (m *Member) IsBrowser() bool { return m != nil && wire.IsBrowser(m.Addresses) }
+
+// IsRequested reports whether the device says that its user has not accepted the chat. m may be nil.
+func (m *Member) IsRequested() bool { return m != nil && wire.IsRequest(m.Addresses) }
 
 // Settings are the chat-wide options that the founder and admins can set.
 type Settings struct {

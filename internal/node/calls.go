@@ -76,6 +76,9 @@ func (cs *chats) enterCall(ctx context.Context, id demes.ChatID, offer demes.Cal
 			joining.Start = c.At(now).Features().Calls.Start
 		}
 		session, err = cs.calls.Join(id, joining)
+		if err == nil {
+			r.acceptImplicitly() // a call needs connections to the others
+		}
 		return err
 	})
 	if err != nil {

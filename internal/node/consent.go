@@ -52,7 +52,7 @@ func (cs *chats) checkUnblocked(account demes.AccountID) error {
 }
 
 // AcceptChat records that the user agrees to be in a chat to which somebody else added them. Until then, that chat
-// suppresses notifications, read receipts and typing indicators.
+// suppresses notifications, read receipts and typing indicators, and connects to no stranger.
 func (cs *chats) AcceptChat(ctx context.Context, id demes.ChatID) error {
 	if _, err := cs.find(id); err != nil {
 		return err
@@ -67,12 +67,31 @@ func (cs *chats) AcceptChat(ctx context.Context, id demes.ChatID) error {
 	return nil
 }
 
+// acceptByManaging accepts a chat if it is a request, because the user invites to it or continues it. That needs
+// connections to its members.
+func (cs *chats) acceptByManaging(ctx context.Context, id demes.ChatID) error {
+	if !cs.consent.IsRequest(id) {
+		return nil
+	}
+	return cs.AcceptChat(ctx, id)
+}
+
 // sharesAcceptedChat reports whether an account is a member of an active chat that the user has agreed to be in.
 func (cs *chats) sharesAcceptedChat(account string) bool {
 	return slices.ContainsFunc(withoutDeleted(cs.listed()), func(r *runner) bool {
 		v := r.feed.Last()
 		isAccepted := v.Phase == demes.PhaseLive && v.Request == nil && !cs.consent.IsRequest(r.id)
 		return isAccepted && slices.ContainsFunc(v.Members, func(m demes.MemberView) bool { return m.Account == account && !m.Keeper })
+	})
+}
+
+// mayBringChats reports whether a person may have this device join further chats, which connects it to them. They must
+// not be known only as a member of somebody else's request.
+func (cs *chats) mayBringChats(account demes.AccountID) bool {
+	return slices.ContainsFunc(cs.runners(), func(r *runner) bool {
+		in, by := r.members.Load(), cs.consent.RequestedBy(r.id)
+		isMember := in != nil && len(in.people[account]) > 0
+		return isMember && (by == nil || by.Account == account.String() || account == cs.me.Account)
 	})
 }
 
@@ -104,8 +123,15 @@ func (n *Node) Join(ctx context.Context, link, address, name string) (string, er
 // outgoing message, it records that the user agrees to be in the chat.
 func (r *runner) acceptByWriting() {
 	isContent := func(item journal.OutboxItem) bool { return item.Kind.HasContent() }
+	if slices.ContainsFunc(r.chat.Outbox().Unsigned(), isContent) {
+		r.acceptImplicitly()
+	}
+}
+
+// acceptImplicitly accepts the chat if it is a request, because the user takes part in it.
+func (r *runner) acceptImplicitly() {
 	_, reopened := r.chat.Roster().NeedsConsent()
-	if !r.consent.IsRequest(r.id) && !reopened || !slices.ContainsFunc(r.chat.Outbox().Unsigned(), isContent) {
+	if !r.consent.IsRequest(r.id) && !reopened {
 		return
 	}
 	r.chat.Roster().Accept()

@@ -61,17 +61,16 @@ func (p *party) receiptOf(id demes.ChatID, other *party) (read uint64) {
 
 func TestARequestIsSilentUntilItIsAccepted(t *testing.T) {
 	for how, accept := range map[string]func(ann, bo *party, id demes.ChatID){
-		"by a call":  func(_, bo *party, id demes.ChatID) { _ = bo.AcceptChat(context.Background(), id) },
-		"by writing": func(_, bo *party, id demes.ChatID) { bo.say(id, "hi") },
-		"by a link":  func(ann, bo *party, id demes.ChatID) { bo.join(ann.invite(id), "") },
-		"as the host": func(ann, bo *party, id demes.ChatID) {
-			_ = ann.Handover(context.Background(), id, new(bo.device()))
-			bo.w.until("Bo hosts", func() bool { host := ann.chat(id).Host; return host != nil && host.Name == "Bo" })
-			bo.looks(id)
-			if ann.receiptOf(id, bo) != 0 {
-				bo.w.t.Error("the host tells how far it has read a request")
+		"by a call":   func(_, bo *party, id demes.ChatID) { _ = bo.AcceptChat(context.Background(), id) },
+		"by writing":  func(_, bo *party, id demes.ChatID) { bo.say(id, "hi") },
+		"by a link":   func(ann, bo *party, id demes.ChatID) { bo.join(ann.invite(id), "") },
+		"by inviting": func(_, bo *party, id demes.ChatID) { bo.invite(id) },
+		"before it can host": func(ann, bo *party, id demes.ChatID) {
+			if ann.Handover(context.Background(), id, new(bo.device())) == nil {
+				bo.w.t.Error("Bo can be made the host of a request")
 			}
 			_ = bo.AcceptChat(context.Background(), id)
+			bo.w.until("Bo can host", func() bool { return ann.Handover(context.Background(), id, new(bo.device())) == nil })
 		},
 	} {
 		t.Run(how, func(t *testing.T) {
@@ -229,12 +228,12 @@ func TestAStrangersRequestDoesNotNotify(t *testing.T) {
 	longtest.OrRace(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
-		_, all := w.group("Ann", "Bo")
-		ann, bo, cy := all[0], all[1], w.add("Cy")
-		party := ann.brings(bo, "Party")
-		w.letIn(party, ann, cy)
-		w.until("Bo and Cy meet in the request", func() bool { return bo.online(party) == 3 && cy.online(party) == 3 })
-		cy.say(cy.brings(bo, "Offer"), "buy now")
+		shared, all := w.group("Ann", "Bo")
+		ann, bo := all[0], all[1]
+		ann.brings(bo, "Party")
+		bo.ok(bo.LeaveChat(t.Context(), shared))
+		time.Sleep(time.Minute)
+		ann.say(ann.brings(bo, "Offer"), "buy now")
 		bo.isNotified("they share only a request", "")
 	})
 }

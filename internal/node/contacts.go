@@ -15,13 +15,14 @@ import (
 // contacts connects one chat with the node's connection manager (package links). It tells the chat which peers
 // connect and disconnect, and tells the manager which peers the chat needs.
 type contacts struct {
-	links   *links.Chat
-	stale   bool             // the chat's members may have changed since SetContacts
-	line    uint64           // the chat's line (log branch) at that time
-	phase   demes.Phase      // its phase at that time
-	keepers []demes.DeviceID // its keepers at that time, without the replaced ones
-	former  former
-	surveys uint64 // how many round-trip surveys the chat has requested
+	links      *links.Chat
+	stale      bool             // the chat's members may have changed since SetContacts
+	line       uint64           // the chat's line (log branch) at that time
+	phase      demes.Phase      // its phase at that time
+	keepers    []demes.DeviceID // its keepers at that time, without the replaced ones
+	former     former
+	isSecluded bool   // the chat was a request at that time
+	surveys    uint64 // how many round-trip surveys the chat has requested
 
 	connectedAt int64 // Mono ms when the newest connection began
 }
@@ -82,6 +83,9 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 	if keepers := c.Servers().ActiveKeepers(); !slices.Equal(keepers, t.keepers) {
 		t.keepers, t.stale = keepers, true
 	}
+	if isSecluded := c.Roster().IsSecluded(); isSecluded != t.isSecluded {
+		t.isSecluded, t.stale = isSecluded, true
+	}
 	if next := t.former.next; next != 0 && next <= now.Mono {
 		t.stale = true
 	}
@@ -102,12 +106,24 @@ func (t *contacts) update(c *chat.Chat, self demes.DeviceID, now demes.Now) (cha
 		for d := range wanted.Former {
 			wanted.Addresses[d] = nil
 		}
+		wanted.Borrowed, wanted.IsHidden = borrowedOf(c, wanted.Addresses), t.isSecluded
 		t.links.SetContacts(wanted)
 	}
 	t.links.SetHosting(c.Links().Beat(), c.Links().CouncilPeers(), c.Links().NearPeers())
 	t.links.SetHeartbeatIntervals(c.Links().BeatSchedule())
 	t.links.SetUnneeded(c.Links().NeedlessPeers())
 	return changed
+}
+
+// borrowedOf returns the contacts that a chat must not dial.
+func borrowedOf(c *chat.Chat, contacts map[demes.DeviceID][]string) map[demes.DeviceID]bool {
+	borrowed := map[demes.DeviceID]bool{}
+	for d := range contacts {
+		if !c.Roster().MayDial(d) {
+			borrowed[d] = true
+		}
+	}
+	return borrowed
 }
 
 // maxStandIns is the largest chat in which every member serves the holders of other members' invites. In a larger
@@ -121,7 +137,7 @@ func openInvites(c *chat.Chat, self demes.DeviceID, now demes.Now) (out []wire.O
 	// A device always advertises its own invites. It stands in for other members if the chat is small, or if it is a
 	// Raft voter or a keeper.
 	isEligible := len(state.Members) <= maxStandIns || c.Facts().IsKeeper() || slices.Contains(state.Council, self)
-	standsIn := !c.Facts().Gone() && isEligible
+	standsIn := !c.Facts().Gone() && !c.Roster().IsSecluded() && isEligible
 	for key, i := range state.Invites {
 		isUsable := i.UsesLeft > 0 && i.NotAfter > now.Wall
 		if (i.Author == self || standsIn) && isUsable {

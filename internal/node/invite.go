@@ -30,6 +30,9 @@ func (cs *chats) Invite(ctx context.Context, id demes.ChatID, maxUses int, valid
 	if err := cs.checkInvitable(id); err != nil {
 		return "", time.Time{}, err
 	}
+	if err := cs.acceptByManaging(ctx, id); err != nil {
+		return "", time.Time{}, err
+	}
 	uses, validForMs := inviteLimits(maxUses, validFor)
 	return cs.makeLink(ctx, id, newInviteSecret(), func(c *chat.Chat, now demes.Now, key ed25519.PublicKey) (int64, error) {
 		return c.At(now).Outbox().Invite(key, uses, validForMs)
@@ -200,7 +203,7 @@ func (s *services) linkContacts(c *chat.Chat, limit int) []*wire.Contact {
 	for _, text := range order {
 		d, err := demes.ParseDeviceID(text)
 		m := c.Facts().State().Members[d]
-		isMember := err == nil && m != nil && !m.Leaving
+		isMember := err == nil && m.IsEligible()
 		isContact := isMember && !c.Roster().IsRevoked(d) && d != s.me.Device
 		if !isContact || len(contacts) >= limit {
 			continue
@@ -214,9 +217,9 @@ func (s *services) linkContacts(c *chat.Chat, limit int) []*wire.Contact {
 }
 
 // trimAddresses shortens an address list to maxLinkAddresses. It keeps the best addresses and the last one, which
-// is the loopback address, so that profiles on the same machine can connect. A browser has none.
+// is the loopback address, so that profiles on the same machine can connect. A browser has none, nor has a request.
 func trimAddresses(all []string) []string {
-	if wire.IsBrowser(all) {
+	if wire.IsBrowser(all) || wire.IsRequest(all) {
 		return nil
 	}
 	all = wire.WithoutPipes(all) // a browser joins by mail

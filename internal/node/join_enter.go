@@ -143,3 +143,6 @@ func (e *joinChats) Enter(ctx context.Context, id demes.ChatID, from demes.Devic
 	_, err = e.startNew(ctx, c)
 	return err
 }
+
+// IsDialled reports whether one of the user's chats connects to a device.
+func (e *joinChats) IsDialled(device demes.DeviceID) bool { return e.links.IsDialled(device) }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/wire"
 )
 
 // A person has one name. Like their picture, it reaches their other devices through the chats, so the devices need
@@ -43,6 +44,11 @@ func (r *runner) announceName(now demes.Now, addresses []string) error {
 	}
 	if c.Facts().Phase() == demes.PhaseLeft || c.Facts().Phase() == demes.PhaseRemoved {
 		return nil
+	}
+	if c.Roster().IsSecluded() {
+		addresses = c.Facts().State().Members[c.Facts().Self()].Addresses
+	} else if wire.IsRequest(addresses) { // the acceptance has not settled yet
+		addresses = r.addresses()
 	}
 	err := c.At(now).Outbox().PublishName(chosen, addresses)
 	if err == nil {

@@ -192,7 +192,7 @@ func (o offerer) Offer(ctx context.Context, to demes.AccountID, question []byte)
 }
 
 // handleOffer starts joining a chat to which a member of another shared chat has invited the user, and returns the
-// encoded response. It refuses if the inviter is blocked, or if the user has left or deleted the offered chat.
+// encoded response. It refuses if the inviter is blocked or a stranger, or if the user has left or deleted the offered chat.
 func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *wire.Link) []byte {
 	id := demes.ChatID(wire.HashOf(link.GetChat()))
 	r := a.chats.runner(id)
@@ -203,7 +203,7 @@ func (a *announcer) handleOffer(ctx context.Context, from demes.DeviceID, link *
 			shared++
 		}
 	}
-	mayOffer := shared > 0 && shared < MaxBrought && !a.chats.consent.IsBlocked(by)
+	mayOffer := shared > 0 && shared < MaxBrought && a.chats.mayBringChats(by) && !a.chats.consent.IsBlocked(by)
 	wasLeft := r != nil && !r.isLive() || a.chats.isDeleted(id)
 	if !mayOffer || wasLeft || a.chats.keeper {
 		return refusal(demes.CodeRefused)

@@ -174,6 +174,9 @@ func (cs *chats) Handover(ctx context.Context, id demes.ChatID, to *demes.Device
 // ContinueChat lets a chat that has lost its Raft quorum proceed without the given devices, which are permanently
 // lost. An empty list means all unreachable Raft voters.
 func (cs *chats) ContinueChat(ctx context.Context, id demes.ChatID, without []demes.DeviceID) error {
+	if err := cs.acceptByManaging(ctx, id); err != nil {
+		return err
+	}
 	return cs.mutateAsMember(ctx, id, func(c *chat.Chat, now demes.Now) error {
 		v := c.View()
 		switch name := stillAwaited(v, without); {

@@ -176,6 +176,9 @@ func (cs *chats) checkCanInviteDirectly(account demes.AccountID) error {
 // AddPeople invites people whom the user knows from other chats. They join as soon as they are online. They read
 // from now on, or everything if the chat's history is on.
 func (cs *chats) AddPeople(ctx context.Context, id demes.ChatID, people []demes.AccountID) error {
+	if err := cs.acceptByManaging(ctx, id); err != nil {
+		return err
+	}
 	return cs.addPeople(ctx, id, people, 0, nil)
 }
 

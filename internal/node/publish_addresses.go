@@ -6,6 +6,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
+	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/platform/timing"
 )
 
@@ -131,7 +132,7 @@ func (p *publisher) publishAddresses() {
 	for _, r := range p.runners() {
 		r.inbox.putOperation(&operation{done: make(chan struct{}), do: func(c *chat.Chat, now demes.Now) error {
 			me := c.Facts().State().Members[p.me.Device]
-			if me == nil {
+			if me == nil || me.IsRequested() { // publishAcceptance replaces that address
 				return nil
 			}
 			hasAdded := lacks(me.Addresses, addresses)
@@ -142,6 +143,23 @@ func (p *publisher) publishAddresses() {
 			return c.At(now).Outbox().Rename(me.Name, addresses)
 		}})
 	}
+}
+
+// publishAcceptance replaces the address that marks this device as a request, once the user has accepted the chat.
+func (r *runner) publishAcceptance(now demes.Now) {
+	c := r.chat
+	me := c.Facts().State().Members[r.me.Device]
+	if !me.IsRequested() || c.Roster().IsSecluded() || isChangingProfile(c) {
+		return
+	}
+	_ = c.At(now).Outbox().Rename(me.Name, r.addresses()) // if the chat rejects it now, it is retried in the next turn
+}
+
+// isChangingProfile reports whether this device has written a name or addresses that have not settled.
+func isChangingProfile(c *chat.Chat) bool {
+	isUnsigned := slices.ContainsFunc(c.Outbox().Unsigned(), func(item journal.OutboxItem) bool { return item.Kind == demes.KindProfile })
+	own := c.Facts().Pending().Logs[c.Facts().Self()]
+	return isUnsigned || slices.ContainsFunc(own, func(e *demes.Event) bool { return e.Kind == demes.KindProfile })
 }
 
 // lacks reports whether the first list is missing any element of the second.

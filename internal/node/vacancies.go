@@ -90,7 +90,7 @@ func (a *announcer) handleVacancy(from demes.DeviceID, place *wire.AddedChat) []
 	joins := a.joins.Load()
 	sender, known := a.chats.accountOfMember(from)
 	id := demes.ChatID(wire.HashOf(place.GetChat()))
-	mayAccept := known && joins != nil && a.chats.hasRevokedOwn()
+	mayAccept := known && a.chats.mayBringChats(sender) && joins != nil && a.chats.hasRevokedOwn()
 	if !mayAccept || a.chats.runner(id) != nil || a.chats.isDeleted(id) {
 		return refusal(demes.CodeRefused)
 	}

@@ -77,7 +77,7 @@ func (sq *Sequencer) canSpareRemovedVoters(e *demes.Event, voters []demes.Device
 		}
 	}
 	// When one of three people is removed, nobody can take that vote, so waiting would not help.
-	irreplaceable := len(voters) == 3 && len(sq.facts.State().People()) == 3 && slices.ContainsFunc(sq.roster.RemovalsIn(e), (*wire.Removal).GetPerson)
+	irreplaceable := len(voters) == 3 && sq.facts.State().Electorate() == 3 && slices.ContainsFunc(sq.roster.RemovalsIn(e), (*wire.Removal).GetPerson)
 	cannotReplace := irreplaceable || len(sq.facts.State().Members) == 1
 	timedOut := sq.facts.Now().Mono >= v.deadline+ReplaceVoterTimeout
 	if !waits || cannotReplace || timedOut {

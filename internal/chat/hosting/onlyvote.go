@@ -35,7 +35,7 @@ func (h *Hosting) MayTakeOver(d demes.DeviceID) bool {
 		return h.isDependable(d) && h.isLikelyToStay(d)
 	}
 	areInstalled := !state.Members[self].IsBrowser() && !state.Members[d].IsBrowser()
-	return areInstalled && len(state.People()) <= 2
+	return areInstalled && state.Electorate() <= 2
 }
 
 // heir returns the admins' device that comes most often, if this device should pass it a group's only vote. An admin
@@ -61,7 +61,7 @@ func (h *Hosting) heir() (heir demes.DeviceID, found bool) {
 			heir, found, need = d, true, seen.Days(d)
 		}
 	}
-	return heir, found && len(state.People()) > 2
+	return heir, found && state.Electorate() > 2
 }
 
 func (h *Hosting) votesAlone() bool { return h.hosts.Raft().Group().Size() == 1 }

@@ -23,7 +23,10 @@ func (h *Hosting) upgradeRules() {
 	if rules <= wire.KnownRules(h.facts.RequiredRules()) || !h.facts.State().IsMember(h.facts.Self()) {
 		return
 	}
-	for _, d := range slices.Concat(h.facts.State().Succession(), demes.SortedDevices(h.facts.State().Keepers)) {
+	for _, d := range slices.Concat(demes.SortedDevices(h.facts.State().Members), demes.SortedDevices(h.facts.State().Keepers)) {
+		if m := h.facts.State().Members[d]; m != nil && m.Leaving {
+			continue
+		}
 		v, _ := h.peers.VersionOf(d)
 		known := wire.KnownRules(v.Rules)
 		outdated := d != h.facts.Self() && known < rules

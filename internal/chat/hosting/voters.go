@@ -105,7 +105,7 @@ func (vs *Voters) WantedVoters() []demes.DeviceID {
 	if len(out)%2 == 0 {
 		return nil // an even council is no better than the present one
 	}
-	if len(out) == 1 && len(voters) > 1 && len(vs.facts.State().People()) > 2 {
+	if len(out) == 1 && len(voters) > 1 && vs.facts.State().Electorate() > 2 {
 		vs.hosts.ScheduleDuties(DutyInterval)
 		return nil // the other voters would refuse that one person decides, and the change could never end
 	}
@@ -243,7 +243,7 @@ func (vs *Voters) qualifies(d demes.DeviceID, urgent bool) bool {
 	p := vs.peers.Peer(d)
 	// A device that has lost its Raft voting state cannot vote.
 	available := vs.peers.SameLine(d) && !p.LostVote() && !p.Goodbye()
-	if !available || vs.isLeaving(d) || vs.hosts.HasLied(d) {
+	if !available || vs.isLeaving(d) || vs.facts.State().Members[d].IsRequested() || vs.hosts.HasLied(d) {
 		return false
 	}
 	if vs.peers.SettledBy(d)+session.CheckpointInterval < vs.facts.State().Head.Index || p.Head().Index == 0 {
@@ -278,7 +278,7 @@ func (vs *Voters) councilSize(there []demes.DeviceID) int {
 		}
 	}
 	switch {
-	case len(vs.facts.State().People()) <= 2:
+	case vs.facts.State().Electorate() <= 2:
 		return 1
 	case len(here) >= 5:
 		return 5

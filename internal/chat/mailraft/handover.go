@@ -35,5 +35,5 @@ func (r *Raft) canReceiveVote(d demes.DeviceID) bool {
 		return true
 	}
 	// An installed device passes a vote by mail only in a group (ledger.State.IsPassingVote).
-	return len(state.People()) > 2 && !r.peers.SameLine(d)
+	return state.Electorate() > 2 && !r.peers.SameLine(d)
 }

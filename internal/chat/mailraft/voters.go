@@ -12,7 +12,7 @@ import (
 // device at a time, because voters accept no more that they are not connected to. council.Seats constrains the result.
 func (r *Raft) wantedVoters(isActive func(demes.DeviceID) bool) []demes.DeviceID {
 	state, self := r.facts.State(), r.facts.Self()
-	if len(state.People()) <= 2 {
+	if state.Electorate() <= 2 {
 		return []demes.DeviceID{self}
 	}
 	voters := r.hosts.Raft().Group().Voters()

@@ -110,6 +110,7 @@ func (r *Recovery) toVisit() []demes.DeviceID {
 			set[d] = true
 		}
 	}
+	maps.DeleteFunc(set, func(d demes.DeviceID, _ bool) bool { return !r.roster.MayDial(d) && !r.peers.IsConnected(d) })
 	return demes.SortedDevices(set)
 }
 

@@ -124,6 +124,38 @@ func (ro *Roster) IsSilent() bool {
 	return consent.IsRequest(ro.facts.chatID) || reopened || ro.IsBlocked()
 }
 
+// IsSecluded reports whether this device has joined as a request, and its user has not accepted it. It then publishes no
+// address, and dials only the devices that MayDial allows (spec/members.md#requests).
+func (ro *Roster) IsSecluded() bool {
+	if !wire.IsRequest(ro.ownAddresses()) {
+		return false
+	}
+	consent := ro.facts.config.Consent
+	isOpen := consent != nil && consent.IsRequest(ro.facts.chatID)
+	isDeclined := ro.isDeleted || ro.facts.Gone() || ro.facts.Phase() == demes.PhaseLeft
+	return isOpen || isDeclined
+}
+
+// MarkDeleted records that the user has deleted the chat. Consent then forgets whether it was a request.
+func (ro *Roster) MarkDeleted() { ro.isDeleted = true }
+
+// MayDial reports whether this chat may make a connection to d, which reveals this device's address.
+func (ro *Roster) MayDial(d demes.DeviceID) bool {
+	if !ro.IsSecluded() {
+		return true
+	}
+	isInviter := wire.IsRequestBy(ro.ownAddresses(), ro.PersonOf(d))
+	return isInviter || ro.IsMine(d) || ro.facts.state.Keepers[d] != nil
+}
+
+// ownAddresses returns this device's addresses in the log, also after its removal.
+func (ro *Roster) ownAddresses() []string {
+	if me := ro.facts.state.Members[ro.facts.self]; me != nil {
+		return me.Addresses
+	}
+	return ro.LastAddresses(ro.facts.self)
+}
+
 // HidesRead reports whether the user's read receipts are sent only to their own devices.
 func (ro *Roster) HidesRead() bool {
 	return ro.facts.config.Consent != nil && ro.facts.config.Consent.HidesRead()

@@ -31,6 +31,8 @@ type Roster struct {
 	names    map[demes.AccountID]*wire.Profile    // the name that each person chose last
 	excluded *wire.Exclusions                     // removals and cancelled invites, from any line
 	blocked  []byte                               // see blockedValue
+
+	isDeleted bool // see MarkDeleted
 }
 
 // rosterName is the storage key prefix of a roster entry. The device ID follows it.

@@ -163,7 +163,7 @@ func (v *Voting) acceptsChange(index uint64, voters, added []demes.DeviceID) boo
 		}
 		people[account] = true
 	}
-	if len(voters) == 1 && len(v.facts.State().People()) > 2 && voters[0] != v.facts.Self() {
+	if len(voters) == 1 && v.facts.State().Electorate() > 2 && voters[0] != v.facts.Self() {
 		return false // one person alone must not decide for three
 	}
 	here := 0

@@ -43,6 +43,7 @@ func (s *Joins) AskInAdvance(link *wire.Link) (letter, secrets []byte, err error
 	j := s.newJoin("", s.cfg.Profile.Name())
 	j.offered, j.link, j.suite, j.notAfter = true, link, link.GetSuite(), link.GetNotAfterMs()
 	j.chat = demes.ChatID(wire.HashOf(link.GetChat()))
+	j.isPrepared = true
 	route, err := wire.InviteRoute(link)
 	if err == nil {
 		err = j.prepare(s.ctx)

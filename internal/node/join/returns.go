@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -124,9 +125,7 @@ func (j *join) runReturn(ctx context.Context, slots chan struct{}, one profile.R
 		stopMailing := j.startMailingReturn(ctx, one)
 		defer stopMailing()
 	}
-	j.joins.cfg.Network.Seek(ctx, one.Rendezvous(maxReturnSeekDelay, maxSought))
-	all := j.currentContacts().targets(j.joins.cfg.Profile.Device, profile.MaxReturnContacts*wire.MaxAddresses)
-	rounds := slices.Collect(slices.Chunk(all, maxTargets))
+	seek := sync.OnceFunc(func() { j.joins.cfg.Network.Seek(ctx, one.Rendezvous(maxReturnSeekDelay, maxSought)) })
 	before, wait := silent, MinRetryDelay
 	for n := 0; !j.adoptOrFinish(ctx); n++ {
 		select {
@@ -134,7 +133,11 @@ func (j *join) runReturn(ctx context.Context, slots chan struct{}, one profile.R
 		case <-ctx.Done():
 			return
 		}
-		if len(rounds) > 0 {
+		if !j.isSecluded() {
+			seek()
+		}
+		all := j.dialable().targets(j.joins.cfg.Profile.Device, profile.MaxReturnContacts*wire.MaxAddresses)
+		if rounds := slices.Collect(slices.Chunk(all, maxTargets)); len(rounds) > 0 {
 			j.targets = rounds[n%len(rounds)]
 		}
 		best := j.round(ctx, nil)

@@ -48,7 +48,7 @@ func (j *join) maxOfItsKind() int {
 // currentTargets returns whom to ask. A served join dials no address that a member names: it uses open connections.
 func (j *join) currentTargets() (out []wire.Target) {
 	if !j.isServed() {
-		return j.currentContacts().targets(j.joins.cfg.Profile.Device, maxTargets)
+		return j.dialable().targets(j.joins.cfg.Profile.Device, maxTargets)
 	}
 	for _, c := range j.currentContacts() {
 		if !c.GetKeeper() && len(out) < maxTargets {

@@ -34,6 +34,8 @@ type Contacts struct {
 	Addresses map[demes.DeviceID][]string
 	Keepers   map[demes.DeviceID]bool // the storage-only peers, which have no keys and so no files
 	Former    map[demes.DeviceID]bool // the former members: they may connect, but are not dialled
+	Borrowed  map[demes.DeviceID]bool // the chat uses a link that another chat has to them, but causes none
+	IsHidden  bool                    // the chat is not advertised on the local network
 	Invites   []wire.OpenInvite       // open invites, whose holders may look for this device
 	Line      uint64                  // the chat's log branch; when it changes, the peers' leaders are reported again
 }

@@ -157,6 +157,9 @@ const lanDiscoveryDelay = 2_000
 // so it is limited to Raft voters and to members that cannot reach a voter. now is in monotonic ms.
 func (p *plan) advertisesOnLAN(c *Chat, now int64) bool {
 	t := c.table
+	if c.contacts.IsHidden {
+		return false
+	}
 	// Every participant responds to each query and receives all responses. So only a voter always takes part. Another
 	// member does so after lanDiscoveryDelay without a connection to a voter.
 	if slices.Contains(c.council, t.self) || len(c.council) == 0 {
@@ -185,12 +188,15 @@ func (p *plan) addContacts(c *Chat, inLAN bool) {
 		if c.hosting != nil { // former members too: only a host can notify them of their removal
 			p.hosting[d] = append(p.hosting[d], c.hostingFor(d))
 		}
+		if c.contacts.Borrowed[d] {
+			continue
+		}
 		if c.contacts.Former[d] {
 			p.former[d] = true
 			continue
 		}
-		p.peers[d] = append(p.peers[d], addresses...)
-		if !inLAN {
+		p.peers[d] = append(p.peers[d], wire.WithoutRequest(addresses)...)
+		if !inLAN || wire.IsRequest(addresses) { // that device does not advertise this chat
 			continue
 		}
 		// Both devices choose the lowest id of the chats that they share.

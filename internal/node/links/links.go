@@ -112,6 +112,16 @@ func (t *Table) IsUp(d demes.DeviceID) bool {
 	return t.up[d] != nil
 }
 
+// IsDialled reports whether some chat connects to a device, which therefore may know this device's address.
+func (t *Table) IsDialled(d demes.DeviceID) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.ContainsFunc(t.chats, func(c *Chat) bool {
+		_, isContact := c.contacts.Addresses[d]
+		return isContact && !c.contacts.Former[d] && !c.contacts.Borrowed[d]
+	})
+}
+
 // A Moment is a logical timestamp that advances whenever a connection is established.
 type Moment uint64
 

@@ -12,7 +12,7 @@ import (
 func (c *Chat) roster() wire.Roster {
 	roster := make(wire.Roster, len(c.contacts.Addresses))
 	for d := range c.contacts.Addresses {
-		if !c.contacts.Former[d] && d != c.table.self {
+		if !c.contacts.Former[d] && !c.contacts.Borrowed[d] && d != c.table.self {
 			roster[d] = c.contacts.Keepers[d]
 		}
 	}

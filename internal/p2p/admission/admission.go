@@ -180,7 +180,7 @@ func (g *Gater) InterceptAccept(network.ConnMultiaddrs) bool {
 }
 
 // InterceptSecured reports whether to accept a connection whose peer has just been authenticated. An unknown peer
-// is accepted only inbound, and only within the limits for non-members.
+// is accepted only inbound, without a relay, and within the limits for non-members.
 func (g *Gater) InterceptSecured(dir network.Direction, id peer.ID, addrs network.ConnMultiaddrs) bool {
 	if g.isCut(id) {
 		return false
@@ -189,6 +189,9 @@ func (g *Gater) InterceptSecured(dir network.Direction, id peer.ID, addrs networ
 	defer g.mu.Unlock()
 	if _, member := g.members[id]; member || g.outbound[id] > 0 {
 		return g.open || dir == network.DirOutbound
+	}
+	if address.Relayed(addrs.RemoteMultiaddr()) { // identify would tell it this node's addresses
+		return false
 	}
 	return dir == network.DirInbound && g.open && g.admit(id, addrs.RemoteMultiaddr())
 }

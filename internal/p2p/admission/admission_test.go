@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
 )
 
@@ -32,5 +34,27 @@ func TestGateCountsStrangersPerAddress(t *testing.T) {
 	}
 	if len(g.limiters) > maxLimiters {
 		t.Errorf("%d addresses remembered, want at most %d", len(g.limiters), maxLimiters)
+	}
+}
+
+// remote is a connection from an address.
+type remote string
+
+func (r remote) RemoteMultiaddr() ma.Multiaddr { return ma.StringCast(string(r)) }
+func (remote) LocalMultiaddr() ma.Multiaddr    { return nil }
+
+func TestOnlyMembersComeThroughARelay(t *testing.T) {
+	g := New(func(peer.ID) bool { return false }, func(peer.ID) {})
+	g.SetOpen(true)
+	g.SetMembers(map[peer.ID]struct{}{"member": {}})
+	const direct, relayed = remote("/ip4/192.0.2.1/tcp/1"), remote("/ip4/192.0.2.1/tcp/1/p2p-circuit")
+	if g.InterceptSecured(network.DirInbound, "stranger", relayed) {
+		t.Error("a stranger is admitted through a relay")
+	}
+	if !g.InterceptSecured(network.DirInbound, "member", relayed) {
+		t.Error("a member is refused through a relay")
+	}
+	if !g.InterceptSecured(network.DirInbound, "guest", direct) {
+		t.Error("a guest who knows the address is refused")
 	}
 }
