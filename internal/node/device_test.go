@@ -12,6 +12,7 @@ import (
 	"github.com/demes-chat/demes/internal/journal/journaltest"
 	"github.com/demes-chat/demes/internal/longtest"
 	"github.com/demes-chat/demes/internal/node"
+	"github.com/demes-chat/demes/internal/p2p/netsettings"
 )
 
 // enrol makes a further device of a party's account, which its user confirms once
@@ -213,6 +214,21 @@ func TestASecondDeviceKnowsWhoIsVerified(t *testing.T) {
 			if m.Verified != (m.Name == "ann") {
 				t.Errorf("the second device shows %s as verified: %v", m.Name, m.Verified)
 			}
+		}
+	})
+}
+
+func TestANewDeviceInheritsTheRefusalOfTheDHT(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		ann := w.add("Ann")
+		const refusal = `{"dht":false,"port_mapping":true}`
+		if err := ann.store.SetValue(netsettings.Key, []byte(refusal)); err != nil {
+			t.Fatal(err)
+		}
+		got, err := w.enrol(ann, "laptop").store.Value(netsettings.Key)
+		if err != nil || string(got) != refusal {
+			t.Errorf("the new device has the network settings %q, %v; want %s", got, err, refusal)
 		}
 	})
 }

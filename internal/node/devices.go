@@ -242,20 +242,26 @@ func (cs *chats) rejoinInfo(ctx context.Context, oldDeviceID string) (all []prof
 }
 
 // linkAddresses returns the network addresses to put in a device pairing URL. It may block for some seconds.
-func (s *services) linkAddresses(ctx context.Context) []string {
-	s.transport.Expect(ctx, nil)
-	return trimAddresses(s.addresses())
+func (cs *chats) linkAddresses(ctx context.Context) []string {
+	id, _ := cs.linkChat()
+	cs.expectGuest(ctx, id, nil)
+	return trimAddresses(cs.addresses())
 }
 
-// linkRelays returns the relays to put in a device pairing URL: those of the first chat whose mailbox this device
-// uses, if any.
+// linkRelays returns the relays to put in a device pairing URL.
 func (cs *chats) linkRelays() []string {
+	_, relays := cs.linkChat()
+	return relays
+}
+
+// linkChat returns the first chat whose mailbox this device uses, if any, with its relays.
+func (cs *chats) linkChat() (demes.ChatID, []string) {
 	for _, r := range cs.runners() {
 		if relays := cs.mail.Relays(r.id); len(relays) > 0 {
-			return relays
+			return r.id, relays
 		}
 	}
-	return nil
+	return demes.ChatID{}, nil
 }
 
 // allJoinInfo returns what a newly paired device needs to join each of the user's chats: the id, the title and

@@ -14443,6 +14443,7 @@ type DeviceAdded struct {
 	Chats         []*AddedChat           `protobuf:"bytes,3,rep,name=chats,proto3" json:"chats,omitempty"`       // that the new device can join without an invite
 	Verified      []byte                 `protobuf:"bytes,4,opt,name=verified,proto3" json:"verified,omitempty"` // the people whose safety numbers the person has compared
 	Consent       []byte                 `protobuf:"bytes,5,opt,name=consent,proto3" json:"consent,omitempty"`   // as in JoinAsk
+	Network       []byte                 `protobuf:"bytes,6,opt,name=network,proto3" json:"network,omitempty"`   // JSON, as in an account file: whether the DHT and the router may be asked. Retires nothing: no field had that choice
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -14508,6 +14509,13 @@ func (x *DeviceAdded) GetVerified() []byte {
 func (x *DeviceAdded) GetConsent() []byte {
 	if x != nil {
 		return x.Consent
+	}
+	return nil
+}
+
+func (x *DeviceAdded) GetNetwork() []byte {
+	if x != nil {
+		return x.Network
 	}
 	return nil
 }
@@ -17504,13 +17512,14 @@ const file_demes_proto_rawDesc = "" +
 	"\aWAITING\x10\x02\x12\v\n" +
 	"\aWELCOME\x10\x03\x12\v\n" +
 	"\aREFUSED\x10\x04\x12\f\n" +
-	"\bREFERRED\x10\x05\"\xac\x01\n" +
+	"\bREFERRED\x10\x05\"\xc6\x01\n" +
 	"\vDeviceAdded\x12(\n" +
 	"\x04cert\x18\x01 \x01(\v2\x14.demes.v1.DeviceCertR\x04cert\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12)\n" +
 	"\x05chats\x18\x03 \x03(\v2\x13.demes.v1.AddedChatR\x05chats\x12\x1a\n" +
 	"\bverified\x18\x04 \x01(\fR\bverified\x12\x18\n" +
-	"\aconsent\x18\x05 \x01(\fR\aconsent\"\xf9\x01\n" +
+	"\aconsent\x18\x05 \x01(\fR\aconsent\x12\x18\n" +
+	"\anetwork\x18\x06 \x01(\fR\anetwork\"\xf9\x01\n" +
 	"\tAddedChat\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x14\n" +
 	"\x05suite\x18\x02 \x01(\rR\x05suite\x12\x14\n" +

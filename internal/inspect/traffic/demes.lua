@@ -825,6 +825,7 @@ schema = {
     [3] = { name = "chats", form = "message", encoding = 2, repeated = true, inner = "added_chat" },
     [4] = { name = "verified", form = "size", encoding = 2 },
     [5] = { name = "consent", form = "size", encoding = 2 },
+    [6] = { name = "network", form = "size", encoding = 2 },
   },
   ["device_ask"] = {
     [1] = { name = "proof", form = "size", encoding = 2 },

@@ -47,7 +47,7 @@ type maker struct {
 func newMaker(t *testing.T) maker {
 	m := maker{Account: open(profile.Draft{}, "Ann")}
 	m.Linker = devices.NewLinker(devices.LinkerConfig{
-		Account: m.Account, Publish: func(demes.LiveEvent) {}, Now: now, Log: quiet,
+		Values: profile.Draft{}, Account: m.Account, Publish: func(demes.LiveEvent) {}, Now: now, Log: quiet,
 		Addresses: func(context.Context) []string { return []string{"/ip4/127.0.0.1/udp/4001/quic-v1"} },
 		Chats: func(context.Context) []*wire.AddedChat {
 			return []*wire.AddedChat{{Chat: make([]byte, 32), Title: "Ducks"}}

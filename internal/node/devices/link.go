@@ -10,6 +10,7 @@ import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/node/profile"
+	"github.com/demes-chat/demes/internal/p2p/netsettings"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -335,6 +336,7 @@ func (l *Linker) welcome(ctx context.Context, device demes.DeviceID, label strin
 		Cert: l.cfg.Me.Certify(device, l.cfg.Now()), Name: l.cfg.Me.Name(),
 		Verified: l.cfg.Verified.Encode(maxVerifiedBytes), Consent: l.cfg.Consent.Encode(),
 	}
+	added.Network = l.networkSettings()
 	if wire.ValidName(label) {
 		if err := l.cfg.Names.Set(added.GetCert(), label, l.cfg.Now()); err != nil {
 			l.cfg.Log.Warn("a new device has no name", "err", err)
@@ -342,4 +344,13 @@ func (l *Linker) welcome(ctx context.Context, device demes.DeviceID, label strin
 	}
 	added.Chats = l.cfg.Chats(ctx)
 	return &wire.JoinAnswer{State: wire.JoinAnswer_WELCOME, Added: added}
+}
+
+// networkSettings returns the user's stored choice about the DHT and the router. If it cannot be read, both are refused.
+func (l *Linker) networkSettings() []byte {
+	raw, err := l.cfg.Values.Value(netsettings.Key)
+	if err != nil {
+		return []byte(`{"dht":false,"port_mapping":false}`)
+	}
+	return raw
 }

@@ -129,6 +129,9 @@ func (j *join) handleMailProgress(posted bool, waiting *wire.JoinAnswer) {
 	if waiting != nil && j.recordOwnVoters(waiting) {
 		j.retryNow() // the join's goroutine persists them
 	}
+	if posted {
+		j.markPosted()
+	}
 	if posted && j.recordMailing() {
 		j.retryNow() // the join's goroutine persists it
 	}

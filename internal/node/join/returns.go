@@ -125,7 +125,10 @@ func (j *join) runReturn(ctx context.Context, slots chan struct{}, one profile.R
 		stopMailing := j.startMailingReturn(ctx, one)
 		defer stopMailing()
 	}
-	seek := sync.OnceFunc(func() { j.joins.cfg.Network.Seek(ctx, one.Rendezvous(maxReturnSeekDelay, maxSought)) })
+	search := func(ctx context.Context) bool {
+		return j.joins.cfg.Network.Seek(ctx, one.Rendezvous(maxReturnSeekDelay, maxSought))
+	}
+	seek := sync.OnceFunc(func() { j.searchWithoutServer(ctx, search) })
 	before, wait := silent, MinRetryDelay
 	for n := 0; !j.adoptOrFinish(ctx); n++ {
 		select {

@@ -205,3 +205,14 @@ func TestANewChatGetsAServerWhoseMailboxFailsAtFirst(t *testing.T) {
 		f.requireUse(private, f.cy, f.ana)
 	})
 }
+
+func TestADeviceLinkAsksNoRouterWhileTheServerIsConnected(t *testing.T) {
+	withFamily(t, func(f *family) {
+		f.requireUse(f.chat, f.ben)
+		before := f.ben.endpoint.Load().Expected()
+		f.addLaptop(f.ben)
+		if f.ben.endpoint.Load().Expected() != before {
+			f.t.Error("Ben's device has prepared its router for the new device")
+		}
+	})
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/identity"
+	"github.com/demes-chat/demes/internal/p2p/netsettings"
 	"github.com/demes-chat/demes/internal/storekey"
 	"github.com/demes-chat/demes/internal/wire"
 	"github.com/demes-chat/demes/mls"
@@ -85,7 +86,14 @@ func Enrol(values Values, account demes.AccountID, key ed25519.PrivateKey, added
 			returns = append(returns, r)
 		}
 	}
+	network, err := values.Value(netsettings.Key)
+	if err != nil {
+		return err
+	}
 	return install(values, func(d Draft) error {
+		if len(added.GetNetwork()) > 0 {
+			d[netsettings.Key] = netsettings.Stricter(network, added.GetNetwork())
+		}
 		if wire.ValidName(added.GetName()) {
 			d[valueName] = []byte(added.GetName())
 		}

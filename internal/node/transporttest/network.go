@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -48,6 +49,8 @@ type Endpoint struct {
 	id      demes.DeviceID
 	handler node.Handler
 	inbox   *inbox
+
+	expected atomic.Int32 // calls of Expect
 
 	// Guarded by net.mu.
 	closed          bool

@@ -22,6 +22,9 @@ func (e *Endpoint) ChangeSettings(c demes.NetworkChange) error {
 	return nil
 }
 
-// Expect does nothing on the simulated network. A real transport uses the call to discover better addresses for
+// Expect only counts its calls on the simulated network. A real transport uses the call to discover better addresses for
 // this device before an invite link is created.
-func (e *Endpoint) Expect(context.Context, ed25519.PublicKey) {}
+func (e *Endpoint) Expect(context.Context, ed25519.PublicKey) { e.expected.Add(1) }
+
+// Expected returns how often Expect was called.
+func (e *Endpoint) Expected() int { return int(e.expected.Load()) }
