@@ -49,6 +49,7 @@ const (
 	CodeChatAmbiguous  Code = "chat-ambiguous"
 	CodeDatesAmbiguous Code = "dates-ambiguous"
 	CodePlaceUnsure    Code = "place-unsure"
+	CodeUndelivered    Code = "undelivered"
 	CodeIndexing       Code = "indexing"
 
 	CodeLocked          Code = "locked"

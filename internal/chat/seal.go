@@ -90,9 +90,9 @@ func (sg *signer) buildNext() *demes.Event {
 }
 
 // prepareLeave queues an MLS commit that removes the user's other devices, to be sent just before the user leaves
-// the chat. It returns false if this device must first catch up on the log.
+// the chat. It returns false if this device must first catch up on the log, or pass on a file.
 func (sg *signer) prepareLeave() bool {
-	if !sg.isUpToDate() {
+	if sg.outbox.IsLeaveHeld() || !sg.isUpToDate() {
 		return false
 	}
 	leave, own, said := sg.outbox.Unsigned()[0], sg.facts.Pending().Logs[sg.facts.Self()], &wire.Leave{}

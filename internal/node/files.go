@@ -71,7 +71,17 @@ func replicationInfo(c *chat.Chat, self demes.DeviceID) *replicate.Chat {
 	}
 	for d, m := range c.Facts().State().Members {
 		if !c.Roster().IsRevoked(d) {
-			out.Peers[d] = replicate.Peer{Account: m.Account}
+			peer := replicate.Peer{Account: m.Account}
+			if !m.Leaving {
+				peer.ReadsFrom = c.Facts().State().MayReadFrom(d)
+			}
+			out.Peers[d] = peer
+		}
+	}
+	if c.Facts().IsKeeper() {
+		out.Left = map[demes.DeviceID]bool{}
+		for d := range c.Facts().State().Gone {
+			out.Left[d] = c.Roster().LeftAt(d) != 0
 		}
 	}
 	for _, d := range c.Servers().ActiveKeepers() {

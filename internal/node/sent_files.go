@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/demes-chat/demes"
+	"github.com/demes-chat/demes/internal/chat/contents"
 	"github.com/demes-chat/demes/internal/feature/miniapp"
 	"github.com/demes-chat/demes/internal/files/replicate"
 	"github.com/demes-chat/demes/internal/journal"
@@ -23,7 +24,8 @@ type sentFiles struct {
 	*services
 	chat    demes.ChatID
 	known   map[demes.EventID][]sentFile
-	changed map[demes.EventID][]sentFile // the previous files of messages whose change is not persisted yet
+	owed    map[demes.EventID]owedFiles  // of the messages that are deleted on this device
+	changed map[demes.EventID][]sentFile // the previous files, also owed ones, of messages whose change is not persisted yet
 	imports sentImports
 }
 
@@ -37,7 +39,10 @@ type sentFile struct {
 const sentFileSize = len(demes.Hash{}) + 8
 
 func newSentFiles(n *services, chat demes.ChatID) *sentFiles {
-	return &sentFiles{services: n, chat: chat, known: map[demes.EventID][]sentFile{}, changed: map[demes.EventID][]sentFile{}, imports: newSentImports()}
+	return &sentFiles{
+		services: n, chat: chat, imports: newSentImports(),
+		known: map[demes.EventID][]sentFile{}, owed: map[demes.EventID]owedFiles{}, changed: map[demes.EventID][]sentFile{},
+	}
 }
 
 // restore loads the index of each message's attachments from a chat's persisted state, and registers those files
@@ -53,6 +58,7 @@ func (s *sentFiles) restore(saved *journal.Saved) {
 			s.drive.Add(replicate.Message{Chat: s.chat, Event: event}, f.id, f.size)
 		}
 	}
+	s.restoreOwed(saved)
 }
 
 // filesOf returns the attachments of each message that has any, as recorded in a chat's persisted state.
@@ -61,17 +67,27 @@ func filesOf(saved *journal.Saved) map[demes.EventID][]sentFile {
 	for name, data := range saved.Values {
 		text, is := filePrefix.Cut(name)
 		event, err := demes.ParseEventID(text)
-		if !is || err != nil {
-			continue
-		}
-		for one := range slices.Chunk(data, sentFileSize) {
-			if len(one) < sentFileSize {
-				break
-			}
-			all[event] = append(all[event], sentFile{demes.Hash(one[:32]), int64(binary.BigEndian.Uint64(one[32:]))})
+		if is && err == nil && len(data) >= sentFileSize {
+			all[event] = decodeFiles(data)
 		}
 	}
 	return all
+}
+
+func encodeFiles(files []sentFile) (data []byte) {
+	for _, f := range files {
+		data = binary.BigEndian.AppendUint64(append(data, f.id[:]...), uint64(f.size))
+	}
+	return data
+}
+
+func decodeFiles(data []byte) (files []sentFile) {
+	for one := range slices.Chunk(data, sentFileSize) {
+		if len(one) == sentFileSize {
+			files = append(files, sentFile{demes.Hash(one[:32]), int64(binary.BigEndian.Uint64(one[32:]))})
+		}
+	}
+	return files
 }
 
 // addTo updates the index of attachments for the messages that write batch b adds or deletes. It appends the index
@@ -80,9 +96,13 @@ func (s *sentFiles) addTo(b *journal.Batch) {
 	if s.drive == nil {
 		return
 	}
+	s.forgetEndedDebts(b)
 	if b.DeleteContents {
 		for event := range s.known {
 			s.set(b, event, nil)
+		}
+		for event := range s.owed {
+			s.setOwed(b, event, owedFiles{})
 		}
 	}
 	for _, item := range b.Outbox {
@@ -91,27 +111,30 @@ func (s *sentFiles) addTo(b *journal.Batch) {
 		}
 	}
 	for _, content := range b.Contents {
-		if !content.Amends {
-			s.set(b, content.Event, filesIn(content.Plain))
+		switch {
+		case content.Amends:
+			continue
+		case contents.IsDeletedHere(content.Plain):
+			s.keepOwed(b, content.Event)
+		default:
+			s.setOwed(b, content.Event, owedFiles{})
 		}
+		s.set(b, content.Event, filesIn(content.Plain))
 	}
 	for _, event := range b.Forget {
 		s.set(b, event, nil)
+		s.setOwed(b, event, owedFiles{})
 	}
 }
 
 // set replaces a message's entry in the index of attachments, and appends the write to batch b. An empty list of
 // files deletes the entry.
 func (s *sentFiles) set(b *journal.Batch, event demes.EventID, files []sentFile) {
-	before := s.known[event]
-	if slices.Equal(files, before) {
+	if slices.Equal(files, s.known[event]) {
 		return
 	}
-	if _, noted := s.changed[event]; !noted {
-		s.changed[event] = before
-	}
+	s.noteChange(event)
 	s.imports.update(event, files)
-	value := journal.Put{Key: filePrefix.With(event.String())}
 	if len(files) == 0 {
 		delete(s.known, event)
 		// If the attachment was a mini app, the data that it saved is deleted too.
@@ -121,10 +144,14 @@ func (s *sentFiles) set(b *journal.Batch, event demes.EventID, files []sentFile)
 	} else {
 		s.known[event] = files
 	}
-	for _, f := range files {
-		value.Data = binary.BigEndian.AppendUint64(append(value.Data, f.id[:]...), uint64(f.size))
+	b.Put = append(b.Put, journal.Put{Key: filePrefix.With(event.String()), Data: encodeFiles(files)})
+}
+
+// noteChange remembers a message's files before their first change in a batch.
+func (s *sentFiles) noteChange(event demes.EventID) {
+	if _, isNoted := s.changed[event]; !isNoted {
+		s.changed[event] = slices.Concat(s.known[event], s.owed[event].files)
 	}
-	b.Put = append(b.Put, value)
 }
 
 // commitChanges notifies file replication of the files added and removed since the last call. Call it once those
@@ -135,8 +162,9 @@ func (s *sentFiles) commitChanges() {
 		for _, f := range now {
 			s.drive.Add(m, f.id, f.size)
 		}
+		s.registerOwed(event)
 		for _, f := range before {
-			if !slices.Contains(now, f) {
+			if !slices.Contains(now, f) && !slices.Contains(s.owed[event].files, f) {
 				s.drive.Drop(m, f.id)
 			}
 		}

@@ -15972,10 +15972,11 @@ func (x *FilesKnown) GetFiles() []*FileKnown {
 type FileKnown struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	Held          []uint32               `protobuf:"varint,2,rep,packed,name=held,proto3" json:"held,omitempty"`     // by these devices, counted from 0
-	Size          uint64                 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`            // only on a keeper, like all that follows
-	Wanted        []uint32               `protobuf:"varint,4,rep,packed,name=wanted,proto3" json:"wanted,omitempty"` // these devices say that a message has it
-	Gone          []uint32               `protobuf:"varint,5,rep,packed,name=gone,proto3" json:"gone,omitempty"`     // these said so, and do not any more
+	Held          []uint32               `protobuf:"varint,2,rep,packed,name=held,proto3" json:"held,omitempty"`               // by these devices, counted from 0
+	Size          uint64                 `protobuf:"varint,3,opt,name=size,proto3" json:"size,omitempty"`                      // only on a keeper, like all that follows
+	Wanted        []uint32               `protobuf:"varint,4,rep,packed,name=wanted,proto3" json:"wanted,omitempty"`           // these devices say that a message has it
+	Gone          []uint32               `protobuf:"varint,5,rep,packed,name=gone,proto3" json:"gone,omitempty"`               // these said so, and do not any more
+	SinceMs       int64                  `protobuf:"varint,6,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"` // when the first said so. Only stored, so it retires no field
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -16043,6 +16044,13 @@ func (x *FileKnown) GetGone() []uint32 {
 		return x.Gone
 	}
 	return nil
+}
+
+func (x *FileKnown) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
 }
 
 // Link is the content of an invite link.
@@ -17660,13 +17668,14 @@ const file_demes_proto_rawDesc = "" +
 	"\n" +
 	"FilesKnown\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\fR\adevices\x12)\n" +
-	"\x05files\x18\x02 \x03(\v2\x13.demes.v1.FileKnownR\x05files\"o\n" +
+	"\x05files\x18\x02 \x03(\v2\x13.demes.v1.FileKnownR\x05files\"\x8a\x01\n" +
 	"\tFileKnown\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04held\x18\x02 \x03(\rR\x04held\x12\x12\n" +
 	"\x04size\x18\x03 \x01(\x04R\x04size\x12\x16\n" +
 	"\x06wanted\x18\x04 \x03(\rR\x06wanted\x12\x12\n" +
-	"\x04gone\x18\x05 \x03(\rR\x04gone\"\xec\x01\n" +
+	"\x04gone\x18\x05 \x03(\rR\x04gone\x12\x19\n" +
+	"\bsince_ms\x18\x06 \x01(\x03R\asinceMs\"\xec\x01\n" +
 	"\x04Link\x12\x12\n" +
 	"\x04chat\x18\x01 \x01(\fR\x04chat\x12\x18\n" +
 	"\aaccount\x18\x02 \x01(\fR\aaccount\x12\x16\n" +

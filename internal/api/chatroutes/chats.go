@@ -59,7 +59,7 @@ func registerChats(r *route.Registry) {
 	route.Register(r, route.Operation("leave-chat", http.MethodPost, "/chats/{chat}/leave", http.StatusAccepted, "Leave a chat"),
 		onChat((*node.Node).LeaveChat))
 	route.RegisterLong(r, route.Operation("delete-chat", http.MethodDelete, "/chats/{chat}", http.StatusAccepted, "Delete a chat from this device, after leaving it if need be. Its messages and files are gone when the call returns. The other members keep theirs"),
-		onChat((*node.Node).DeleteChat))
+		deleteChat)
 	route.Register(r, route.Operation("say-typing", http.MethodPost, "/chats/{chat}/typing", http.StatusAccepted, "Tell the other members that the user is typing"),
 		onChat((*node.Node).Typing))
 	route.Register(r, route.Operation("watch-chat", http.MethodPost, "/chats/{chat}/watch", http.StatusAccepted,
@@ -80,6 +80,20 @@ func onChat(act func(*node.Node, context.Context, demes.ChatID) error) func(cont
 	return func(ctx context.Context, n *node.Node, in *route.ChatPath) (*route.Empty, error) {
 		return route.Done(act(n, ctx, in.ChatID()))
 	}
+}
+
+type deleteChatInput struct {
+	route.ChatPath
+	Discard bool `query:"discard" doc:"Also if the user has sent a message or file that nobody else has yet. It is then lost. Without this, such a chat is refused with undelivered."`
+}
+
+func deleteChat(ctx context.Context, n *node.Node, in *deleteChatInput) (*route.Empty, error) {
+	if !in.Discard {
+		if err := n.CheckDelivered(ctx, in.ChatID()); err != nil {
+			return nil, err
+		}
+	}
+	return route.Done(n.DeleteChat(ctx, in.ChatID()))
 }
 
 type chatsOutput struct {

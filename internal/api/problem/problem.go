@@ -54,6 +54,7 @@ var Statuses = map[demes.Code]int{
 	demes.CodeUnknownImport:  http.StatusNotFound,
 	demes.CodeIndexing:       http.StatusServiceUnavailable,
 	demes.CodeChatAmbiguous:  http.StatusUnprocessableEntity,
+	demes.CodeUndelivered:    http.StatusConflict,
 	demes.CodePlaceUnsure:    http.StatusUnprocessableEntity,
 	demes.CodeDatesAmbiguous: http.StatusUnprocessableEntity,
 	demes.CodeNoCall:         http.StatusNotFound,

@@ -37,6 +37,9 @@ func IsGone(plain []byte) bool {
 	return len(plain) == 1 && plain[0] >= Gone[0] && plain[0] <= dropped[0]
 }
 
+// IsDeletedHere reports whether a stored content was deleted on this device only.
+func IsDeletedHere(plain []byte) bool { return isTombstone(plain, dropped) }
+
 // isTombstone reports whether a stored content (plain) equals the given one-byte tombstone (mark).
 func isTombstone(plain, mark []byte) bool { return len(plain) == 1 && plain[0] == mark[0] }
 

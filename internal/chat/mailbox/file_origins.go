@@ -39,6 +39,9 @@ func (of *originFinder) find(f parts.File) parts.Origin {
 		v = of.mailbox.contents.Views().Message(entry)
 	}
 	o := originIn(v, f.ID)
+	if f.IsHidden {
+		o.IsListed, o.Size, o.Original = entry.Void == "", f.Bytes, f.ID
+	}
 	if author := facts.State().Members[f.Message.Device]; author != nil && author.IsBrowser() {
 		o.HasReduced = false // no connection would ever bring the original
 	}

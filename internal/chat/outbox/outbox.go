@@ -49,6 +49,7 @@ type Outbox struct {
 	sent         demes.Mark           // the last event that is stored as sent
 	mayPost      func() bool          // nil: always
 
+	isLeaveHeld    bool
 	requestedTimer func() (afterMs int64, isRequested bool) // nil: there are no requests
 }
 

@@ -54,6 +54,15 @@ func (o *Outbox) CommitSettled(id demes.EventID) (own bool) {
 // BeginLeave records that the user wants to leave the chat. SubmitLeave queues the event later.
 func (o *Outbox) BeginLeave() { o.leaving = true }
 
+// HasUnsignedLeave reports whether the user has left, and the event that says so is not signed yet.
+func (o *Outbox) HasUnsignedLeave() bool { return o.leaving || o.left && len(o.unsigned) > 0 }
+
+// HoldLeave sets whether the leave event has to stay unsigned.
+func (o *Outbox) HoldLeave(isHeld bool) { o.isLeaveHeld = isHeld }
+
+// IsLeaveHeld returns what HoldLeave has set.
+func (o *Outbox) IsLeaveHeld() bool { return o.isLeaveHeld }
+
 // SubmitLeave queues the event with which the user leaves the chat, and reports whether it succeeded.
 func (o *Outbox) SubmitLeave() bool {
 	_, err := o.Submit(demes.KindLeave, wire.Marshal(&wire.Leave{Person: true}), "")

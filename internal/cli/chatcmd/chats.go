@@ -3,6 +3,7 @@ package chatcmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -245,7 +246,14 @@ This cannot be undone. To keep a copy, run demes chat export first.`,
 		if sure, err := t.Confirm(ctx, fmt.Sprintf(question, console.Plain(t.Chat.Title))+t.Extent(imported)); err != nil || !sure {
 			return err
 		}
-		return t.Node.Call(ctx, "DELETE", t.InChat(), nil, nil)
+		err := t.Node.Call(ctx, "DELETE", t.InChat(), nil, nil)
+		if !errors.Is(err, &demes.Error{Code: demes.CodeUndelivered}) {
+			return err
+		}
+		if sure, err := t.Confirm(ctx, "The others do not have everything that you have sent here, and would never get it. Delete it anyway?"); err != nil || !sure {
+			return err
+		}
+		return t.Node.Call(ctx, "DELETE", t.InChat()+"?discard=true", nil, nil)
 	})
 }
 

@@ -51,6 +51,7 @@ func (d *Drive) announceLoop() {
 	for {
 		news := d.watch()
 		d.pruneKeeperFiles()
+		d.reviewDebts()
 		d.notifyCopiesChanged()
 		if d.Keeper || d.IsShortLived || time.Since(savedAt) > saveInterval {
 			savedAt = time.Now()

@@ -133,7 +133,7 @@ func (d *Drive) filesToFetch(now time.Time) (out []*file) {
 	var wanted []*file
 	for id, f := range d.files {
 		switch {
-		case f.round != nil || f.batched || d.Blobs.Has(id):
+		case f.round != nil || f.batched || d.Blobs.Has(id) || d.isHidden(f):
 		case d.waitsForWaking(f):
 			if !f.noRoom && f.size > d.Limits.Small { // so the next in line makes the copy
 				f.noRoom = true

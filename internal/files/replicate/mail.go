@@ -56,9 +56,13 @@ func (d *Drive) SmallFiles(chat demes.ChatID) (files []SmallFile, ok bool) {
 	defer d.mu.Unlock()
 	for id, f := range d.files {
 		if message, isIn := d.messageOf(f, chat); isIn && f.size <= demes.MaxMailedInParts {
+			isHere, isHidden := d.Blobs.Has(id), d.isHidden(f)
+			if isHidden && !isHere {
+				continue
+			}
 			author, isPeer := in.Peers[message.Device]
 			mayBeOwn := !isPeer || author.Account == in.Mine
-			files = append(files, SmallFile{ID: id, Message: message, Here: d.Blobs.Has(id), NoRoom: f.noRoom, MayBeOwn: mayBeOwn})
+			files = append(files, SmallFile{ID: id, Message: message, Here: isHere, IsHidden: isHidden, Bytes: f.size, NoRoom: f.noRoom, MayBeOwn: mayBeOwn})
 		}
 	}
 	return files, d.started && in.Open
@@ -227,7 +231,7 @@ func (d *Drive) reserve(chat demes.ChatID, id demes.Hash, size int64) (*file, er
 	switch {
 	case f == nil || !f.isIn(chat):
 		return nil, ErrNotYet
-	case d.Blobs.Has(id):
+	case d.Blobs.Has(id) || d.isHidden(f):
 		return nil, nil
 	case f.round != nil || f.batched:
 		return nil, ErrNotYet

@@ -74,6 +74,7 @@ func (d *Drive) snapshot(chat demes.ChatID) *wire.FilesKnown {
 		}
 		if d.Keeper {
 			one.Size, one.Wanted, one.Gone = uint64(f.size), of(f.sent), of(f.withdrawn)
+			one.SinceMs = f.since.UnixMilli()
 		}
 		out.Files = append(out.Files, one)
 	}
@@ -116,6 +117,9 @@ func (d *Drive) restore(chat demes.ChatID, known *wire.FilesKnown) {
 				d.addReference(Message{Chat: chat, Event: demes.EventID{Device: device}}, id, int64(f.GetSize()))
 			})
 			if kept := d.files[id]; kept != nil {
+				if f.GetSinceMs() != 0 {
+					kept.since = time.UnixMilli(f.GetSinceMs())
+				}
 				kept.withdrawn = map[Message]bool{}
 				each(f.GetGone(), func(device demes.DeviceID) {
 					kept.withdrawn[Message{Chat: chat, Event: demes.EventID{Device: device}}] = true

@@ -19,6 +19,7 @@
 //	wanted.go    how a keeper knows which files to store
 //	remember.go  persisting the peers' lists across restarts
 //	mail.go      small files that travel in letters
+//	owed.go      files of messages that are deleted on this device only
 //	waits.go     what a file waits for
 //	reader.go    reading a file while it is being fetched
 package replicate
@@ -63,14 +64,16 @@ type Chat struct {
 	Peers  map[demes.DeviceID]Peer // the other devices
 	Mine   demes.AccountID         // the account of this device
 	Copies int                     // how many members' devices should store a large file
+	Left   map[demes.DeviceID]bool // the former devices that were not removed; only on a keeper
 
 	indirect map[demes.DeviceID]bool // online members without a direct link; set only in the drive's own copies
 }
 
 // Peer is another device in a chat.
 type Peer struct {
-	Account demes.AccountID
-	Keeper  bool
+	Account   demes.AccountID
+	Keeper    bool
+	ReadsFrom uint64 // the first log index that it may read; 0: it is a keeper, or is leaving
 }
 
 // Config holds the dependencies and limits of a Drive.
@@ -115,11 +118,13 @@ type Drive struct {
 	others  map[source]*holding    // the file lists that each peer has announced
 	unsaved map[demes.ChatID]bool  // chats whose state is not persisted yet
 	serving map[demes.DeviceID]int // streams
+	debts   map[Reference]Debt     // of the messages that are deleted on this device
 	changed chan struct{}          // closed and replaced when something has changed
 	started bool
 	closed  bool
 
-	mailed map[demes.ChatID]map[demes.Hash]PostStatus // the chats that use a mailbox; see SetPostStatus
+	endedDebts map[demes.ChatID][]Reference               // until the chat asks
+	mailed     map[demes.ChatID]map[demes.Hash]PostStatus // the chats that use a mailbox; see SetPostStatus
 
 	awake      context.Context // cancelled while this device sleeps
 	fallAsleep context.CancelFunc
@@ -162,6 +167,7 @@ func New(cfg Config) *Drive {
 	d := &Drive{
 		Config: cfg, files: map[demes.Hash]*file{}, others: map[source]*holding{}, former: map[source]*holding{}, unsaved: map[demes.ChatID]bool{},
 		serving: map[demes.DeviceID]int{}, changed: make(chan struct{}), mailed: map[demes.ChatID]map[demes.Hash]PostStatus{},
+		debts: map[Reference]Debt{}, endedDebts: map[demes.ChatID][]Reference{},
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.awake, d.fallAsleep = context.WithCancel(d.ctx)
@@ -232,6 +238,7 @@ func (d *Drive) Drop(m Message, id demes.Hash) {
 	if f != nil {
 		delete(f.sent, m)
 	}
+	delete(d.debts, Reference{m, id})
 	last := f != nil && len(f.sent) == 0
 	if last {
 		d.forget(f)
@@ -260,6 +267,8 @@ func (d *Drive) DropChat(chat demes.ChatID) {
 	}
 	maps.DeleteFunc(d.former, func(by source, _ *holding) bool { return by.chat == chat })
 	maps.DeleteFunc(d.others, func(by source, _ *holding) bool { return by.chat == chat })
+	maps.DeleteFunc(d.debts, func(ref Reference, _ Debt) bool { return ref.Chat == chat })
+	delete(d.endedDebts, chat)
 	delete(d.mailed, chat)
 	d.unsaved[chat] = true // in case the old state is being persisted right now
 	d.notifyWatchers()

@@ -2,6 +2,8 @@ package replicate
 
 import (
 	"maps"
+	"slices"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/files/chunks"
@@ -113,7 +115,7 @@ func (d *Drive) removeUnwanted(chat demes.ChatID, in Chat) {
 }
 
 // isUnwanted reports whether a keeper should delete a file of a chat: at least half of the people who wanted it
-// have withdrawn, or all have left. d.mu must be held.
+// have withdrawn, or all are gone. The file of somebody who has left waits for the others to name it. d.mu must be held.
 func (f *file) isUnwanted(in Chat, chat demes.ChatID) bool {
 	people := func(all map[Message]bool) idSet {
 		out := idSet{}
@@ -126,6 +128,10 @@ func (f *file) isUnwanted(in Chat, chat demes.ChatID) bool {
 	}
 	want, gone := people(f.sent), people(f.withdrawn)
 	maps.DeleteFunc(gone, func(account demes.Hash, _ bool) bool { return want[account] })
+	if len(want)+len(gone) == 0 && time.Since(f.since) < MaxDebtAge {
+		hasLeft := func(m Message) bool { return m.Chat == chat && in.Left[m.Event.Device] }
+		return len(in.Peers) == 0 || !slices.ContainsFunc(slices.Collect(maps.Keys(f.sent)), hasLeft)
+	}
 	return len(gone) >= len(want)
 }
 

@@ -36,6 +36,9 @@ var drawnDeeds = []struct {
 	{1, (*denseWorld).startTimer, true},
 	{8, (*denseWorld).switchHistory, true},
 	{1, (*denseWorld).closePosting, true},
+	{2, (*denseWorld).deleteHere, true},
+	{2, (*denseWorld).sendAndTidyUp, true},
+	{1, (*denseWorld).clearHistory, true},
 }
 
 // firstDeeds is the number of the deeds with which the oldest kept seeds were drawn. A further deed would change their stories.

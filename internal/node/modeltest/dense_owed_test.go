@@ -31,6 +31,7 @@ var notOwed = []struct {
 	{"an invitation to a private chat travels in a shared chat, and its author has left the only one", func(w *denseWorld, v *visitor, it *item) bool {
 		return it.chat != w.chat && w.isOut(it.author.owner) && !v.hasJoined(it.chat)
 	}},
+	{"its user has deleted it on this device", (*denseWorld).hasDeleted},
 	{"only admins post", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayBeBarred(it) }},
 	{"its timer may have run out", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayHaveExpired(it) }},
 	{"by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
@@ -144,7 +145,7 @@ func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	last := v.stays[len(v.stays)-1].at
 	for _, holder := range w.visitors {
 		hasReadersLog := holder != v && !holder.joinedAt[it.chat].After(v.joinedAt[it.chat].Add(time.Minute))
-		mayPassOn := hasReadersLog && !w.isOut(holder.owner) && (holder == it.author || !it.needsAuthor(v))
+		mayPassOn := hasReadersLog && !w.hasDeleted(holder, it) && !w.isOut(holder.owner) && (holder == it.author || !it.needsAuthor(v))
 		if !mayPassOn || !holder.stayedWith(it, time.Now().Add(-week), week) {
 			continue
 		}

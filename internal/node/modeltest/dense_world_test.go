@@ -17,6 +17,7 @@ import (
 //	dense_visit_test.go   the course of one visit
 //	dense_deeds_test.go   what a visitor does
 //	dense_settings_test.go  what an admin sets, and who may read and write then
+//	dense_tidy_test.go    what users delete for themselves
 //	dense_owed_test.go    what is owed at which visit, and what is not owed
 //	dense_out_test.go     what those who are out can read and write
 //	dense_signs_test.go   whether the signs are true
@@ -48,6 +49,7 @@ type visitor struct {
 	joinedAt      map[demes.ChatID]time.Time
 	gotAt         map[*item]time.Time
 	listed        map[string]bool // the ids of all messages that it has shown, readable or not
+	deletedHere   map[string]bool // the ids of the group's messages that its user has deleted on it
 	stays         []stay
 	epochs        map[demes.ChatID]uint64 // at the end of its last visit
 	wasHost       bool                    // at the end of its last visit
@@ -171,6 +173,7 @@ func (w *denseWorld) addVisitor(p *person) *visitor { return w.addVisitorOf(w.ad
 
 func (w *denseWorld) addVisitorOf(d *device) *visitor {
 	v := &visitor{device: d, joinedAt: map[demes.ChatID]time.Time{}, gotAt: map[*item]time.Time{}, listed: map[string]bool{}, epochs: map[demes.ChatID]uint64{}}
+	v.deletedHere = map[string]bool{}
 	w.visitors = append(w.visitors, v)
 	return v
 }

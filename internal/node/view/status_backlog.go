@@ -3,6 +3,7 @@ package view
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat"
@@ -85,7 +86,23 @@ func (f *Feed) readBacklog(c *chat.Chat, v *demes.ChatView) backlog {
 		m, counts := find(seq)
 		return !counts || !b.addFiles(m.Files, len(c.Facts().State().Keepers) > 0)
 	})
+	b.addFiles(f.owedFiles(c), false)
 	return b
+}
+
+// owedFiles describes the files that this device still holds of its own deleted messages.
+func (f *Feed) owedFiles(c *chat.Chat) (files []demes.FileView) {
+	if f.cfg.Drive == nil {
+		return nil
+	}
+	for id, size := range f.cfg.Drive.OwnOwedFiles(f.id) {
+		file := demes.FileView{ID: id.String(), Size: size}
+		f.messages.completeFile(c, &file, time.Time{}, true)
+		if file.Here {
+			files = append(files, file)
+		}
+	}
+	return files
 }
 
 // addMessage records where the newest message is. It returns false once no status can be about it.

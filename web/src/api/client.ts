@@ -119,7 +119,7 @@ export class Api {
   /** Returns who is blocked afterwards. */
   setBlocked = async (account: string, blocked: boolean) =>
     (await this.#send(blocked ? 'put' : 'delete', '/blocked/{account}', { path: { account } })).blocked
-  deleteChat = (chat: string) => this.#send('delete', '/chats/{chat}', { path: { chat }, timeoutMs: SLOW_TIMEOUT_MS })
+  deleteChat = (chat: string, discard?: true) => this.#send('delete', '/chats/{chat}', { path: { chat }, query: { discard }, timeoutMs: SLOW_TIMEOUT_MS })
   invite = (chat: string) => this.#send('post', '/chats/{chat}/invites', { path: { chat }, body: {} })
   /** Returns an open link again, with today's members. */
   inviteAgain = (chat: string, link: string) => this.#send('put', '/chats/{chat}/invites', { path: { chat }, body: { link } })

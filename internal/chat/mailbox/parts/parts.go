@@ -35,7 +35,9 @@ type File struct {
 	Here    bool          // this device stores all of it
 	NoRoom  bool          // it does not fit into this device's quotas
 
-	MayBeOwn bool // the author of Message is no current device of another account
+	IsHidden bool  // its messages are deleted on this device, which keeps it for others
+	Bytes    int64 // its size, for a hidden one
+	MayBeOwn bool  // the author of Message is no current device of another account
 }
 
 // Progress says how far a file is on its way to the mailbox.
