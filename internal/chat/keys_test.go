@@ -650,10 +650,13 @@ func TestPastKeysAreBounded(t *testing.T) {
 	if got := past(); got != keys.MaxPastEpochs || g.pastEpochs() != got {
 		t.Errorf("%d past epochs are kept, %d on the disk, want %d", g.pastEpochs(), got, keys.MaxPastEpochs)
 	}
+	if _, known, _ := g.chat.keys.OpenContent(late.Payload, epoch-1); !known {
+		t.Error("the epoch of a member who is away has made room for those that nobody is in")
+	}
 	if d := g.chat.Deadline(); d == 0 {
 		t.Error("nothing is due when keys are to go")
 	}
-	r.now += keys.PastKeysTTL
+	r.now += keys.MaxPastAge
 	g.chat.Tick(r.clock())
 	g.turn()
 	if got := past(); got != 0 || g.pastEpochs() != 0 {

@@ -168,6 +168,7 @@ func (c *Chat) stepHave(from demes.DeviceID, m *wire.Have) error {
 	c.membership.HandleRemovalNotes(m.GetRemovals())
 	p.RecordHead(wire.GetHead(m.GetHead()))
 	p.RecordLostVote(m.GetSeatless())
+	c.keys.RecordHave(from, m)
 	c.links.recordPower(from, m.GetPower())
 	c.reads.RecordUnseen(from, m.GetUnseen())
 	c.contents.Fetcher().RequestMissedDeletions(from)

@@ -171,14 +171,8 @@ func noHostAt(c *Chat) int64 {
 	return 0
 }
 
-// pruneKeysAt returns the time to delete the keys of an ended epoch, in monotonic ms, or 0 if there are none. Keys that
-// expired while this device was off first open the letters that were posted meanwhile.
-func pruneKeysAt(c *Chat) int64 {
-	if at := byWallClock(c, c.keys.PruneAt()); at != 0 {
-		return max(at, c.mailbox.FirstReadDeadline())
-	}
-	return 0
-}
+// pruneKeysAt returns the time to delete the keys of an ended epoch, in monotonic ms, or 0 if there are none.
+func pruneKeysAt(c *Chat) int64 { return byWallClock(c, c.keys.PruneAt()) }
 
 // expiryAt returns the time to next check for expired messages, in monotonic ms, or 0 if no message expires. A
 // check is due at least every wallClockInterval, because the wall clock can jump.

@@ -56,10 +56,10 @@ func (r *runner) handleOutput(out *session.Output) bool {
 			r.handleStorageError(out, err)
 			return false
 		}
-		r.files.commitChanges()
 		if out.Batch.DeleteContents {
-			r.finishDelete()
+			r.finishDelete() // first, so that the drive withdraws no file from the keepers
 		}
+		r.files.commitChanges()
 	}
 	r.observeOutput(out)
 	r.reconciler.Observe(out)

@@ -74,7 +74,7 @@ const (
 	Chatty                              // C3: every guest gets the history
 	Unheeding                           // C4: what a removed member writes counts until the removal settles
 	Untold                              // M1: nobody tells a straggler of the newest box, or of its removal
-	Premature                           // M2: a device deletes the keys of ended epochs before it has read its letters
+	Premature                           // M2: a device deletes the keys of ended epochs that a member has not passed
 	Discreet                            // M3: letters carry no revocations
 	Curt                                // M4: a request is served for a month only
 	Echoing                             // M5: the inventory ignores what other members have posted

@@ -66,6 +66,7 @@ func (c *Contents) Open(e *demes.Event) (waits, noKeys bool) {
 		c.Save(e, Unreadable)
 		return false, false
 	}
+	c.keys.Reached(e.ID.Device, header.Epoch)
 	// The message key is deleted in the same transaction that stores the plaintext.
 	c.Save(e, c.discardIfBlocked(e, opened.Data))
 	return false, false

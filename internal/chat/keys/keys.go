@@ -15,7 +15,6 @@ import (
 	"fmt"
 	"iter"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/demes-chat/demes"
@@ -27,15 +26,8 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// Limits on the retained keys of past epochs, which decrypt messages that were encrypted before a key change and
-// arrive after it (spec/members.md#keys).
-const (
-	MaxPastEpochs = 32
-	PastKeysTTL   = 24 * 3_600_000 // ms
-	// PadTo is the multiple to which encrypted contents are padded, in bytes, so that short
-	// messages look alike.
-	PadTo = 256
-)
+// PadTo is the multiple to which encrypted contents are padded, in bytes, so that short messages look alike.
+const PadTo = 256
 
 // The storage namespaces of a chat's secret records.
 const (
@@ -54,13 +46,14 @@ type Keys struct {
 	verifier *session.Verifier
 	out      *session.Turn
 
-	group     *mls.Group      // in its newest epoch; nil: lost, and this device rejoins
-	suspended *mls.Group      // suspended by a rollback of the log; used again if the same commits settle
-	throwaway *mls.Group      // a group of this device alone, never stored, for what a removed device must not decrypt; nil: not needed yet
-	former    *mls.Group      // never stored: before this device's last commit, until the mailbox is read; nil: none
-	past      []PastKeys      // of earlier epochs, oldest first
-	own       *ownCommit      // this device's commit that is not settled; nil: none
-	rejoin    *ExternalCommit // this device's external commit that is not settled; nil: none
+	group     *mls.Group                // in its newest epoch; nil: lost, and this device rejoins
+	suspended *mls.Group                // suspended by a rollback of the log; used again if the same commits settle
+	throwaway *mls.Group                // a group of this device alone, never stored, for what a removed device must not decrypt; nil: not needed yet
+	former    *mls.Group                // never stored: before this device's last commit, until the mailbox is read; nil: none
+	past      []PastKeys                // of earlier epochs, oldest first
+	reached   map[demes.DeviceID]uint64 // see Reached; only epochs after the oldest past one
+	own       *ownCommit                // this device's commit that is not settled; nil: none
+	rejoin    *ExternalCommit           // this device's external commit that is not settled; nil: none
 
 	staged   *mls.Staged // another member's commit, processed for the epoch of group; nil: none
 	stagedOf demes.Hash  // hash of the event that contains staged
@@ -83,16 +76,7 @@ type Keys struct {
 
 // New returns the holder of a device's MLS secrets for one chat. The device is in no MLS group yet.
 func New(facts *session.Facts, roster *session.Roster, peers *session.Peers, hosts *session.Hosts, verifier *session.Verifier, out *session.Turn) *Keys {
-	return &Keys{facts: facts, roster: roster, peers: peers, hosts: hosts, verifier: verifier, out: out}
-}
-
-// PastKeys are the keys of an earlier epoch, for messages that arrive late.
-type PastKeys struct {
-	epoch   uint64
-	name    string // unique: epochs of different lines may have the same number
-	untilMs int64  // wall clock
-	group   *mls.Group
-	changed bool // group has unsaved changes
+	return &Keys{facts: facts, roster: roster, peers: peers, hosts: hosts, verifier: verifier, out: out, reached: map[demes.DeviceID]uint64{}}
 }
 
 // ownCommit is a commit that this device made.
@@ -185,6 +169,7 @@ func (k *Keys) EnterGroup(base *wire.Base, secrets *mls.KeyPackageSecrets) {
 // (spec/members.md#keys).
 func (k *Keys) CommitSettled(e *demes.Event) {
 	defer k.ReportCommits()
+	defer k.SchedulePrune() // it may have removed the last member who was behind
 	commit := &wire.Commit{}
 	if wire.Unmarshal(e.Payload, commit) != nil {
 		return
@@ -208,7 +193,8 @@ func (k *Keys) CommitSettled(e *demes.Event) {
 	if e.ID.Device == k.facts.Self() && isMailUnread && k.former == nil {
 		k.former, _ = mls.Load(k.group.Records(), k.facts.Policy()) // without it, their senders post the dispatches again
 	}
-	k.retainPast(k.group)
+	k.retainPast(k.group, k.facts.State().Head.Index)
+	k.Reached(e.ID.Device, k.group.Epoch()+1)
 	if err := k.group.Merge(staged); err != nil {
 		k.Abandon()
 		return
@@ -266,7 +252,7 @@ func (k *Keys) Abandon() {
 	if k.group == nil {
 		return
 	}
-	k.retainPast(k.group)
+	k.retainPast(k.group, 0)
 	k.DiscardStaged()
 	k.group, k.own = nil, nil
 	k.changes = append(k.changes, journal.SecretChange{Space: SpaceNow, Reset: true}, journal.SecretChange{Space: SpaceOwn, Reset: true})
@@ -284,48 +270,10 @@ func (k *Keys) DiscardOwnCommit() {
 	k.changes = append(k.changes, journal.SecretChange{Space: SpaceOwn, Reset: true})
 }
 
-// retainPast retains the keys of an epoch that is ending, to decrypt late messages. It evicts the oldest epochs
-// beyond MaxPastEpochs.
-func (k *Keys) retainPast(group *mls.Group) {
-	until, epoch, name := k.facts.Now().Wall+PastKeysTTL, group.Epoch(), ""
-	for n := 0; name == "" || slices.ContainsFunc(k.past, func(p PastKeys) bool { return p.name == name }); n++ {
-		name = fmt.Sprintf("%d-%d", epoch, n)
-	}
-	k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: until, group: group.Freeze(), changed: true})
-	k.out.Put(pastDeadlines.With(name), journal.Number(uint64(until)))
-	for len(k.past) > MaxPastEpochs {
-		k.DeleteOldestPast()
-	}
-	k.SchedulePrune()
-}
-
-// DeleteOldestPast deletes the keys of the oldest retained epoch. There must be one.
-func (k *Keys) DeleteOldestPast() {
-	name := k.past[0].name
-	k.past = k.past[1:]
-	k.changes = append(k.changes, journal.SecretChange{Space: SpacePast + name, Reset: true})
-	k.out.Put(pastDeadlines.With(name), nil)
-}
-
-// Prune deletes the keys of past epochs whose retention time has expired.
-func (k *Keys) Prune() {
-	for len(k.past) > 0 && k.past[0].untilMs <= k.facts.Now().Wall {
-		k.DeleteOldestPast()
-	}
-	k.SchedulePrune()
-}
-
-// SchedulePrune schedules the next pruning for when the keys of the oldest retained epoch expire.
-func (k *Keys) SchedulePrune() {
-	k.pruneAt = 0
-	if len(k.past) > 0 {
-		k.pruneAt = k.past[0].untilMs
-	}
-}
-
 // Unsettle suspends this device's MLS keys if a log rollback has left them out of step with the log's epoch.
 // Reverting to older keys is not an option, because it would reuse message keys.
 func (k *Keys) Unsettle() {
+	k.forgetReached(math.MaxUint64) // the next epochs have numbers that were used before
 	k.DiscardStaged()
 	k.info = nil
 	if k.rejoin != nil {
@@ -491,10 +439,6 @@ func (k *Keys) DropFormerGroup() { k.former = nil }
 // ThrowawayGroup returns a temporary MLS group whose only member is this device, or nil if none was created. It
 // replaces the chat's group for encryption while a removed device could still decrypt that group's messages.
 func (k *Keys) ThrowawayGroup() *mls.Group { return k.throwaway }
-
-// PruneAt returns the time at which the keys of the oldest retained epoch expire, in Unix ms, or 0 if none are
-// retained.
-func (k *Keys) PruneAt() int64 { return k.pruneAt }
 
 // RefreshAt returns the time at which this device is due to renew its keys, in monotonic ms, or 0 if no renewal is
 // scheduled.

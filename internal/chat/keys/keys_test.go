@@ -59,26 +59,45 @@ func TestMessageKeyIsGoneFromTheDiskOnceUsed(t *testing.T) {
 	}
 }
 
-func TestKeysOfAnEndedEpochLastOneDay(t *testing.T) {
-	s := sessiontest.Chat(t, 2)
-	sender, d := sessiontest.As(s, s.A[0]).Keys(), sessiontest.As(s, s.A[1])
-	k, epoch := follow(d), s.State.Epoch
-	late, tooLate := seal(t, sender, "late"), seal(t, sender, "too late")
-	s.Joins(s.A[2])
-	d.CatchUp()
-	if !k.Current() {
-		t.Fatal("the keys have not followed a settled commit")
-	}
+func TestKeysOfAnEndedEpochLastUntilEveryMemberHasPassedIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		have  func(s *ledgertest.Script, before demes.Head) *wire.Have
+		lasts int64
+	}{
+		"the member is silent": {func(*ledgertest.Script, demes.Head) *wire.Have { return nil }, keys.MaxPastAge},
+		"it is behind": {func(_ *ledgertest.Script, before demes.Head) *wire.Have {
+			return &wire.Have{Head: wire.PutHead(before)}
+		}, keys.MaxPastAge},
+		"its last event is missing": {func(s *ledgertest.Script, _ demes.Head) *wire.Have {
+			return &wire.Have{Head: wire.PutHead(s.State.Head), Marks: []*wire.Mark{{Device: s.A[2].ID[:], Seq: 99}}}
+		}, keys.MaxPastAge},
+		"it has passed": {func(s *ledgertest.Script, _ demes.Head) *wire.Have {
+			return &wire.Have{Head: wire.PutHead(s.State.Head)}
+		}, keys.PastKeysTTL},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := sessiontest.Chat(t, 3)
+			sender, d := sessiontest.As(s, s.A[2]).Keys(), sessiontest.As(s, s.A[1])
+			k, epoch, before := follow(d), s.State.Epoch, s.State.Head
+			late, tooLate := seal(t, sender, "late"), seal(t, sender, "too late")
+			s.Joins(s.A[3])
+			d.CatchUp()
+			k.RecordHave(s.A[2].ID, c.have(s, before))
+			k.Save()
+			k = d.NewKeys()
+			k.Load(d.Saved())
 
-	d.Wait(keys.PastKeysTTL - 1)
-	k.Prune()
-	if open(k, late, epoch) != "late" {
-		t.Error("a late message does not open within the day")
-	}
-	d.Wait(1)
-	k.Prune()
-	if open(k, tooLate, epoch) != "" {
-		t.Error("a late message opens after the day")
+			d.Wait(c.lasts - 1)
+			k.Prune()
+			if open(k, late, epoch) != "late" {
+				t.Error("a late message does not open in time")
+			}
+			d.Wait(1)
+			k.Prune()
+			if open(k, tooLate, epoch) != "" {
+				t.Error("a late message opens after that time")
+			}
+		})
 	}
 }
 
@@ -148,6 +167,7 @@ func TestRetainedKeysExpireInTimeAfterARestartWhateverTheirEpochs(t *testing.T) 
 	s.Joins(s.A[2])
 	s.Commits(s.A[0], "")
 	d.CatchUp()
+	k.Reached(s.A[2].ID, s.State.Epoch)
 	k.Save()
 	saved, first := d.Saved(), k.PruneAt()
 	saved.Values[storekey.StoredChat(fmt.Sprintf("past.%d-0", lower))] = journal.Number(uint64(first + 3_600_000))

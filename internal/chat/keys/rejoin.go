@@ -213,7 +213,7 @@ func (k *Keys) saveRejoin(back *ExternalCommit) {
 func (k *Keys) finishRejoin() {
 	for _, old := range []*mls.Group{k.group, k.suspended} {
 		if old != nil {
-			k.retainPast(old)
+			k.retainPast(old, 0)
 		}
 	}
 	k.group, k.suspended, k.changed = k.rejoin.group, nil, false

@@ -2,10 +2,6 @@ package keys
 
 import (
 	"cmp"
-	"maps"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
@@ -30,29 +26,6 @@ func (k *Keys) Load(saved *journal.Saved) {
 	k.LoadPast(saved)
 	k.loadOwn(saved.Secrets[SpaceOwn])
 	k.loadRejoin(saved.Secrets[SpaceBack])
-}
-
-// LoadPast loads the retained keys of earlier MLS epochs. It is also called after rejoining a chat, so that the
-// old keys are still deleted when they expire or have been used.
-func (k *Keys) LoadPast(saved *journal.Saved) {
-	for _, space := range slices.Sorted(maps.Keys(saved.Secrets)) {
-		name, is := strings.CutPrefix(space, SpacePast)
-		if !is {
-			continue
-		}
-		number, _, _ := strings.Cut(name, "-")
-		epoch, err1 := strconv.ParseUint(number, 10, 64)
-		group, err2 := mls.Load(MlsRecords(saved.Secrets[space]), k.facts.Policy())
-		if err1 != nil || err2 != nil {
-			k.changes = append(k.changes, journal.SecretChange{Space: space, Reset: true})
-			continue
-		}
-		k.past = append(k.past, PastKeys{epoch: epoch, name: name, untilMs: int64(journal.ReadNumber(saved.Values[pastDeadlines.With(name)])), group: group})
-	}
-	slices.SortFunc(k.past, func(a, b PastKeys) int { // Prune relies on the order of expiry
-		return cmp.Or(cmp.Compare(a.untilMs, b.untilMs), cmp.Compare(a.epoch, b.epoch))
-	})
-	k.SchedulePrune()
 }
 
 // MlsRecords converts stored values to records of package mls.

@@ -4,7 +4,9 @@ import "github.com/demes-chat/demes/internal/storekey"
 
 // Keys of the stored values.
 var (
-	// until when the keys of each past epoch are retained
+	// see Keys.Reached
+	reachedEpochs = storekey.NewChatPrefix("reached.", storekey.NotInBackup, storekey.DeletedOnRejoin)
+	// untilMs and endIndex of each past epoch
 	pastDeadlines = storekey.NewChatPrefix("past.", storekey.NotInBackup, storekey.KeptOnRejoin)
 	// what decides when this device's leaf key is renewed
 	valueLeafSum      = storekey.NewChat("leaf.sum", storekey.NotInBackup, storekey.KeptOnRejoin)

@@ -193,7 +193,7 @@ func (m *Mailbox) scan() {
 	p := m.gather()
 	// An event triggers a post only after a delay, during which it may still be delivered directly.
 	hasOverdueEvent := p.oldest != 0 && p.oldest <= s.upTo
-	owesAnswer := m.stored.hasOpenRequests() || m.owesOutdated() || len(m.copyCheck.proofs) > 0
+	owesAnswer := m.stored.hasOpenRequests() || len(m.copyCheck.proofs) > 0
 	switch {
 	case p.box == nil:
 	case p.isAhead && p.oldest == 0: // it yields

@@ -3,7 +3,6 @@ package mailbox
 import (
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/mailbox/inventory"
-	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/internal/wire"
 )
 
@@ -66,19 +65,6 @@ func (m *Mailbox) writtenUnawareOf(index uint64) (refs []*wire.EventRef) {
 	}
 	return refs
 }
-
-// reviewEpochEnd schedules the contents that a settled commit has outdated. Connected members ask for them instead.
-func (m *Mailbox) reviewEpochEnd(entry journal.Entry) {
-	if entry.EndsEpoch() && m.IsOn() && m.hasOfflineReader() {
-		m.remaining.recordEpochEnd()
-	}
-	if entry.EndsEpoch() && m.owesOutdated() {
-		m.schedule.scheduleScan(m.now(), batchDelay, allEvents)
-	}
-}
-
-// owesOutdated reports whether a letter is needed to enclose outdated contents.
-func (m *Mailbox) owesOutdated() bool { return len(m.stored.Outdated) > 0 && m.IsOn() }
 
 // sealEnclosures builds and encrypts the responses to members' requests for message contents and chat history, as
 // many as fit into one post to the relays. An oversized response is attempted only once, so that an upload that

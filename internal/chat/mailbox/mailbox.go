@@ -189,7 +189,7 @@ func (m *Mailbox) initParts() {
 	}
 	m.requester = &requester{localLog: m.localLog, peers: m.peers, contents: m.contents, history: m.history, stored: k, schedule: &m.schedule}
 	m.responder = &responder{localLog: m.localLog, roster: m.roster, contents: m.contents, history: m.history, stored: k}
-	m.remaining = &remaining{localLog: m.localLog, roster: m.roster, keys: m.keys, contents: m.contents, stored: k}
+	m.remaining = &remaining{localLog: m.localLog, roster: m.roster, keys: m.keys, contents: m.contents}
 	m.rejoins = &rejoins{facts: m.facts, roster: m.roster, peers: m.peers, keys: m.keys, membership: m.membership}
 }
 
@@ -228,9 +228,6 @@ func (m *Mailbox) Restore(values journal.Values) error {
 		m.publishProtocol(d, r)
 	}
 	m.restoreLegacy(values[Value])
-	if m.stored.Vouches { // it used the mailbox in its last run
-		m.inbox.firstReadBy = m.now() + firstReadTimeout
-	}
 	m.version++
 	m.publishStatus()
 	return nil

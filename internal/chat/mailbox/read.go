@@ -6,13 +6,9 @@ import (
 
 	"github.com/demes-chat/demes"
 	"github.com/demes-chat/demes/internal/chat/session"
-	"github.com/demes-chat/demes/internal/planted"
 	"github.com/demes-chat/demes/internal/platform/timing"
 	"github.com/demes-chat/demes/internal/wire"
 )
-
-// firstReadTimeout is how long after a start the keys of ended epochs wait for the letters, in ms.
-const firstReadTimeout = 30_000
 
 // inbox is the state of the letters received since this process started.
 type inbox struct {
@@ -28,7 +24,6 @@ type inbox struct {
 
 	marks         map[demes.DeviceID]uint64 // the last event of each author that a letter names
 	order         uint64                    // the highest index that a letter has an order for
-	firstReadBy   int64                     // Mono ms; see FirstReadDeadline
 	wasRead       bool                      // the box was read to its end once
 	lastOwn       uint64                    // the number of this device's last letter that was found
 	mayHaveMissed bool                      // letters may have expired unread
@@ -54,15 +49,6 @@ type letter struct {
 	nextEpoch uint64 // the first MLS epoch in which its dispatches were not tried yet
 
 	contents []*wire.Content // that its sender has enclosed unasked, until their events are accepted
-}
-
-// FirstReadDeadline returns until when the letters from before this start are expected, in monotonic ms, or 0 if
-// none are.
-func (m *Mailbox) FirstReadDeadline() int64 {
-	if m.inbox.wasRead || m.facts.Config().Planted.Has(planted.Premature) {
-		return 0
-	}
-	return m.inbox.firstReadBy
 }
 
 // Step verifies and applies letters (store-and-forward messages) that were read from the relays. A letter that
@@ -175,6 +161,7 @@ func (m *Mailbox) handleReceipt(l *letter) {
 	m.schedule.received = m.schedule.received || len(l.Events) > 0 || l.Order != nil
 	m.recordCopyEvidence(l)
 	m.recordContest(l)
+	m.remaining.keys.RecordHave(l.from, l.GetHave())
 	m.receipts.Collector().Record(l.from, l.GetEarly())
 	if l.GetNumber() < r.Number {
 		return

@@ -174,7 +174,6 @@ func (m *Mailbox) Settled(entry journal.Entry) {
 		if e := entry.Event; e != nil && e.ID.Device != m.facts.Self() {
 			m.confirmTime(e.SentAt)
 		}
-		m.reviewEpochEnd(entry)
 	}
 	if at := &m.readers.recent[entry.Position%uint64(len(m.readers.recent))]; entry.Position != 0 {
 		at.position, at.index = entry.Position, entry.Index

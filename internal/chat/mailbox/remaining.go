@@ -12,9 +12,8 @@ import (
 	"github.com/demes-chat/demes/mls"
 )
 
-// While a removal waits, contents are encrypted for nobody. A device that is behind encrypts them with keys that the
-// others may have deleted. Requesting one by mail would take three visits, so it is enclosed unasked, for the devices
-// that remain (spec/members.md#enclosures).
+// While a removal waits, contents are encrypted for nobody. Requesting one by mail would take three visits, so it is
+// enclosed unasked, for the devices that remain (spec/members.md#enclosures).
 
 // remaining writes and reads such enclosures.
 type remaining struct {
@@ -22,7 +21,6 @@ type remaining struct {
 	roster   *session.Roster
 	keys     *keys.Keys
 	contents *contents.Contents
-	stored   *storedState
 
 	unasked []response // contents that are not stored yet
 	epoch   uint64     // at the last firstOutdated; 0 before the first
@@ -35,10 +33,10 @@ func seedContext(chat demes.ChatID, from demes.DeviceID) []byte {
 }
 
 // encloseForRemaining adds to a letter the plaintext of its events that the members may be unable to decrypt.
-// Only devices to which all of them may be revealed can decrypt that. others are events that the letter does not carry.
-func (rm *remaining) encloseForRemaining(body *wire.LetterBody, others []*wire.Event) {
+// Only devices to which all of them may be revealed can decrypt that.
+func (rm *remaining) encloseForRemaining(body *wire.LetterBody) {
 	state := rm.facts.State()
-	contents, oldest := rm.contents.Fetcher().Undecryptable(slices.Concat(body.GetEvents(), others))
+	contents, oldest := rm.contents.Fetcher().Undecryptable(body.GetEvents())
 	if len(contents) == 0 {
 		return
 	}
@@ -59,50 +57,8 @@ func (rm *remaining) encloseForRemaining(body *wire.LetterBody, others []*wire.E
 	}
 }
 
-// recordEpochEnd records this device's pending contents when a commit has ended an epoch. They may settle before its
-// next letter, and the readers may have the events already.
-func (rm *remaining) recordEpochEnd() {
-	k := rm.stored
-	for _, e := range rm.facts.Pending().Logs[rm.facts.Self()] {
-		header, err := mls.Inspect(e.Payload)
-		hasEnded := err == nil && header.Epoch != 0 && header.Epoch < rm.facts.State().Epoch
-		canAdd := len(k.Outdated) < maxRequested && !slices.Contains(k.Outdated, e.ID.Seq)
-		if hasEnded && e.Kind.HasContent() && canAdd {
-			k.Outdated, k.changed = append(k.Outdated, e.ID.Seq), true
-		}
-	}
-}
-
-// outdatedFor returns the sequence numbers of the outdated events that a letter encloses, and those events among them
-// that it does not carry. These wait for the last letter of a series, and fill about one part.
-func (rm *remaining) outdatedFor(p parcel) (seqs []uint64, others []*wire.Event) {
-	size := p.size
-	for _, seq := range rm.stored.Outdated {
-		id := demes.EventID{Device: rm.facts.Self(), Seq: seq}
-		isCarried := slices.ContainsFunc(p.events, func(raw *wire.Event) bool { return wire.GuessID(raw.GetBody()) == id })
-		mustWait := p.more || p.isClosed || size > rm.partBytes()
-		if !isCarried && mustWait {
-			continue
-		}
-		seqs = append(seqs, seq)
-		if e := rm.ownEvent(id); e != nil && !isCarried {
-			others, size = append(others, wire.PutEvent(e)), size+e.Size()
-		}
-	}
-	return seqs, others
-}
-
-// ownEvent returns a pending or settled event, or nil.
-func (rm *remaining) ownEvent(id demes.EventID) *demes.Event {
-	if e := rm.facts.Pending().Get(id); e != nil {
-		return e
-	}
-	entry, _, _ := rm.facts.Store().Event(rm.facts.ChatID(), id) // an error ends the chat
-	return entry.Event
-}
-
-// firstOutdated returns the sequence number of this device's first pending content if an epoch has ended since the last
-// call, or else 0. A commit also replaces keys for which an earlier enclosure was encrypted.
+// firstOutdated returns the sequence number of this device's first pending content for nobody if an epoch has ended
+// since the last call, or else 0. A commit replaces keys for which the last enclosure was encrypted.
 func (rm *remaining) firstOutdated() uint64 {
 	since, now := rm.epoch, rm.facts.State().Epoch
 	rm.epoch = now
@@ -111,8 +67,7 @@ func (rm *remaining) firstOutdated() uint64 {
 	}
 	for _, e := range rm.facts.Pending().Logs[rm.facts.Self()] {
 		header, err := mls.Inspect(e.Payload)
-		isOfReplacedKeys := err == nil && header.Epoch < now
-		if e.Kind.HasContent() && isOfReplacedKeys {
+		if e.Kind.HasContent() && err == nil && header.Epoch == 0 {
 			return e.ID.Seq
 		}
 	}

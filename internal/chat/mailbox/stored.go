@@ -79,8 +79,6 @@ type storedState struct {
 	Parts        partBudget `json:",omitzero"`
 	Enclosed     uint64     `json:",omitempty"` // the relays have this device's events up to here in a guest's history
 
-	Outdated []uint64 `json:",omitempty"` // this device's events that were pending when their epoch ended, until a letter encloses them
-
 	EarlyPosted   []receipts.Early `json:",omitempty"` // the early receipts in this device's last letter
 	ReadPosted    uint64           `json:",omitempty"` // the read receipt in this device's last letter
 	LacksPosted   session.Lacks    `json:",omitzero"`  // the missing contents in this device's last letter

@@ -49,7 +49,6 @@ type Letter struct {
 
 	staleBefore int64 // as stored when it was composed
 	dispatched  []inventory.Obligation
-	outdated    []uint64 // those of storedState.Outdated that it encloses
 	side        sideNews
 	onSpares    bool // only a spare relay has taken it
 }
@@ -117,9 +116,7 @@ func (m *Mailbox) Compose() *Letter {
 		body.Dispatches, l.dispatched = m.dispatches.Seal(maxLetterBytes)
 		body.Ask, l.asked = m.requester.enclosureRequest()
 	}
-	outdated, others := m.remaining.outdatedFor(p)
-	m.remaining.encloseForRemaining(body, others)
-	l.outdated = outdated
+	m.remaining.encloseForRemaining(body)
 	l.Raw = wire.SealLetter(facts.Config().Key, body)
 	return l
 }
@@ -137,7 +134,6 @@ func (m *Mailbox) Posted(l *Letter) {
 		k.CouncilPosted = m.councilHash()
 	}
 	k.recordRemovalPosted(l)
-	k.Outdated = slices.DeleteFunc(k.Outdated, func(seq uint64) bool { return slices.Contains(l.outdated, seq) })
 	m.updateOwesLetter(l)
 	if !l.parcel.more && l.staleBefore == k.StaleBefore {
 		m.endRefill()
@@ -156,7 +152,7 @@ func (m *Mailbox) Posted(l *Letter) {
 			m.notifyMailed(id)
 		}
 	}
-	if s.urgent && l.parcel.more || m.stored.hasOpenRequests() || m.owesOutdated() {
+	if s.urgent && l.parcel.more || m.stored.hasOpenRequests() {
 		s.scanAt, s.upTo = m.now(), allEvents
 	} else if s.urgent || s.scanAt == 0 {
 		s.scanAt, s.own = 0, min(s.own, k.Marked)

@@ -80,6 +80,9 @@ func (t *announcer) announceAll() {
 		return
 	}
 	t.updateLists()
+	if !slices.Contains(d.Network.Chats(), t.chat) {
+		return // it was just deleted here, which must not withdraw its files
+	}
 	maps.DeleteFunc(t.listeners, func(device demes.DeviceID, _ *listener) bool { _, is := in.Peers[device]; return !is })
 	var all sync.WaitGroup
 	defer all.Wait()

@@ -67,7 +67,7 @@ func (w *denseWorld) doAnything(v *visitor) {
 // addItem records what a device has accepted from its user.
 func (w *denseWorld) addItem(v *visitor, it item) *item {
 	chat, _ := v.Chat(ctx, it.chat) // the zero value if it was killed since
-	it.author, it.writtenAt, it.epoch, it.firstEpoch = v, time.Now(), chat.Epoch, chat.Epoch
+	it.author, it.writtenAt, it.epoch = v, time.Now(), chat.Epoch
 	for _, reader := range w.visitors {
 		if reader.isListedIn(chat) {
 			it.known = append(it.known, reader)

@@ -128,8 +128,7 @@ func (w *denseWorld) judgeDelay(v *visitor) {
 func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	current := v.lastCurrent(it.chat)
 	mayNeedLostNote := !w.relayLost.IsZero() && it.writtenAt.Before(w.relayLost.Add(noteLife))
-	mayLackKeys := it.epoch < v.epochs[it.chat]
-	mayHaveToAsk := mayLackKeys || it.isPostedOnRequest()
+	mayHaveToAsk := it.isForNobody && it.epoch < v.epochs[it.chat] || it.isPostedOnRequest()
 	if current.IsZero() || !slices.Contains(it.known, v) || mayNeedLostNote || mayHaveToAsk {
 		return ""
 	}
@@ -145,7 +144,7 @@ func (w *denseWorld) dueBy(v *visitor, it *item) rule {
 	last := v.stays[len(v.stays)-1].at
 	for _, holder := range w.visitors {
 		hasReadersLog := holder != v && !holder.joinedAt[it.chat].After(v.joinedAt[it.chat].Add(time.Minute))
-		mayPassOn := hasReadersLog && !w.hasDeleted(holder, it) && !w.isOut(holder.owner) && (holder == it.author || !it.needsAuthor(v))
+		mayPassOn := hasReadersLog && !w.hasDeleted(holder, it) && !w.isOut(holder.owner) && (holder == it.author || !it.needsAuthor())
 		if !mayPassOn || !holder.stayedWith(it, time.Now().Add(-week), week) {
 			continue
 		}
@@ -167,11 +166,10 @@ func (it *item) isPostedOnRequest() bool {
 	return it.kind == kindFile && isLate(it.publishedAt) && isLate(it.promisedAt)
 }
 
-// needsAuthor reports whether a reader lacks an item's keys, and another member's copy may be from before it settled.
+// needsAuthor reports whether an item is encrypted for nobody, and another member's copy may be from before it settled.
 // Only the author may enclose the content until then (spec/members.md#revealing).
-func (it *item) needsAuthor(reader *visitor) bool {
-	lacksKeys := it.isForNobody || it.firstEpoch < reader.epochs[it.chat]
-	return lacksKeys && (it.settledAt.IsZero() || time.Since(it.settledAt) <= noteLife)
+func (it *item) needsAuthor() bool {
+	return it.isForNobody && (it.settledAt.IsZero() || time.Since(it.settledAt) <= noteLife)
 }
 
 // lastCurrent returns the end of the last stay at which a device was current in a chat, or the zero time.

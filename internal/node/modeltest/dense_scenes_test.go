@@ -181,3 +181,22 @@ func TestDenseNewcomerLeavesASilentMemberToTheOthers(t *testing.T) {
 		}
 	})
 }
+
+// Cy comes after seven weeks, writes before she has caught up, and does not come again.
+func TestDenseTextFromBehindNeedsNoSecondVisit(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, cy, di *visitor) {
+		w.goOut(after(day, ben), func(*visitor) { w.remove(ben, di) })
+		for range 7 {
+			w.goOut(after(week, ben), nil)
+			w.goOut(after(time.Hour, ana), nil)
+		}
+		var text *item
+		w.goOut(after(day, cy), func(*visitor) { text = w.write(cy, w.chat, 20) })
+		for _, v := range []*visitor{ben, ana} {
+			w.goOut(after(day, v), nil)
+			if !v.has(text) {
+				w.flag(ruleFresh, v, "lacks %s", w.describeItem(text))
+			}
+		}
+	})
+}

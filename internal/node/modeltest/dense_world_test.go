@@ -88,8 +88,7 @@ type item struct {
 	shutOut  []*visitor // the devices that the author's showed as out
 	epoch    uint64     // of the keys with which its author has last posted it
 
-	firstEpoch  uint64 // in which it was written
-	isForNobody bool   // a removal or a leave was waiting then
+	isForNobody bool // a removal or a leave was waiting then
 
 	writtenAt   time.Time
 	promisedAt  time.Time // when its author was first told "You can close DeMes"
