@@ -496,12 +496,10 @@ func TestMessagesDisappearWhenTheirTimeIsOver(t *testing.T) {
 		}
 	}
 	r.loses(away)
-	missed, err := founder.chat.At(r.clock()).outbox.SendText("missed for ever", nil, "")
+	missed, err := founder.chat.At(r.clock()).outbox.SendText("missed for a while", nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	wrote := map[*guest]bool{} // whose disk has had the text, if only for a while
-	r.kept = func(g *guest) { wrote[g] = wrote[g] || len(g.disk.Contents[missed].Plain) > len(contents.Gone) }
 	r.run(58_000)
 	if v := founder.shows(id); v.Deleted {
 		t.Error("it is gone too early")
@@ -518,14 +516,12 @@ func TestMessagesDisappearWhenTheirTimeIsOver(t *testing.T) {
 	r.finds(away)
 	r.settles(missed)
 	r.run(1_000)
-	if v := away.shows(missed); !v.Deleted || v.Text != "" {
+	if v := away.shows(missed); v.Text != "missed for a while" || !founder.shows(missed).Deleted {
 		t.Errorf("who was away shows %+v", v)
 	}
-	if wrote[away] {
-		t.Error("what had expired was written to the disk of who was away")
-	}
-	if !wrote[founder] {
-		t.Error("the test does not notice what is written")
+	r.run(60_000)
+	if v := away.shows(missed); !v.Deleted || v.Text != "" {
+		t.Errorf("a minute after it has arrived, who was away shows %+v", v)
 	}
 	again := r.reopened(t)
 	for _, g := range again.guests {

@@ -142,7 +142,7 @@ func TestANewMemberIsNotifiedToTheOthers(t *testing.T) {
 		ana, ben, cleo, none := all[0], all[1], w.add("Cleo"), demes.NotifyNone
 		_, err := ben.SetDesk(context.Background(), id, demes.DeskChange{Notify: &none})
 		w.step(err)
-		cleo.join(ana.inviteWithHistory(id), "")
+		cleo.join(ana.invite(id), "")
 		w.step(nil)
 		ben.hears("the new line", func(e demes.LiveEvent) bool {
 			fresh, _ := e.Detail.(demes.ChangesView)

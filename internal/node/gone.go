@@ -59,6 +59,7 @@ func (r *runner) deleteExpiredFromStore() {
 	now := r.now()
 	b, next, err := contents.Expired(r.store, r.id, now.Wall)
 	if b != nil {
+		r.files.isStopped = true
 		r.files.addTo(b)
 		if err = r.writer.commit(b); err == nil {
 			r.files.commitChanges()

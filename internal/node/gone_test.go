@@ -120,7 +120,12 @@ func (s secretChat) wantKept(p *party) {
 
 func (s secretChat) wantGone(p *party) {
 	s.t.Helper()
-	if got := s.traces(p); len(got) > 0 {
+	got := s.traces(p)
+	if slices.Equal(got, []string{"files"}) { // without their keys, until it is known that no reader lacks them
+		time.Sleep(3 * time.Second)
+		got = s.traces(p)
+	}
+	if len(got) > 0 {
 		s.t.Errorf("%s still has secrets in %q", p.name, got)
 	}
 	if n := p.chat(s.id).Desk.Unread; n != 0 {
@@ -140,6 +145,7 @@ func TestExpiredMessagesLeaveEveryDeviceAndEveryPlace(t *testing.T) {
 		if n := left.chat(s.id).Desk.Unread; n != 3 {
 			t.Errorf("%d messages are unread, want 3", n)
 		}
+		time.Sleep(3 * time.Second) // all learn who has the file
 		s.do(left.LeaveChat(context.Background(), s.id))
 		ann.remove(s.id, removed.device())
 		s.until("both are out", func() bool {
@@ -234,7 +240,6 @@ func TestWhatWillNeverBeSentExpires(t *testing.T) {
 		saved, err := cy.store.Load(s.id)
 		s.do(err)
 		if len(saved.Tail) > 0 { // Cy has signed them just before he heard of his removal (spec/contents.md#timers)
-			time.Sleep(contents.SettleTimeout * time.Millisecond)
 		}
 		time.Sleep(time.Minute)
 		s.wantGone(cy)

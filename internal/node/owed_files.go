@@ -14,11 +14,14 @@ import (
 	"github.com/demes-chat/demes/internal/wire"
 )
 
-// owedPrefix starts the names of the chat's values that list the files of a message which is deleted on this device.
+// owedPrefix starts the names of the chat's values that list the files of a message which is erased on this device.
 var owedPrefix = storekey.NewChatPrefix("owed file:", storekey.NotInBackup, storekey.KeptOnRejoin)
 
 // maxLeaveDelay is for how long after its message a sole copy holds up the user's leave.
 const maxLeaveDelay = 14 * 24 * time.Hour
+
+// maxTimedDebtAge is for how long the files of a disappearing message are owed. A keeper retains its text as long.
+const maxTimedDebtAge = 30 * 24 * time.Hour
 
 // owedFiles are the files that the drive keeps of a deleted message (spec/contents.md#files-that-are-owed).
 type owedFiles struct {
@@ -58,7 +61,7 @@ func (s *sentFiles) registerOwed(event demes.EventID) {
 
 // keepOwed records in b those files of a message that readers still need. Call it before b deletes the message here.
 func (s *sentFiles) keepOwed(b *journal.Batch, event demes.EventID) {
-	if len(s.known[event]) == 0 {
+	if len(s.known[event]) == 0 || s.isStopped {
 		return
 	}
 	o := owedFiles{debt: replicate.Debt{Until: time.Now().Add(replicate.MaxDebtAge)}} // if it is not stored yet
@@ -73,13 +76,12 @@ func (s *sentFiles) keepOwed(b *journal.Batch, event demes.EventID) {
 	s.setOwed(b, event, o)
 }
 
-// debtOf returns who is owed the files of a message, at most until it has an age or disappears.
+// debtOf returns who is owed the files of a message, at most until it has an age.
 func debtOf(entry journal.Entry, maxAge time.Duration) replicate.Debt {
-	until := entry.Event.SentAt + maxAge.Milliseconds()
 	if entry.Event.ExpiresMs != 0 {
-		until = min(until, entry.Event.ExpiresMs)
+		maxAge = min(maxAge, maxTimedDebtAge)
 	}
-	return replicate.Debt{Index: entry.Index, Until: time.UnixMilli(until)}
+	return replicate.Debt{Index: entry.Index, Until: time.UnixMilli(entry.Event.SentAt).Add(maxAge)}
 }
 
 // setOwed replaces the owed files of a message, and appends the write to b.

@@ -27,6 +27,8 @@ type sentFiles struct {
 	owed    map[demes.EventID]owedFiles  // of the messages that are deleted on this device
 	changed map[demes.EventID][]sentFile // the previous files, also owed ones, of messages whose change is not persisted yet
 	imports sentImports
+
+	isStopped bool // the chat does not run, and so serves no file
 }
 
 // sentFile is a file of a message.
@@ -114,7 +116,7 @@ func (s *sentFiles) addTo(b *journal.Batch) {
 		switch {
 		case content.Amends:
 			continue
-		case contents.IsDeletedHere(content.Plain):
+		case contents.IsErasedHere(content.Plain):
 			s.keepOwed(b, content.Event)
 		default:
 			s.setOwed(b, content.Event, owedFiles{})

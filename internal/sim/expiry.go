@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/demes-chat/demes"
@@ -139,18 +140,18 @@ func (c *checker) sweep() {
 
 // hasNotSent reports whether an event is a member's own, and may not have reached anybody yet.
 func (n *Node) hasNotSent(id demes.EventID) bool {
-	isOwnPending := id.Device == n.ID && n.disk.Held[id] != nil
-	return isOwnPending && (n.chat == nil || n.isMember(n.chat))
+	if id.Device != n.ID || n.chat != nil && !n.isMember(n.chat) {
+		return false
+	}
+	entry, _, _ := n.disk.Event(n.disk.Chat, id)
+	return n.disk.Held[id] != nil || n.chat == nil || n.chat.Reads().IsOnlyHere(cmp.Or(entry.Position, n.chat.Facts().State().Position))
 }
 
 // checkNotExpired checks that a text on a running device's disk is not overdue for deletion (C5).
 func (c *checker) checkNotExpired(n *Node, d *watched, t timed) {
 	name := c.world.node(t.id.Device).Name
-	entry, _, _ := n.disk.Event(n.disk.Chat, t.id)
 	switch here := c.world.now - d.since[t]; {
-	case entry.Index != 0 && entry.Void == "" && n.clock().Wall > entry.LogMs+t.after+expiryLate:
-		c.broke(C5, "%s has %s/%d %d ms after it settled, and its timer is %d ms", n.Name, name, t.id.Seq, n.clock().Wall-entry.LogMs, t.after)
-	case !d.jumped && here > t.after+contents.SettleTimeout+expiryLate:
+	case !d.jumped && here > t.after+expiryLate:
 		c.broke(C5, "%s has had %s/%d for %d ms, and its timer is %d ms", n.Name, name, t.id.Seq, here, t.after)
 	case contents.IsGone(n.disk.Contents[t.of].Plain):
 		c.broke(C5, "%s has the edit %s/%d of a message that is gone", n.Name, name, t.id.Seq)

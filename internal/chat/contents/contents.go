@@ -72,7 +72,7 @@ func New(
 	c.metadata.SetProvisional(func() metadata.View { return c.Views().Provisional().View })
 	c.aside = &Aside{facts: facts, roster: roster, out: out, index: c.index, contents: c}
 	c.fetcher = &Fetcher{facts: facts, roster: roster, peers: peers, out: out, keys: keys, contents: c}
-	c.timers = &Timers{facts: facts, peers: peers, out: out, outbox: own, contents: c}
+	c.timers = &Timers{facts: facts, peers: peers, reads: reads, out: out, outbox: own, contents: c}
 	c.views = &Views{
 		facts: facts, roster: roster, peers: peers, reads: reads,
 		outbox: own, features: c.features, metadata: c.metadata, index: c.index, contents: c, aside: c.aside, fetcher: c.fetcher,
@@ -108,6 +108,7 @@ func (c *Contents) Restore(values journal.Values) error {
 	c.timers.restoreSchedule(values[scheduleValue])
 	err := c.restoreStored(values)
 	c.timers.startPendingTimers()
+	c.timers.restoreUnsent(values)
 	if err == nil && c.hasAmends && values[amendedValue][0] != amendedWithBoard {
 		c.out.Put(amendedValue, []byte{amendedWithBoard})
 		err = c.applyStoredBoard()

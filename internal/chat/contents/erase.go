@@ -37,8 +37,10 @@ func IsGone(plain []byte) bool {
 	return len(plain) == 1 && plain[0] >= Gone[0] && plain[0] <= dropped[0]
 }
 
-// IsDeletedHere reports whether a stored content was deleted on this device only.
-func IsDeletedHere(plain []byte) bool { return isTombstone(plain, dropped) }
+// IsErasedHere reports whether a stored content is gone on this device, while others may still get it.
+func IsErasedHere(plain []byte) bool {
+	return isTombstone(plain, dropped) || isTombstone(plain, expired)
+}
 
 // isTombstone reports whether a stored content (plain) equals the given one-byte tombstone (mark).
 func isTombstone(plain, mark []byte) bool { return len(plain) == 1 && plain[0] == mark[0] }
@@ -142,16 +144,25 @@ func (c *Contents) tombstoneOf(target demes.EventID) []byte {
 }
 
 // dueTombstone returns the tombstone to store instead of a committed entry's plaintext, or nil if none is needed.
-// One is needed if the message has expired, or the user has cleared that part of the history.
+// One is needed if the message is of the history and has expired, or the user has cleared that part of the history.
 func (c *Contents) dueTombstone(entry *journal.Entry) []byte {
 	e := entry.Event
 	if c.IsCleared(entry.Index) && isClearable(e) {
 		return dropped
 	}
-	if at := c.timers.settledExpiry(entry); at != 0 && at <= c.facts.Now().Wall {
+	if c.timers.isHistory(entry) && c.timers.mayHaveExpired(entry) {
 		return expired
 	}
 	return nil
+}
+
+// tombstoneFor is dueTombstone for an entry of which a member has sent plain. The member's word that it has expired
+// counts if the log allows that.
+func (c *Contents) tombstoneFor(entry *journal.Entry, plain []byte) []byte {
+	if isTombstone(plain, expired) && c.timers.mayHaveExpired(entry) {
+		return expired
+	}
+	return c.dueTombstone(entry)
 }
 
 // eraseIfTargetDeleted erases the edit or reaction e if its target message was deleted or has expired. It reports

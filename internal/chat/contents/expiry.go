@@ -10,27 +10,24 @@ import (
 )
 
 // A content with a timer gets its expiry time when it arrives at a device, whether or not it ever settles. On its
-// author's device, it gets one once it is sent. An expiry time can only move earlier (spec/contents.md#timers).
+// author's device, it gets one once another device has it. An expiry time can only move earlier (spec/contents.md#timers).
 
-const (
-	// SettleTimeout is how long a content may take to settle and still last for its whole timer afterwards, in ms. It
-	// covers the election of a host.
-	SettleTimeout = 3_000
-	// ExpireBatch is how many expired contents are deleted in one turn.
-	ExpireBatch = 512
-)
+// ExpireBatch is how many expired contents are deleted in one turn.
+const ExpireBatch = 512
 
 // Timers deletes the contents of disappearing messages when they expire.
 type Timers struct {
 	facts    *session.Facts
 	peers    *session.Peers
+	reads    *session.Reads
 	out      *session.Turn
 	outbox   *outbox.Outbox
 	contents *Contents
 
 	schedule session.Schedule // of the chat's timers
 	expireMs int64            // wall-clock ms when the next stored content expires; 0: none does
-	timedOwn uint64           // sequence number up to which StartOwnTimers has processed this device's events
+	timedOwn uint64           // sequence number up to which StartOwnTimers has processed this device's pending events
+	unsent   []unsentContent  // oldest first
 }
 
 // authorTimer returns the disappearing-message timer that e's author saw when writing e, in ms, or 0 if there was
@@ -55,28 +52,63 @@ func (ts *Timers) authorTimer(e *demes.Event) int64 {
 
 // Disappears reports whether e has a timer, so that no backup or export may have its content.
 func (ts *Timers) Disappears(e *demes.Event) bool {
-	return e.ExpiresMs != 0 || ts.authorTimer(e) > 0 // the timer of this device's own content starts only when it is sent
+	return e.ExpiresMs != 0 || ts.authorTimer(e) > 0 || ts.isUnsent(e.ID)
 }
 
-// settledExpiry returns the time at which a committed message expires, in Unix ms, or 0 if it never does. The
-// shorter of two timers applies: the one that its author saw, and the chat's timer at its log index.
-func (ts *Timers) settledExpiry(entry *journal.Entry) int64 {
+// timerOf returns how long a committed content lasts, in ms, or 0 for ever. The shorter of two timers applies: the one
+// that its author saw, and the chat's timer at its log index.
+func (ts *Timers) timerOf(entry *journal.Entry) int64 {
 	after := ts.authorTimer(entry.Event)
 	if entry.Event.Kind == demes.KindMessage {
 		there, _ := ts.schedule.At(entry.Index)
 		after = session.Earlier(after, there)
 	}
-	if after == 0 {
-		return 0
-	}
-	return entry.LogMs + after
+	return after
 }
 
-// unsettledExpiry returns the expiry time for an uncommitted disappearing message, in Unix ms: now, plus the
-// message's timer, plus a grace period for committing it. It returns 0 if the message has no timer.
+// earliestExpiry returns when a committed content expires if it has arrived at once, in Unix ms, or 0 if it never does.
+func (ts *Timers) earliestExpiry(entry *journal.Entry) int64 {
+	if after := ts.timerOf(entry); after > 0 {
+		return entry.LogMs + after
+	}
+	return 0
+}
+
+// mayHaveExpired reports whether a committed content can have expired on any device.
+func (ts *Timers) mayHaveExpired(entry *journal.Entry) bool {
+	at := ts.earliestExpiry(entry)
+	return at != 0 && at <= ts.facts.Now().Wall
+}
+
+// isHistory reports whether an entry was not written for this device. It then gets no time of its own there. Whoever
+// is added by name is written to before their first device joins.
+func (ts *Timers) isHistory(entry *journal.Entry) bool {
+	me := ts.facts.State().Members[ts.facts.Self()]
+	if me == nil {
+		return true
+	}
+	isNamedGuest := !me.History && ts.facts.State().FirstDeviceOf(me.Account) == me
+	return entry.Index < me.SinceIndex && !isNamedGuest
+}
+
+// startSettled starts the timer of a content that is committed and readable, or shortens it.
+func (ts *Timers) startSettled(entry *journal.Entry) {
+	e, after := entry.Event, ts.timerOf(entry)
+	switch {
+	case after == 0:
+	case ts.isHistory(entry):
+		ts.expire(e, min(entry.LogMs, ts.facts.Now().Wall)+after) // log time may be ahead of this clock
+	case e.ExpiresMs == 0 && ts.awaitsReader(entry):
+		ts.addUnsent(entry)
+	default:
+		ts.expire(e, ts.facts.Now().Wall+after)
+	}
+}
+
+// unsettledExpiry returns the expiry time for an uncommitted content that arrives now, in Unix ms, or 0 if it has no timer.
 func (ts *Timers) unsettledExpiry(e *demes.Event) int64 {
 	if after := ts.authorTimer(e); after > 0 && !beginsBox(e) {
-		return ts.facts.Now().Wall + after + SettleTimeout
+		return ts.facts.Now().Wall + after
 	}
 	return 0
 }
@@ -120,19 +152,21 @@ func (ts *Timers) startPendingTimers() {
 	}
 }
 
-// StartOwnTimers starts the expiry timers of this device's uncommitted disappearing messages. A timer starts once
+// StartOwnTimers starts the expiry timers of this device's own disappearing messages. A timer starts once
 // its message is delivered or becomes undeliverable. Call it after each input to the chat.
 //
 // Set leftBehind if the other members are continuing the chat without this device, which makes its messages
 // undeliverable.
 func (ts *Timers) StartOwnTimers(leftBehind bool) {
+	maySend := !ts.outbox.IsClosed() && ts.facts.FatalError() == nil && !leftBehind
+	ts.startSent(maySend)
 	own := ts.facts.Pending().Logs[ts.facts.Self()]
 	if len(own) == 0 || own[len(own)-1].ID.Seq <= ts.timedOwn {
 		return
 	}
 	upTo := own[len(own)-1].ID.Seq
 	// While this device can still send, start only the timers of messages that another device has received.
-	if !ts.outbox.IsClosed() && ts.facts.FatalError() == nil && !leftBehind {
+	if maySend {
 		upTo = 0
 		for _, p := range ts.peers.All() {
 			upTo = max(upTo, p.Holds()[ts.facts.Self()])

@@ -277,7 +277,7 @@ func (fr *Fetcher) StepRevealed(from demes.DeviceID, m *wire.Revealed) error {
 		e := entry.Event
 		hasContent := e != nil && e.Kind.HasContent() && entry.Void == ""
 		if hasContent && e.Plain == nil {
-			if mark := fr.contents.dueTombstone(entry); mark != nil {
+			if mark := fr.contents.tombstoneFor(entry, shown[e.ID]); mark != nil {
 				fr.contents.eraseEvent(e, mark)
 				ids = append(ids, e.ID)
 				continue

@@ -116,7 +116,7 @@ func (fr *Fetcher) StoreSupplied(from demes.DeviceID, supplied []*wire.Content) 
 // reports whether anything was stored.
 func (fr *Fetcher) storeSuppliedEntry(from demes.DeviceID, entry *journal.Entry, plain []byte) bool {
 	if entry.Index != 0 {
-		mark := fr.contents.dueTombstone(entry)
+		mark := fr.contents.tombstoneFor(entry, plain)
 		// A tombstone cannot be verified, so accept it only if no member is connected to ask for the plaintext.
 		if mark == nil && isCredibleTombstone(entry.Event, plain) && len(fr.peers.ConnectedMembers()) == 0 {
 			mark = plain

@@ -2,7 +2,6 @@ package contents
 
 import (
 	"github.com/demes-chat/demes"
-	"github.com/demes-chat/demes/internal/chat/session"
 	"github.com/demes-chat/demes/internal/journal"
 	"github.com/demes-chat/demes/mls"
 )
@@ -56,11 +55,10 @@ func (c *Contents) settleContent(entry *journal.Entry) {
 	if c.IsCleared(entry.Index) {
 		c.deleteLocally(e)
 	}
-	// Expiry counts from the entry's log timestamp.
 	if beginsBox(e) {
-		defer c.timers.expire(e, c.timers.settledExpiry(entry))
+		defer c.timers.expire(e, c.timers.earliestExpiry(entry))
 	} else if len(e.Plain) > 1 {
-		c.timers.expire(e, session.Earlier(c.timers.settledExpiry(entry), c.timers.unsettledExpiry(e))) // log time may be ahead of this clock
+		c.timers.startSettled(entry)
 	}
 	if e.Kind == demes.KindAmend {
 		c.applyAmend(e, entry.Index)

@@ -33,7 +33,16 @@ var notOwed = []struct {
 	}},
 	{"its user has deleted it on this device", (*denseWorld).hasDeleted},
 	{"only admins post", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayBeBarred(it) }},
-	{"its timer may have run out", func(w *denseWorld, _ *visitor, it *item) bool { return w.mayHaveExpired(it) }},
+	{"it may have arrived, and disappeared since", func(w *denseWorld, v *visitor, it *item) bool {
+		isAfterWriting := func(at time.Time) bool {
+			return !at.Before(w.firstItemOf(it.chat, it.id).writtenAt) && time.Since(at) > denseTimer-time.Hour
+		}
+		return w.mayHaveExpired(it) && slices.ContainsFunc(v.visitEnds, isAfterWriting)
+	}},
+	{"further-limits.md: a disappearing message waits 30 days, and only for the devices that have its keys", func(w *denseWorld, v *visitor, it *item) bool {
+		hasKeys := slices.Contains(it.known, v) && !it.isForNobody
+		return w.mayHaveExpired(it) && (!hasKeys || time.Since(it.writtenAt) > month)
+	}},
 	{"by mail, a new device gets only the files of the last 30 days", func(_ *denseWorld, v *visitor, it *item) bool {
 		return it.kind == kindFile && !slices.Contains(it.known, v) && time.Since(it.writtenAt) > maxFileAge
 	}},

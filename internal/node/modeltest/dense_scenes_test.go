@@ -200,3 +200,26 @@ func TestDenseTextFromBehindNeedsNoSecondVisit(t *testing.T) {
 		}
 	})
 }
+
+// Ben has the only vote, so his text and file settle at once. The others come when the timer's time is over.
+func TestDenseTimerBeginsWhenTheMessageHasArrived(t *testing.T) {
+	denseScene(t, mailSetup{}, func(w *denseWorld, ben, ana, cy, _ *visitor) {
+		w.usesTimer = true
+		w.goOut(after(day, ben), w.startTimer)
+		w.goOut(after(time.Hour, ben), w.sendFile)
+		requireShown := func(pause time.Duration, v *visitor, want bool) {
+			w.goOut(after(pause, v), func(*visitor) {
+				if m, isShown := w.items[0].in(w.observe(v)); isShown != want || isShown && !hasWhole(m) {
+					w.flag(ruleEnd, v, "shows the message: %v, want %v; its files: %+v", isShown, want, m.Files)
+				}
+			})
+		}
+		requireShown(denseTimer+day, ben, true)
+		requireShown(time.Hour, ana, true)
+		requireShown(time.Hour, ben, true)
+		requireShown(denseTimer+time.Hour, ben, false)
+		requireShown(time.Hour, ana, false)
+		requireShown(time.Hour, cy, true)
+		requireShown(denseTimer+time.Hour, cy, false)
+	})
+}

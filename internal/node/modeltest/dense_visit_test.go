@@ -197,6 +197,7 @@ func (w *denseWorld) end(v *visitor, how ending) {
 	}
 	v.disk.planKill(anywhere, 0)
 	v.reap()
+	v.visitEnds = append(v.visitEnds, time.Now())
 }
 
 // await reports whether a condition comes to hold within a timeout.

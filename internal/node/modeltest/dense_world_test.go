@@ -51,6 +51,7 @@ type visitor struct {
 	listed        map[string]bool // the ids of all messages that it has shown, readable or not
 	deletedHere   map[string]bool // the ids of the group's messages that its user has deleted on it
 	stays         []stay
+	visitEnds     []time.Time             // of all visits
 	epochs        map[demes.ChatID]uint64 // at the end of its last visit
 	wasHost       bool                    // at the end of its last visit
 	isUnseen      bool                    // it was killed before the judge saw what it had, or is loading a history

@@ -41,7 +41,7 @@ func (d *device) checkSaved(chat demes.ChatID) error {
 		if m.ExpiresAt != nil && m.Position != nil && saved[key] > 0 {
 			return fmt.Errorf("saves %.40q, which disappears", m.Text)
 		}
-		if m.ExpiresAt != nil || m.Position == nil && hasTimer {
+		if m.ExpiresAt != nil || (m.Position == nil || m.OnlyHere) && hasTimer {
 			continue
 		}
 		if saved[key] == 0 {
